@@ -410,7 +410,7 @@
             <tests.build>${build.begun}</tests.build>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- .ci/run puts the image's versions of pgBackRest and PgBouncer there. -->
+            <!-- .ci/requirements.sh puts the image's versions of pgBackRest and PgBouncer there. -->
             <PATH>${maven.multiModuleProjectDirectory}/target/tools/bin:${env.PATH}</PATH>
           </environmentVariables>
           <!-- These tests mostly wait for other processes, which the C2 compiler would slow down. -->
@@ -502,41 +502,6 @@
                   <version>${nullaway.version}</version>
                 </path>
               </annotationProcessorPaths>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- Runs the simulator for longer: mvn verify -Psoak -Dsimulation.seeds=… -Dsimulation.seconds=… -Dsimulation.first=… -Dexhaustive.states=… -->
-      <id>soak</id>
-      <properties>
-        <simulation.seeds>10000000</simulation.seeds>
-        <simulation.seconds>3600</simulation.seconds>
-        <simulation.first>1000000</simulation.first>
-        <exhaustive.states>1000000</exhaustive.states>
-        <regent.noise>300</regent.noise>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <simulation.seeds>${simulation.seeds}</simulation.seeds>
-                <simulation.seconds>${simulation.seconds}</simulation.seconds>
-                <simulation.first>${simulation.first}</simulation.first>
-                <exhaustive.states>${exhaustive.states}</exhaustive.states>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <regent.soak>true</regent.soak>
-                <regent.noise>${regent.noise}</regent.noise>
-              </systemPropertyVariables>
             </configuration>
           </plugin>
         </plugins>

@@ -1,4 +1,4 @@
-# Provides the PostgreSQL 17 and 18 that .ci/run has installed, because an image that was built without access to the PostgreSQL
+# Provides the PostgreSQL 17 and 18 that ./regent test has installed, because an image that was built without access to the PostgreSQL
 # project's repository has only one version. The programs must also be at the path for which they were installed.
 services:
   pg-master: &data

@@ -3,6 +3,7 @@ package dev.regent.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * Tests what an operator sees in a browser when the primary, which also serves the web UI, fails.
  */
 @OnContainers
+@Area("image")
 final class PageIT {
   private static final Duration RIGHT_WITHIN = Duration.ofSeconds(1);
 

@@ -29,6 +29,9 @@ record Host(String name, int number, String cluster, int statusPort) {
   }
 
   static void makeAll(List<Host> all, String image) {
+    if (Program.docker(DEADLINE, "", "network", "inspect", NETWORK).succeeded()) {
+      removeAll(all); // An interrupted run has left them.
+    }
     Program.docker(
         "network", "create", "--subnet=" + SUBNET + "0/24", "--gateway=" + SUBNET + "254", NETWORK);
     all.forEach(each -> each.make(image));

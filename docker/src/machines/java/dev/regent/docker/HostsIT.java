@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.testing.Area;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** One member in a container on each of three hosts, as {@code docs/install/docker.md} says. */
 @OnContainers
 @Order(Order.DEFAULT + 6) // The shared cluster is no longer needed.
+@Area("image")
 final class HostsIT {
   private static final Host FIRST = new Host("pg-1", 1);
   private static final Host SECOND = new Host("pg-2", 2);

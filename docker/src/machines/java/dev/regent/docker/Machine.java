@@ -21,6 +21,7 @@ record Machine(String name, int number) {
   private static final Duration DEADLINE = Duration.ofMinutes(10);
 
   static void createNetwork() {
+    removeAll(); // An interrupted run may have left its machines.
     Program.docker(
         "network", "create", "--subnet=" + SUBNET + "0/24", "--gateway=" + SUBNET + "254", NETWORK);
   }

@@ -5,12 +5,14 @@ import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** Backs up to the arbiter's machine and restores, on machines with systemd. */
+@Area("packages")
 final class MachineBackupIT {
   private static final String SALES = "select count(*) from sale";
   private static final Map<String, Machine> MACHINES =

@@ -6,6 +6,7 @@ import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Tests the other ways to get Regent onto machines: Ansible, the RPM, the archive and an update.
  */
+@Area("packages")
 final class MachineInstallIT {
   private static final List<Machine> MEMBERS = List.of(ARBITER, SECOND, FIRST);
   private static final TypedPage OTHER_SYSTEMS =

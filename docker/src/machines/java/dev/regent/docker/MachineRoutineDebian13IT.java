@@ -1,6 +1,9 @@
 package dev.regent.docker;
 
+import dev.regent.testing.Area;
+
 /** Runs the routine tasks on Debian 13. */
+@Area("debian13")
 final class MachineRoutineDebian13IT extends RoutineCases {
   MachineRoutineDebian13IT() {
     super(Debian.TRIXIE);

@@ -7,6 +7,7 @@ import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.WEB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * Upgrades PostgreSQL on machines with systemd, while applications write through their pooler. Both
  * versions are conda-forge's, because Debian has only one.
  */
+@Area("packages")
 final class MachineUpgradeIT {
   private static final Path VERSIONS = Path.of("../target/postgresql");
 

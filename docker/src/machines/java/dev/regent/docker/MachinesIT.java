@@ -10,6 +10,7 @@ import static dev.regent.docker.MachineCluster.WEB;
 import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Runs every command of {@code docs/install/debian.md} on machines with plain Debian. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Area("machines")
 final class MachinesIT {
   private static final String VIRTUAL_ADDRESS = "10.0.7.100";
   private static final String PROXY = "localhost:6433";

@@ -4,7 +4,7 @@ import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.MemberRow;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * also {@link FrozenNodeIT}, {@link UpgradeIT} and {@link RepeatedStopsIT}.
  */
 @OnContainers
+@Area("administration")
 final class AdministratorIT {
   private static final Duration ARCHIVING = Duration.ofSeconds(30);
 
@@ -121,7 +122,6 @@ final class AdministratorIT {
 
   /** Such a standby accepts no sessions, but it streams and can be promoted. */
   @Test
-  @Slow
   void seventySubtransactionsKeepNoStandbyFromStarting(Cluster cluster) {
     underLoad(
         cluster,
@@ -152,7 +152,6 @@ final class AdministratorIT {
   }
 
   @Test
-  @Slow
   void leasesThatDifferMakeNoSecondPrimary(Cluster cluster) {
     underLoad(
         cluster,
@@ -199,7 +198,6 @@ final class AdministratorIT {
    * standby.
    */
   @Test
-  @Slow
   void newSettingsAndLeftoversStandInTheWayOfNoHandover(Cluster cluster) {
     underLoad(
         cluster,
@@ -239,7 +237,6 @@ final class AdministratorIT {
   }
 
   @Test
-  @Slow
   void neitherASlowArchiveNorASilentClientHoldsUpAHandover(Cluster cluster) {
     Report report =
         underLoad(
@@ -270,7 +267,6 @@ final class AdministratorIT {
   }
 
   @Test
-  @Slow
   void aCopyIsClonedThoughItsOldTablespaceIsStillThere(Cluster cluster) {
     underLoad(
         cluster,

@@ -5,6 +5,7 @@ import static dev.regent.docker.Member.PG_MASTER;
 import static dev.regent.docker.Member.PG_SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @OnContainers
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Order(Order.DEFAULT + 3) // It creates a cluster, which the following classes share.
+@Area("adoption")
 final class AdoptIT {
   private static final TypedPage PAGE = TypedPage.read(Path.of("../docs/install/migrate.md"));
 

@@ -5,7 +5,7 @@ import static dev.regent.docker.Member.ARBITER;
 import static dev.regent.docker.Member.PG_SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Order;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnContainers
 @Order(Order.DEFAULT + 2) // It starts with the shared cluster, and destroys it.
-@Slow
+@Area("backup")
 final class BackupIT {
   private static final String SERVICE = "backup";
   private static final Path FOLDER = Output.folder("restore");

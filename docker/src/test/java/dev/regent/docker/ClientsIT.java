@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * Measures how soon third-party clients find the new primary with the URLs of {@code regent url}.
  */
 @OnContainers
+@Area("pooler")
 final class ClientsIT {
   private static final List<String> CLIENTS = List.of("pgjdbc", "HikariCP", "libpq");
   private static final Duration PAUSE = Duration.ofMillis(5);

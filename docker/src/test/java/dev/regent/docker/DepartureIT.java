@@ -4,6 +4,7 @@ import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static dev.regent.docker.Member.ARBITER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Order;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Members that are down for a long time, or permanently. */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs clusters of its own.
+@Area("members")
 final class DepartureIT {
   private static final Duration GONE = Duration.ofSeconds(4);
   private static final int NOT_CONFIRMED = 2;

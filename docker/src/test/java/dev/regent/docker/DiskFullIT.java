@@ -8,6 +8,7 @@ import static dev.regent.docker.Profile.SMALL_DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Order;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Fills the disk that holds a member's data and witness record, first on a standby. */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs clusters of its own.
+@Area("failover")
 final class DiskFullIT {
   /** In megabytes. This is several WAL segments, and the last one does not fit. */
   private static final int MORE = 100;

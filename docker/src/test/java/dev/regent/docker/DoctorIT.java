@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.testing.Area;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** {@code regent doctor} finds nothing on a healthy cluster, and every fault that is planted. */
 @OnContainers
 @Order(Order.DEFAULT + 2) // It starts with the shared cluster, and destroys it.
+@Area("administration")
 final class DoctorIT {
   private static final Path BAD_MACHINE = Path.of("src/test/resources/bad-machine.Dockerfile");
   private static final Duration BUILD = Duration.ofMinutes(5);

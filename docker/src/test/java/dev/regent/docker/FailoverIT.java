@@ -3,13 +3,16 @@ package dev.regent.docker;
 import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The primary, or its PostgreSQL, dies or hangs under load. */
 @OnContainers
+@Area("failover")
 final class FailoverIT {
   @Test
+  @Area(Area.CORE)
   void primaryKilledWritesAreBackWithin3SecondsAndItReturnsAsStandby(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();

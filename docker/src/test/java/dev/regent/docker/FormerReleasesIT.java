@@ -3,7 +3,7 @@ package dev.regent.docker;
 import static dev.regent.docker.Member.ARBITER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A cluster of each released version is updated to this one and keeps its data. */
-@Slow
 @OnContainers
+@Area("releases")
 final class FormerReleasesIT {
   private static final Duration LONGEST_OUTAGE = Duration.ofSeconds(2);
   private static final String ROWS = "select count(*) from regent_writes";

@@ -7,6 +7,7 @@ import static dev.regent.docker.Member.PG_SLAVE_NEW;
 import static dev.regent.docker.Profile.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnContainers
 @Order(Order.DEFAULT + 4) // Other tests cannot reuse the cluster that it leaves.
+@Area("members")
 final class GrowIT {
   @Test
   void twoDatabasesBecomeThreeAndMembersGoUnderLoad(Cluster cluster) {

@@ -2,6 +2,7 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.testcontainers.utility.DockerImageName;
 
 /** Tests the image alone, with containers that run one command and exit. */
 @OnContainers
+@Area("image")
 final class ImageIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration BUILD = Duration.ofMinutes(5);
@@ -36,6 +38,7 @@ final class ImageIT {
   }
 
   @Test
+  @Area(Area.CORE)
   void labelAndCommandLineShowTheVersion(Cluster cluster) {
     String label =
         Program.docker(
@@ -54,6 +57,7 @@ final class ImageIT {
   }
 
   @Test
+  @Area(Area.CORE)
   void nothingRunsAsRoot(Cluster cluster) {
     assertThat(says(cluster, "id", "-un").strip()).isEqualTo("postgres");
   }

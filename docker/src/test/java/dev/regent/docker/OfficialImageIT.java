@@ -4,7 +4,7 @@ import static dev.regent.docker.Member.PG_MASTER;
 import static dev.regent.docker.Member.PG_SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** A new Compose cluster with the official image's variables and an init script. */
 @OnContainers
-@Slow
+@Area("adoption")
 final class OfficialImageIT {
   @Test
   void postgresLogsInFromOutsideAndFindsWhatTheVariablesAndTheScriptDescribe(Cluster cluster)

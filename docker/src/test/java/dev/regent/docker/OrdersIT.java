@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** An operator's commands in a container, under load. */
 @OnContainers
+@Area("administration")
 final class OrdersIT {
   /** This is longer than an election would take. */
   private static final Duration LONG = Duration.ofSeconds(5);

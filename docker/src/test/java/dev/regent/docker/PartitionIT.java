@@ -3,6 +3,7 @@ package dev.regent.docker;
 import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -12,11 +13,13 @@ import org.junit.jupiter.api.Test;
  * throughout.
  */
 @OnContainers
+@Area("networks")
 final class PartitionIT {
   private static final Duration FENCE_LIMIT = Duration.ofSeconds(2);
 
   /** {primary} | {standby, arbiter} => standby promoted, primary fenced. */
   @Test
+  @Area(Area.CORE)
   void primaryCutFromBothIsFencedBeforeTheOtherServes(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     // Held sessions would reach the new primary seconds later, which would hide an overlap.

@@ -2,6 +2,7 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @OnContainers
 @ParameterizedClass
 @EnumSource(names = {"REMOTE_APPLY", "OFF"})
+@Area("failover")
 record PlannedStopIT(CommitLevel commits) {
   @Test
   void standbyStoppedNothingLost(Cluster cluster) {
@@ -31,6 +33,7 @@ record PlannedStopIT(CommitLevel commits) {
   }
 
   @Test
+  @Area(Area.CORE)
   void primaryStoppedNothingLost(Cluster cluster) {
     cluster.redundant(commits);
     Member old = cluster.primary();

@@ -3,12 +3,14 @@ package dev.regent.docker;
 import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests what applications behind {@code regent pooler} notice of switchovers and failovers. */
 @OnContainers
+@Area("pooler")
 final class PoolerIT {
   private static final String SERVICE = "pooler";
   private static final String ADDRESS = "pooler:6432";
@@ -26,6 +28,7 @@ final class PoolerIT {
   private static final Map<String, String> NOTHING_NEW = Map.of("timing.handover", "20s");
 
   @Test
+  @Area(Area.CORE)
   void plannedChangesNoWriteFailsOrIsInDoubt(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     cluster.startBeside(SERVICE, SERVICE);

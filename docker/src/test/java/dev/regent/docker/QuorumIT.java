@@ -6,6 +6,7 @@ import static dev.regent.docker.CommitLevel.REMOTE_WRITE;
 import static dev.regent.docker.Profile.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs clusters of its own.
+@Area("members")
 final class QuorumIT {
   private static final Duration REPOINTING_LIMIT = Duration.ofSeconds(1);
   private static final int READERS = 3;

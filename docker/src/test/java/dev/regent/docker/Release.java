@@ -26,6 +26,10 @@ public enum Release {
     this.version = version;
   }
 
+  public static Release newest() {
+    return values()[values().length - 1];
+  }
+
   public String image() {
     return "regent:" + version;
   }

@@ -2,14 +2,12 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import org.junit.jupiter.api.Test;
 
-/**
- * Kills the primary repeatedly, and the cluster becomes redundant again each time. {@code -Psoak}
- * kills it twenty times.
- */
+/** Kills the primary repeatedly, and the cluster becomes redundant again each time. */
 @OnContainers
+@Area("failover")
 final class RepeatedKillsIT {
   private static final int KILLS = 20;
 
@@ -31,7 +29,6 @@ final class RepeatedKillsIT {
   }
 
   @Test
-  @Slow
   void onePrimaryAfterTheOtherNothingLost(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     RunningWriter run = cluster.write().start();

@@ -2,14 +2,14 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** Stops the current primary repeatedly with {@code docker stop}. It needs an idle machine. */
 @OnContainers
-@Slow
+@Area("failover")
 final class RepeatedStopsIT {
   private static final int STOPS = 20;
 

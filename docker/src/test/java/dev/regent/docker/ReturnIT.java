@@ -4,12 +4,14 @@ import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** A standby that has missed much WAL comes back. */
 @OnContainers
+@Area("replication")
 final class ReturnIT {
   /** In megabytes. */
   private static final int MISSED = 1100;

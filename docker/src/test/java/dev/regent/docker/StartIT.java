@@ -6,6 +6,7 @@ import static dev.regent.docker.Member.PG_MASTER;
 import static dev.regent.docker.Member.PG_SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Order;
@@ -71,6 +72,7 @@ final class StartIT {
    * read.
    */
   @Test
+  @Area("failover")
   void nodeWithoutMemoryIsStartedAgainAndSaysWhatHadIt(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Instant begin = Instant.now();
@@ -86,6 +88,7 @@ final class StartIT {
   }
 
   @Test
+  @Area("failover")
   void allStoppedAndStartedSameDataAndOnePrimary(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     RunningWriter run = cluster.write().start();

@@ -2,6 +2,7 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -13,8 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /** A non-member that reaches the members' ports can neither run a command nor affect a failover. */
 @OnContainers
+@Area("networks")
 final class StrangersIT {
-  private static final Duration FOR = Duration.ofSeconds(Integer.getInteger("regent.noise", 5));
+  private static final Duration FOR = Duration.ofSeconds(Integer.getInteger("regent.noise", 60));
 
   /** The kernel accepts connections to these ports slowly, so more would only wait. */
   private static final int MANY = 100;

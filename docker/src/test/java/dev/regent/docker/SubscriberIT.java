@@ -2,15 +2,17 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Logical replication out of the cluster, and into it: nothing is missing. */
 @OnContainers
+@Area("replication")
 final class SubscriberIT {
-  /** The rounds alternate between a switchover and a kill. {@code -Psoak} runs twenty. */
-  private static final int ROUNDS = Boolean.getBoolean("regent.soak") ? 20 : 2;
+  /** The rounds alternate between a switchover and a kill. */
+  private static final int ROUNDS = 20;
 
   /** The writer's table has no key, so that a duplicate row is noticed. */
   private static final String WRITES =

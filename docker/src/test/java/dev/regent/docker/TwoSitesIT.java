@@ -8,6 +8,7 @@ import static dev.regent.docker.Member.PG_SLAVE_NEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.testing.Area;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * 20 ms of latency each way and 1 % packet loss.
  */
 @OnContainers
+@Area("networks")
 final class TwoSitesIT {
   private static final TypedPage PAGE =
       TypedPage.read(Path.of("../docs/backup/disaster-recovery.md"));

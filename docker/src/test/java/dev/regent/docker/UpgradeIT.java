@@ -2,12 +2,14 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The package manager replaces PostgreSQL's files under running servers. */
 @OnContainers
+@Area("upgrade")
 final class UpgradeIT {
   /** Replaces the files like a package manager, while running processes keep the old ones open. */
   private static final String REPLACE =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import dev.regent.testing.Area;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A member with a wrong configuration reports that in one line, and changes nothing. */
 @OnContainers
 @TestInstance(Lifecycle.PER_CLASS)
+@Area("administration")
 final class WrongConfigurationIT {
   private Member standby = Member.PG_SLAVE;
   private String before = "";

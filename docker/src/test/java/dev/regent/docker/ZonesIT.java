@@ -2,7 +2,7 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * needs an idle machine. {@code -Dregent.seconds=…} sets how long each healthy cluster is watched.
  */
 @OnContainers
-@Slow
+@Area("networks")
 final class ZonesIT {
   private static final Duration HEALTHY = Duration.ofSeconds(Long.getLong("regent.seconds", 60));
   private static final double LOSS = 0.01;

@@ -3,7 +3,7 @@ package dev.regent.playground;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * other load on the machine affects all of them alike.
  */
 @OnPlayground(started = false)
-@Slow
+@Area("pooler")
 final class AddressLatencyIT {
   private static final int ROUNDS = Integer.getInteger("rounds", 40);
   private static final int STATEMENTS = 200;

@@ -3,6 +3,7 @@ package dev.regent.playground;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
+import dev.regent.testing.Area;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,17 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs random administrative statements, and injects a random fault while they run. The sequence is
- * fixed unless {@code -Dadministrator.seed=…} is set. {@code -Psoak} tries other seeds for hours.
+ * Runs random administrative statements, and injects a random fault while they run. {@code
+ * -Dadministrator.seed=…} and {@code -Dadministrator.minutes=…} change the random sequence.
  */
-@OnPlayground
+@OnPlayground(fresh = true)
+@Area("workload")
 final class AdministratorAtWorkIT {
   private static final Logger LOG = LoggerFactory.getLogger(AdministratorAtWorkIT.class);
-
-  private static final boolean SOAK = Boolean.getBoolean("regent.soak");
-
-  private static final Duration WORK =
-      Duration.ofMinutes(Long.getLong("administrator.minutes", SOAK ? 120 : 1));
 
   /** This seed begins with a prepared transaction and locked catalogs. */
   private static final long SEED = 193517;
@@ -100,10 +97,22 @@ final class AdministratorAtWorkIT {
           });
 
   @Test
+  void primaryServesAgainAfterPreparedTransactionsAndLockedCatalogs(TestCluster trial)
+      throws Exception {
+    run(trial, SEED, Duration.ofMinutes(1));
+  }
+
+  @Test
   void primaryServesAgainWhateverTheDatabasesContain(TestCluster trial) throws Exception {
-    long seed = Long.getLong("administrator.seed", SOAK ? System.nanoTime() : SEED);
+    run(
+        trial,
+        Long.getLong("administrator.seed", System.nanoTime()),
+        Duration.ofMinutes(Long.getLong("administrator.minutes", 10)));
+  }
+
+  private static void run(TestCluster trial, long seed, Duration duration) throws Exception {
     SplittableRandom dice = new SplittableRandom(seed);
-    long end = System.nanoTime() + WORK.toNanos();
+    long end = System.nanoTime() + duration.toNanos();
     prepare(trial);
     try (Load load = trial.write()) {
       do {

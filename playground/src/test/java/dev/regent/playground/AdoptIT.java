@@ -7,7 +7,7 @@ import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.Pause;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /** An existing primary and its standby are adopted in place. */
 @OnPlayground(started = false)
-@Slow
+@Area("adoption")
 final class AdoptIT {
   private static final Logger LOG = LoggerFactory.getLogger(AdoptIT.class);
   private static final String ROWS = "select count(*) from sale";

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Every application of the manual's compatibility table, on every address recommended for it. */
 @OnPlayground(older = true, started = false)
-@Slow
+@Area("pooler")
 final class AllApplicationsIT {
   /** The lease is long, because ten applications start on the members' own processors. */
   private static final String SETTINGS =

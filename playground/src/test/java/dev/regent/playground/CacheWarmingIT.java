@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.status.CacheStatus;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.testing.Area;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Follows the hot set from the primary to the standby's status. */
 @OnPlayground(patient = true)
+@Area("replication")
 final class CacheWarmingIT {
   private static final long TABLE_BYTES = 60_000_000;
 

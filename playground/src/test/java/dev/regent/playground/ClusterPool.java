@@ -28,7 +28,7 @@ final class ClusterPool
     }
     if (wanted(context).older() && !Files.isExecutable(TestCluster.OLDER.resolve("pg_upgrade"))) {
       return ConditionEvaluationResult.disabled(
-          "SKIPPED: no two versions of PostgreSQL; .ci/run brings them where there is micromamba");
+          "SKIPPED: no two versions of PostgreSQL; ./regent test AREA installs them");
     }
     return ConditionEvaluationResult.enabled("a cluster of processes runs on any Linux");
   }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
+import dev.regent.testing.Area;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** Restores a whole cluster to an earlier time, and undoes the restore. */
 @OnPlayground(started = false)
+@Area("backup")
 final class ClusterRestoreIT {
   private static final String ROWS = "select string_agg(id::text, ',' order by id) from sale";
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /** {@code regent config} on a real cluster. */
 @OnPlayground(fresh = true)
-@Slow
+@Area("administration")
 final class ClusterSettingsIT {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterSettingsIT.class);
 

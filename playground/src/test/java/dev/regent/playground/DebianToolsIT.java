@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Barman, pgBadger and pg_cron, as Debian packages them, keep working across a failover. */
 @OnPlayground(started = false)
-@Slow
+@Area("replication")
 final class DebianToolsIT {
   private static final String SETTINGS =
       """

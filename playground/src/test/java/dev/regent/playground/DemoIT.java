@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.machine.Pause;
 import dev.regent.playground.machine.Signals;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 /** The command {@code regent demo} itself, as its user starts and ends it. */
 @DisabledIfSystemProperty(named = "regent.playground", matches = "false")
 @NeedsPostgres
+@Area("members")
 final class DemoIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 

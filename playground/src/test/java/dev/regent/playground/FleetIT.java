@@ -15,6 +15,7 @@ import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.status.FleetStatus.Line;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,6 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 @DisabledIfSystemProperty(named = "regent.playground", matches = "false")
 @NeedsPostgres
+@Area("members")
 final class FleetIT {
   private static final Logger LOG = LoggerFactory.getLogger(FleetIT.class);
   private static final int CLUSTERS = Integer.getInteger("regent.clusters", 2);

@@ -7,7 +7,7 @@ import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.Pause;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /** Members are added and removed under load, and no other member is restarted. */
 @OnPlayground(shared = true)
 @Order(2) // Other tests cannot reuse the cluster that it leaves.
-@Slow
+@Area("members")
 final class GrowIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Logger LOG = LoggerFactory.getLogger(GrowIT.class);

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.load.Load;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 
 /** The lease is raised and lowered with {@code regent reload} while clients write. */
 @OnPlayground(patient = true)
-@Slow
+@Area("administration")
 final class LeaseReloadIT {
   @Test
   void theLeaseAndItsTimeoutsChangeWithoutARestart(TestCluster trial) throws Exception {

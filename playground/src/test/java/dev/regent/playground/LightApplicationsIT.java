@@ -3,6 +3,7 @@ package dev.regent.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.testing.Area;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The applications that are cheap enough for CI. {@link AllApplicationsIT} has the others. */
 @OnPlayground(shared = true, patient = true)
 @Order(0)
+@Area("pooler")
 final class LightApplicationsIT {
   @Test
   void djangoAndPgDumpSurviveASwitchoverAKillAndAPasswordChange(TestCluster trial)

@@ -7,6 +7,7 @@ import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** S15: the next major version under load, with members that die on the way. */
 @OnPlayground(older = true)
+@Area("upgrade")
 final class MajorUpgradeIT {
   private static final Logger LOG = LoggerFactory.getLogger(MajorUpgradeIT.class);
 

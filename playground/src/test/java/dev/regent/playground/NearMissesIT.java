@@ -7,7 +7,7 @@ import dev.regent.playground.cluster.Status;
 import dev.regent.playground.machine.Pause;
 import dev.regent.playground.machine.Signals;
 import dev.regent.protocol.status.MemberRow;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The doctor explains a failover that a pause of the primary's machine has caused. */
 @OnPlayground
-@Slow
+@Area("failover")
 final class NearMissesIT {
   /** A node measures no pauses in its first 10 s. */
   private static final Duration WARM_UP = Duration.ofSeconds(12);

@@ -6,7 +6,7 @@ import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /** An operator's commands, under load. */
 @OnPlayground(shared = true)
 @Order(1)
-@Slow
+@Area("administration")
 final class OrdersIT {
   private static final Logger LOG = LoggerFactory.getLogger(OrdersIT.class);
 

@@ -6,7 +6,7 @@ import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tasks that a DBA knows from a plain PostgreSQL server, on a cluster under load. */
 @OnPlayground(started = false)
-@Slow
+@Area("replication")
 final class PlainPostgresIT {
   @BeforeEach
   void startWithALongLease(TestCluster trial) throws IOException {

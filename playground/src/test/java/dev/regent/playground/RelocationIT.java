@@ -6,7 +6,7 @@ import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.status.MemberRow;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /** Members move to other disks and to other loopback addresses, as the manual describes. */
 @OnPlayground(started = false)
-@Slow
+@Area("members")
 final class RelocationIT {
   private static final Logger LOG = LoggerFactory.getLogger(RelocationIT.class);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.machine.Pause;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Restores a cluster whose members fail, lose their data, or have changed since the backup. */
 @OnPlayground(started = false, fresh = true)
-@Slow
+@Area("restore")
 final class RestoreFaultsIT {
   private static final String ROWS = "select string_agg(id::text, ',' order by id) from sale";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);

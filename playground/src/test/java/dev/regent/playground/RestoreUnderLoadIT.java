@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * writer's ledger. The chosen times are in the test's log.
  */
 @OnPlayground(started = false, older = true, fresh = true)
-@Slow
+@Area("restore")
 final class RestoreUnderLoadIT {
   @Test
   void restoresAcrossAFailoverARaisedLimitAndAForcedPromotionMatchTheLedger(TestCluster trial)

@@ -9,7 +9,7 @@ import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.FreePorts;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /** Enables backups on a running cluster, and uses the commands before and after a failover. */
 @OnPlayground(started = false, fresh = true)
-@Slow
+@Area("backup")
 final class ScheduledBackupIT {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackupIT.class);
 

@@ -6,6 +6,7 @@ import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
+import dev.regent.testing.Area;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** A member in another site, which takes over as planned, and when the first site is gone. */
 @OnPlayground(shared = true)
 @Order(3) // Other tests cannot reuse the cluster that it leaves.
+@Area("networks")
 final class SiteIT {
   private static final String THERE = "pg-3";
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.status.ProblemCode;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * are stopped. The standby, which has the newer data, is the last member to answer (S16).
  */
 @OnPlayground
-@Slow
+@Area("failover")
 final class SnapshotIT {
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
 

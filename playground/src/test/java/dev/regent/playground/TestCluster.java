@@ -30,7 +30,7 @@ final class TestCluster implements AutoCloseable {
   /** This many additional rows prove that writes continue. */
   private static final int PROOF = RATE / 4;
 
-  /** An older PostgreSQL version to upgrade from, which {@code .ci/run} installs. */
+  /** An older PostgreSQL version to upgrade from, which {@code ./regent test AREA} installs. */
   static final Path OLDER = Path.of("../target/postgresql/17/bin").toAbsolutePath().normalize();
 
   private final Cluster cluster;

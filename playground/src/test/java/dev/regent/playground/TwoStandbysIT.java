@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * embedded PostgreSQL, which has no pg_basebackup.
  */
 @OnPlayground(standbys = 2, embedded = true)
-@Slow
+@Area("members")
 final class TwoStandbysIT {
   @Test
   void primaryKilledOneTakesOverTheOtherFollowsTheOldOneReturns(TestCluster trial) {

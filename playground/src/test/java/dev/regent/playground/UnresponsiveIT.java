@@ -7,6 +7,7 @@ import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.Pause;
 import dev.regent.playground.machine.Signals;
+import dev.regent.testing.Area;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnPlayground(shared = true)
 @Order(1)
+@Area("failover")
 final class UnresponsiveIT {
   private static final String TOO_MANY_CONNECTIONS = "53300";
 

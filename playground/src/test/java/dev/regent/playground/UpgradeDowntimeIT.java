@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.load.Load;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * objects and 10,000 tables.
  */
 @OnPlayground(older = true)
-@Slow
+@Area("upgrade")
 final class UpgradeDowntimeIT {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeDowntimeIT.class);
   private static final int SCALE = Integer.getInteger("regent.scale", 1);

@@ -1,5 +1,6 @@
 package dev.regent.playground;
 
+import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.Operator.Outcome;
@@ -8,7 +9,7 @@ import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.MachineException;
 import dev.regent.playground.machine.Pause;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -27,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * rollback. The cluster must recover in one version, and repeating the command must complete the
  * rest.
  */
-@OnPlayground(older = true)
-@Slow
+@OnPlayground(older = true, fresh = true)
+@Area("upgrade-faults")
 final class UpgradeFaultsIT {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeFaultsIT.class);
   private static final int OLDER = 17;
@@ -84,19 +86,26 @@ final class UpgradeFaultsIT {
   }
 
   @Test
-  void whoeverDiesAtWhicheverStepTheSameCommandGoesOn(TestCluster trial) throws Exception {
-    for (Step step : steps()) {
+  void theSameCommandContinuesAnUpgradeAfterAKillAtAnyStep(TestCluster trial) throws Exception {
+    for (Step step : steps(Step::isOfUpgrade)) {
       for (Victim victim : Victim.values()) {
-        if (step.isOfUpgrade()) {
-          try (Load load = trial.write()) {
-            strike(trial, step, victim, List.of("upgrade", "--to", NEXT));
-            complete(trial, OLDER + 1, "upgrade", "--to", NEXT);
-            trial.nothingLost(load);
-          }
-        } else {
+        try (Load load = trial.write()) {
+          strike(trial, step, victim, List.of("upgrade", "--to", NEXT));
           complete(trial, OLDER + 1, "upgrade", "--to", NEXT);
-          strike(trial, step, victim, List.of("upgrade", "--back", "--accept-data-loss"));
+          trial.nothingLost(load);
         }
+        complete(trial, OLDER, "upgrade", "--back", "--accept-data-loss");
+      }
+    }
+  }
+
+  @Test
+  @Area("rollback-faults")
+  void theSameCommandContinuesARollbackAfterAKillAtAnyStep(TestCluster trial) throws Exception {
+    for (Step step : steps(not(Step::isOfUpgrade))) {
+      for (Victim victim : Victim.values()) {
+        complete(trial, OLDER + 1, "upgrade", "--to", NEXT);
+        strike(trial, step, victim, List.of("upgrade", "--back", "--accept-data-loss"));
         complete(trial, OLDER, "upgrade", "--back", "--accept-data-loss");
       }
     }
@@ -123,8 +132,11 @@ final class UpgradeFaultsIT {
     trial.await("the room is free", now -> !Files.exists(former));
   }
 
-  private static List<Step> steps() {
-    return Arrays.stream(Step.values()).filter(step -> step.name().matches(ONLY)).toList();
+  private static List<Step> steps(Predicate<Step> wanted) {
+    return Arrays.stream(Step.values())
+        .filter(wanted)
+        .filter(step -> step.name().matches(ONLY))
+        .toList();
   }
 
   /** Runs the command, and kills the victim when the step begins. */

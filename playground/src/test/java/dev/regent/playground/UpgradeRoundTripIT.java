@@ -9,7 +9,7 @@ import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.protocol.status.ProblemCode;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,10 +22,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Upgrades an awkward database to PostgreSQL 18 under load, rolls the upgrade back, and upgrades
- * again. Run {@code .ci/extensions.sh} first, which installs pgvector and pg_cron.
+ * again.
  */
 @OnPlayground(started = false)
-@Slow
+@Area("upgrade")
 final class UpgradeRoundTripIT {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeRoundTripIT.class);
   private static final Path VERSIONS =
@@ -55,7 +55,8 @@ final class UpgradeRoundTripIT {
 
   private static void roundTrip(int from) throws Exception {
     assumeTrue(
-        Files.exists(VERSIONS.resolve("18/lib/pg_cron.so")), "SKIPPED: run .ci/extensions.sh");
+        Files.exists(VERSIONS.resolve("18/lib/pg_cron.so")),
+        "SKIPPED: needs pgvector and pg_cron, which ./regent test upgrade installs");
     OnPlayground wanted = UpgradeRoundTripIT.class.getAnnotation(OnPlayground.class);
     TestCluster trial = TestCluster.open(wanted, VERSIONS.resolve(from + "/bin"));
     try {

@@ -10,7 +10,7 @@ import dev.regent.docker.ConfigurationFile;
 import dev.regent.docker.Member;
 import dev.regent.docker.OnContainers;
 import dev.regent.docker.Output;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Order;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 @OnContainers
 @Order(Order.DEFAULT + 2) // It starts with the shared cluster, and destroys it.
-@Slow
+@Area("workload")
 final class SerializabilityIT {
   private static final Logger LOG = LoggerFactory.getLogger(SerializabilityIT.class);
 

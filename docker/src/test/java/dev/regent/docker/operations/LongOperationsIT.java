@@ -3,24 +3,25 @@ package dev.regent.docker.operations;
 import dev.regent.docker.Cluster;
 import dev.regent.docker.OnContainers;
 import dev.regent.docker.Release;
-import dev.regent.testing.Slow;
+import dev.regent.testing.Area;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random sequences of all operations. CONTRIBUTING.md describes the properties. */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs clusters of its own.
-@Slow
+@Area("operations")
 final class LongOperationsIT {
   private static final List<Operation> ALL = List.of(Operation.values());
 
   static Stream<Long> seeds() {
-    return Stream.of(System.getProperty("operations.seeds", "1,2,5").split(",")).map(Long::valueOf);
+    return Stream.of(System.getProperty("operations.seeds", "1").split(",")).map(Long::valueOf);
   }
 
   /** With every fifth seed, the last release creates the cluster. */
@@ -30,9 +31,21 @@ final class LongOperationsIT {
     List<Step> steps =
         new ArrayList<>(
             Step.sequence(seed, Integer.getInteger("operations.steps", ALL.size()), ALL));
-    Optional<Release> release = Optional.of(Release.THIRD).filter(it -> seed % 5 == 0);
+    Optional<Release> release = Optional.of(Release.newest()).filter(it -> seed % 5 == 0);
     release.ifPresent(it -> steps.addFirst(new Step(Operation.UPDATE, 0, false)));
     new Run(cluster, release, "seed-" + seed).verify(steps);
+  }
+
+  @Test
+  @Area("operations-2")
+  void secondSeed(Cluster cluster) {
+    random(2, cluster);
+  }
+
+  @Test
+  @Area("operations-3")
+  void clusterOfTheLastRelease(Cluster cluster) {
+    random(5, cluster);
   }
 
   /** By default, these are sequences that have found a defect. */
@@ -44,6 +57,7 @@ final class LongOperationsIT {
 
   @ParameterizedTest
   @MethodSource("sequences")
+  @Area("workload")
   void replay(String steps, Cluster cluster) {
     Optional<Release> release =
         Optional.ofNullable(System.getProperty("operations.release")).map(Release::valueOf);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsRoot;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -301,6 +302,7 @@ class NftablesFenceIT {
 
   /** S10: reloading the machine's own firewall rules begins with a flush. */
   @Test
+  @Area("networks")
   void noOtherProgramCanFlushTheTable() throws Exception {
     assumeTrue(
         Net.inside("nft", "add table inet probe { flags owner, persist; }"),

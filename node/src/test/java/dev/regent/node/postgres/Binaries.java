@@ -33,7 +33,8 @@ public final class Binaries {
   private static final String PROPERTY = "postgres.binaries";
 
   /**
-   * The directory in which {@code .ci/run} installs conda-forge's packages, one per major version.
+   * The directory in which {@code ./regent test AREA} installs conda-forge's packages, one per
+   * major version.
    */
   private static final Path PACKAGES = Path.of("..", "target", "postgresql");
 
@@ -89,8 +90,7 @@ public final class Binaries {
         return folder;
       }
     }
-    return abort(
-        "SKIPPED: no PostgreSQL %d; .ci/run brings it where there is micromamba".formatted(major));
+    return abort("SKIPPED: no PostgreSQL %d; ./regent test core installs it".formatted(major));
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.core.values.Health;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /** Measures a node's queries on a server with a role and a database for each of many customers. */
 @NeedsPostgres
 @Isolated // It checks deadlines that other tests' load would break.
+@Area("replication")
 class LargeClusterIT {
   private static final Logger LOG = LoggerFactory.getLogger(LargeClusterIT.class);
   private static final int CUSTOMERS = 10_000;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.settings.ImageVariables;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A new cluster that is described by the official image's variables and scripts. */
 @NeedsPostgres
+@Area("adoption")
 class OfficialImageIT {
   private static final String PASSWORD = "it's \"mine\" $HOME";
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.TemporaryServer;
 import dev.regent.protocol.FreePorts;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every difference between a new primary and a plain initdb server must be in the manual. */
 @NeedsPostgres
+@Area("adoption")
 class PlainServerIT {
   private static final Path PAGE = Path.of("..", "docs", "reference", "differences.md");
 

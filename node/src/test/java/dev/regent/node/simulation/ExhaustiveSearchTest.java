@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Searches every interleaving of a small model, breadth first, from several roots. Each journey
  * completes one more level while it has seen fewer than {@code -Dexhaustive.states=…} states.
- * {@code -Dexhaustive.journey=…} runs one journey by its printed name, and {@code -Psoak} searches
- * deeper.
+ * {@code -Dexhaustive.journey=…} runs one journey by its printed name, and the area {@code
+ * simulation} searches deeper.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Exhaustive

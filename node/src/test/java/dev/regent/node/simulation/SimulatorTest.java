@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tests the decision and the voter under faults that are drawn from seeds. {@code
- * -Dsimulation.seed=…} replays one seed, and {@code -Psoak} runs many more.
+ * -Dsimulation.seed=…} replays one seed, and the area {@code simulation} runs many more.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class SimulatorTest {

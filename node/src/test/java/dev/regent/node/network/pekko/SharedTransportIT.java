@@ -12,6 +12,7 @@ import dev.regent.node.network.tls.TestCertificates;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberBuilder;
 import dev.regent.protocol.values.MemberList;
+import dev.regent.testing.Area;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.OutputStream;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import scala.Option;
 
 /** An arbiter with the shared transport, and a member with Pekko's own. */
+@Area("members")
 class SharedTransportIT extends ControlSystems {
   /** Serializes strings in the same way as members' messages. */
   private static final Config WORDS =

@@ -10,6 +10,7 @@ import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An existing standby becomes a member's copy, if it fits the primary's history. */
 @NeedsPostgres
+@Area("adoption")
 class AdoptedStandbyIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration LOOK = Duration.ofMillis(10);

@@ -7,6 +7,7 @@ import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.inspection.AdoptionMark;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what {@code regent adopt} reports, and what a node leaves unchanged. */
 @NeedsPostgres
+@Area("adoption")
 class AdoptionRequestIT {
   @TempDir Path folder;
 

@@ -9,6 +9,7 @@ import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Adopts data directories that images, distributions and other tools have created. */
 @NeedsPostgres
+@Area("adoption")
 class OriginsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -8,6 +8,7 @@ import dev.regent.node.postgres.config.Conninfo;
 import dev.regent.node.postgres.config.Secrets;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,12 +32,9 @@ import org.slf4j.LoggerFactory;
  * Compares the time of a clone with plain {@code pg_basebackup}, and measures its effect on
  * clients. Run it with {@code -Dregent.gigabytes=10} on an idle machine.
  */
-@EnabledIfSystemProperty(
-    named = "regent.gigabytes",
-    matches = "\\d+",
-    disabledReason = "a benchmark; run ./regent test CopySpeedIT -Dregent.gigabytes=10")
 @NeedsPostgres
 @Timeout(value = 1, unit = TimeUnit.DAYS)
+@Area("speed")
 class CopySpeedIT {
   private static final Logger LOG = LoggerFactory.getLogger(CopySpeedIT.class);
   private static final int GIGABYTES = Integer.getInteger("regent.gigabytes", 1);

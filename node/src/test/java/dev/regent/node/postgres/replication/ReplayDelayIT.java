@@ -12,6 +12,7 @@ import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a standby in another site that replays WAL with a delay of one hour. */
 @NeedsPostgres
+@Area("replication")
 class ReplayDelayIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(50);

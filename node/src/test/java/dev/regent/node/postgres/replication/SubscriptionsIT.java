@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** A primary that subscribes to another server. */
 @NeedsPostgres
+@Area("replication")
 class SubscriptionsIT {
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionsIT.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -19,8 +19,8 @@ import dev.regent.node.postgres.config.ArchiveCommand;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
-import dev.regent.testing.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -39,11 +39,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up to an arbiter and to an S3-compatible store, both on the loopback interface. */
 @NeedsPostgres
-@Slow
+@Area("backup")
 class RemoteRepositoryIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-  private static final String WEED = System.getProperty("regent.weed", "weed");
+  private static final String WEED = "weed";
 
   @TempDir Path folder;
 
@@ -84,7 +84,7 @@ class RemoteRepositoryIT {
   void anS3CompatibleStoreHoldsTheRepository() throws Exception {
     assumeTrue(
         ArchiveCommand.missingProgram(WEED).isEmpty(),
-        "SKIPPED: SeaweedFS is not installed; get it from conda-forge, and set -Dregent.weed=PATH");
+        "SKIPPED: needs SeaweedFS, which ./regent test backup installs");
     TestCertificates certificates = new TestCertificates(folder.resolve("certificates"));
     certificates.issue(new MemberId("store"), "127.0.0.1", Instant.now());
     Path tls = certificates.folder(new MemberId("store"));

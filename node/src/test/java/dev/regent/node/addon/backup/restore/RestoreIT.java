@@ -13,8 +13,8 @@ import dev.regent.node.addon.backup.repository.RestorePlan;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
-import dev.regent.testing.Slow;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -30,10 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restores with the real pgBackRest and PostgreSQL. */
 @NeedsPostgres
+@Area("backup")
 class RestoreIT {
   @TempDir Path folder;
 
   @Test
+  @Area(Area.CORE)
   void restoresExactlyTheRowsOfATimeAcrossAFailoverAndARaisedLimit() throws Exception {
     String raised =
         "backup.repository = \"%s\", postgres.settings.max_connections = 200"
@@ -103,7 +105,6 @@ class RestoreIT {
     }
   }
 
-  @Slow
   @Test
   void aKeptCopyRestartsWithoutTheRepositoryAndIsReadOnlyUntilItIsRemoved() throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
@@ -133,7 +134,6 @@ class RestoreIT {
     }
   }
 
-  @Slow
   @Test
   void verificationFindsADamagedTableAndADamagedRepository() throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
@@ -159,7 +159,6 @@ class RestoreIT {
     }
   }
 
-  @Slow
   @Test
   void theNewTimelineHasTheRequestedNumberAndDescendsFromTheTargetsTimeline() throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {

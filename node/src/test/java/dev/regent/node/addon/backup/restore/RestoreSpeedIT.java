@@ -8,6 +8,7 @@ import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.process.Commands;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,19 +18,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares a restore with the same restore by hand, on an otherwise idle machine. Both replay 5 %
  * of the database's size as WAL, and end with a promoted copy that is shut down.
  */
-@EnabledIfSystemProperty(
-    named = "regent.gigabytes",
-    matches = "\\d+",
-    disabledReason = "a benchmark; run ./regent test RestoreSpeedIT -Dregent.gigabytes=10")
 @NeedsPostgres
 @Timeout(value = 1, unit = TimeUnit.DAYS)
+@Area("speed")
 class RestoreSpeedIT {
   private static final int GIGABYTES = Integer.getInteger("regent.gigabytes", 1);
   private static final int ROWS = GIGABYTES * 910_000;

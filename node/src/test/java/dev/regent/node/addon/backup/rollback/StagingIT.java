@@ -13,6 +13,7 @@ import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restores a backup as a new database system, and switches a member to it and back. */
 @NeedsPostgres
+@Area("backup")
 class StagingIT {
   private static final String ROWS =
       "select string_agg(id::text, ',' order by id) from public.sale";

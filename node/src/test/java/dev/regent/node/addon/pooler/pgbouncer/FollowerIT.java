@@ -10,6 +10,7 @@ import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.File;
 import java.io.IOException;
@@ -48,6 +49,7 @@ import org.postgresql.PGConnection;
 /** A real PgBouncer in front of a real PostgreSQL. Only the members' health checks are faked. */
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @NeedsPostgres
+@Area("pooler")
 class FollowerIT {
   private static final String PASSWORD = "app:it's \\secret";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

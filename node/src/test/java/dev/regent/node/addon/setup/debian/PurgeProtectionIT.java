@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.node.addon.setup.FakeMachine;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * cluster has a version that no machine has installed.
  */
 @NeedsPostgres
+@Area("adoption")
 class PurgeProtectionIT {
   private static final String DROP = "/usr/bin/pg_dropcluster";
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The first, rough pass of collecting statistics after a major upgrade. */
 @NeedsPostgres
+@Area("upgrade")
 class StatisticsIT {
   @TempDir Path folder;
 

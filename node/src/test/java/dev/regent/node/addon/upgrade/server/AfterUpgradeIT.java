@@ -7,8 +7,8 @@ import dev.regent.node.addon.upgrade.after.RemainingWork;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
-import dev.regent.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The statistics that a primary collects after a major upgrade. */
 @NeedsPostgres
+@Area("upgrade")
 class AfterUpgradeIT {
   @TempDir Path folder;
 
@@ -88,7 +89,6 @@ class AfterUpgradeIT {
 
   /** Regent's sessions disable event triggers from version 17 on, so this test uses 16. */
   @Test
-  @Slow
   void anExtensionUpdateMayTakeLongerThanTheSessionsTimeout() throws Exception {
     try (TestMember one = TestMember.ofVersion(16, "one", folder).asFirstPrimary();
         Session session = one.superuser()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Processes;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pg_upgrade} starts its servers with {@code pg_ctl}, so they are not its descendants. */
 @NeedsPostgres
+@Area("upgrade")
 class CancelledUpgradeIT {
   @TempDir Path folder;
 

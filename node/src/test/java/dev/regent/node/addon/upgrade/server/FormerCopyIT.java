@@ -14,6 +14,7 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Upgrade;
 import dev.regent.protocol.values.Voters;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whether a member could take over after {@code regent upgrade --back}. */
 @NeedsPostgres
+@Area("upgrade")
 class FormerCopyIT {
   @TempDir Path folder;
 

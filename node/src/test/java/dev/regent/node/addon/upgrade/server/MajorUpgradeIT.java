@@ -12,6 +12,7 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests S15 on real servers of two major versions. */
 @NeedsPostgres
+@Area("upgrade")
 class MajorUpgradeIT {
   private static final int OLD = 17;
   private static final int NEXT = 18;
@@ -58,6 +60,7 @@ class MajorUpgradeIT {
   }
 
   @Test
+  @Area(Area.CORE)
   void anUpgradedPrimaryServesItsStandbyClonesItAndCanGoBack() throws Exception {
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
       one.app("create table t as select n, md5(n::text) as text from generate_series(1, 1000) n");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades a cluster that has a logical replication slot. */
 @NeedsPostgres
+@Area("upgrade")
 class PublisherUpgradeIT {
   private static final String CONSUME =
       "select pg_replication_slot_advance('cdc', pg_current_wal_flush_lsn())";

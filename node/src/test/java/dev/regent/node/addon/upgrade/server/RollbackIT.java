@@ -11,6 +11,7 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The copy that a standby keeps for {@code regent upgrade --back}. */
 @NeedsPostgres
+@Area("upgrade")
 class RollbackIT {
   private static final String REPLICATION =
       """

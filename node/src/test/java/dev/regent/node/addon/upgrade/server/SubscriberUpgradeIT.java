@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * pg_upgrade} migrates neither.
  */
 @NeedsPostgres
+@Area("upgrade")
 class SubscriberUpgradeIT {
   private static final String ROWS = "select string_agg(n::text, ',' order by n) from public.";
   private static final String TABLES =

@@ -15,6 +15,7 @@ import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the upgrade check on a real database, with the next major version installed. */
 @NeedsPostgres
+@Area("upgrade")
 class UpgradeCheckIT {
   private static final int OLD = 17;
   private static final int NEXT = 18;

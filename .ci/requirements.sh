@@ -1,0 +1,126 @@
+# Sourced by .ci/run and ./regent test, in the top directory. Each function require_NAME installs one requirement of the tests
+# unless it is present, or names what is missing. Programs that need not be installed system-wide go to target/.
+# shellcheck shell=bash
+# shellcheck source=.ci/debian.sh
+source .ci/debian.sh
+
+require() { # require NAME…
+  local name
+  for name; do
+    "require_$name" || return
+  done
+}
+
+missing() { # missing REQUIREMENT
+  echo "regent: these tests need $1." >&2
+  return 3
+}
+
+can_install() { [ "$(id -u)" -eq 0 ] && command -v apt-get >/dev/null; }
+
+debian_packages() { # debian_packages PACKAGE…
+  if dpkg --status "$@" >/dev/null 2>&1; then
+    return
+  fi
+  can_install || missing "Debian's packages $*: install them, or run this command as root" || return
+  install_packages "$@"
+}
+
+conda_packages() { # conda_packages FOLDER PACKAGE=VERSION…
+  ! compgen -G "$1/conda-meta/${2%=*}-*.json" >/dev/null || return 0
+  command -v micromamba >/dev/null || missing "${*:2} from conda-forge: install micromamba" || return
+  micromamba create -yq -p "$PWD/$1" --override-channels -c conda-forge "${@:2}"
+}
+
+# Unpacks a program of Debian 13 with its own C library, so that it also runs on Debian 12.
+trixie_program() { # trixie_program WRAPPER PACKAGE…
+  local root=$PWD/target/tools/$2 loader
+  [ ! -x "$1" ] || return 0
+  unpack_trixie "$root" "${@:2}" libc6 || return
+  loader=$(echo "$root"/usr/lib/*-linux-gnu/ld-linux*.so.*)
+  mkdir -p "${1%/*}"
+  printf '#!/bin/sh\nexec "%s" --library-path "%s" "%s" "$@"\n' "$loader" "${loader%/*}" "$root/usr/sbin/${1##*/}" >"$1"
+  chmod +x "$1"
+}
+
+require_docker() {
+  if ! { docker info && docker compose version && docker image inspect debian:trixie-slim; } >/dev/null 2>&1; then
+    if [ -x ../shared/bin/docker-engine ]; then
+      ../shared/bin/docker-engine || return
+    elif can_install; then
+      .ci/engine || return
+    else
+      { docker compose version && docker pull debian:trixie-slim; } >/dev/null 2>&1 ||
+        missing "a running Docker engine with Compose, and the image debian:trixie-slim" || return
+    fi
+  fi
+  # The image's build must trust the same additional certificate authorities as this machine.
+  local files=(/usr/local/share/ca-certificates/*.crt)
+  if [ -z "${EXTRA_CA:-}" ] && [ -s "${files[0]}" ]; then
+    export EXTRA_CA=$PWD/target/extra-ca.crt
+    mkdir -p target
+    awk 1 "${files[@]}" >"$EXTRA_CA" # Unlike cat, awk adds a missing final newline.
+  fi
+}
+
+require_bookworm() {
+  docker image inspect debian:bookworm-slim >/dev/null 2>&1 && return
+  if can_install; then .ci/engine bookworm; else docker pull debian:bookworm-slim; fi
+}
+
+# The machine's own PostgreSQL is the default, and some tests ask for a specific major version.
+require_postgres() {
+  local version
+  compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || debian_packages postgresql || return
+  for version in 15 16 17 18; do
+    conda_packages target/postgresql/$version postgresql=$version || return
+  done
+}
+
+# The pooler's tests need the image's PgBouncer.
+require_pgbouncer() {
+  trixie_program target/tools/bin/pgbouncer pgbouncer libssl3t64 libevent-2.1-7t64 libcares2 libsystemd0 libcap2 libzstd1 zlib1g
+}
+
+# The backup tests need the image's pgBackRest, because Debian 12's supports no PostgreSQL after 15. It runs on both releases.
+require_pgbackrest() {
+  local root=$PWD/target/tools/pgbackrest program=target/tools/bin/pgbackrest
+  if ! [ -x $program ]; then
+    unpack_trixie "$root" pgbackrest || return
+    install -D "$root/usr/bin/pgbackrest" $program
+  fi
+  $program version >/dev/null 2>&1 || debian_packages libpq5 libssh2-1 libxml2
+}
+
+# Only the areas that ask for the image's nft get it, so that the other tests still cover the machine's own version.
+require_nft() {
+  trixie_program target/tools/nft/nft nftables libnftables1 libnftnl11 libmnl0 libxtables12 libjansson4 libgmp10 libedit2 \
+    libtinfo6 libbsd0 libmd0 && PATH=$PWD/target/tools/nft:$PATH
+}
+
+require_seaweedfs() {
+  conda_packages target/tools/seaweedfs seaweedfs=4.18 && PATH=$PWD/target/tools/seaweedfs/bin:$PATH
+}
+
+require_applications() { playground/src/test/applications/install all; }
+
+require_debian_tools() {
+  local newest
+  newest=$(find /usr/lib/postgresql -mindepth 1 -maxdepth 1 -printf '%f\n' | sort -n | tail -n 1)
+  debian_packages barman pgbadger "postgresql-$newest-cron"
+}
+
+# conda-forge has no pg_cron, so this builds it from the source of Debian 14, whose version supports PostgreSQL 18.
+require_extensions() {
+  local version folder
+  for version in 15 17 18; do
+    folder=target/postgresql-extensions/$version
+    [ ! -e $folder/lib/pg_cron.so ] || continue
+    { command -v make && command -v cc; } >/dev/null || debian_packages make gcc libc6-dev || return
+    conda_packages $folder postgresql=$version pgvector && unpack_source "$PWD/$folder/pg_cron" forky pg-cron || return
+    # conda-forge's headers expect this file, which current C libraries have merged into locale.h.
+    echo '#include <locale.h>' >$folder/pg_cron/include/xlocale.h
+    make --silent -C $folder/pg_cron install PG_CONFIG="$PWD/$folder/bin/pg_config" CC=cc \
+      CFLAGS="-fPIC -fwrapv -fno-strict-aliasing" with_llvm=no || return
+  done
+}
