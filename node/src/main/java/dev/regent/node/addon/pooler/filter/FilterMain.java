@@ -113,8 +113,10 @@ public final class FilterMain {
       OutputStream toServer = server.stream().getOutputStream();
       int length = Integer.BYTES + startup.length;
       toServer.write(ByteBuffer.allocate(length).putInt(length).put(startup).array());
+      SessionDialect session = new SessionDialect();
       MessageRelay responses =
-          new MessageRelay(server.stream().getInputStream(), Channels.newOutputStream(pooler));
+          new MessageRelay(
+              server.stream().getInputStream(), Channels.newOutputStream(pooler), session);
       Thread.ofPlatform().daemon().start(() -> runThenClose(responses::copyResponses, pooler));
       boolean hasOwnSession =
           REPLICATION.matcher(new String(startup, ISO_8859_1)).matches()
@@ -122,7 +124,8 @@ public final class FilterMain {
       runThenClose(
           hasOwnSession
               ? () -> requests.transferTo(toServer)
-              : () -> new MessageRelay(requests, toServer).copyRequests(settings.allowed()),
+              : () ->
+                  new MessageRelay(requests, toServer, session).copyRequests(settings.allowed()),
           server);
     }
   }

@@ -10,18 +10,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * Copies the protocol messages of one direction of a connection.
- *
- * <p>A rejected statement is replaced with a string constant, which is a syntax error. PostgreSQL
- * therefore executes nothing of that message, aborts the transaction and answers in the right
- * order, even in a pipeline. The relay for the opposite direction then replaces the syntax error
- * with an error that explains the rejection.
+ * Copies the protocol messages of one direction of a connection. It checks each statement, and
+ * reports both directions to the connection's {@link SessionDialect}.
  */
 final class MessageRelay {
   private static final int BUFFER_SIZE = 16 * 1024;
@@ -32,15 +28,13 @@ final class MessageRelay {
    */
   static final int MAX_REPLACEABLE = 256 * 1024;
 
-  private static final String MARKER = "regent pooler rejected: ";
-  private static final Pattern MARKED =
-      Pattern.compile("\0C42601\0.*'" + MARKER + "([\\w. ()]+)'", Pattern.DOTALL);
-
+  private final SessionDialect session;
   private final DataInputStream in;
   private final DataOutputStream out;
   private final byte[] buffer = new byte[BUFFER_SIZE];
 
-  MessageRelay(InputStream from, OutputStream to) {
+  MessageRelay(InputStream from, OutputStream to, SessionDialect session) {
+    this.session = session;
     out = new DataOutputStream(new BufferedOutputStream(to, BUFFER_SIZE));
     in = new DataInputStream(new BufferedInputStream(new Flushing(from, out), BUFFER_SIZE));
   }
@@ -81,7 +75,7 @@ final class MessageRelay {
     RejectedException(String statement) {
       super(
           "closing a client connection, because %s needs a session: connect that application through regent proxy"
-              .formatted(statement));
+              .formatted(Rejections.printable(statement)));
     }
   }
 
@@ -90,8 +84,11 @@ final class MessageRelay {
     for (int type = in.read(); type >= 0; type = in.read()) {
       int length = readLength();
       if (type == 'Q' || type == 'P') {
-        new Statement(type, length).forward(allowed);
+        List<Dialect> dialects = session.possible();
+        session.requested(type);
+        new Statement(type, length).forward(dialects, allowed);
       } else {
+        session.requested(type);
         copy(type, length);
       }
     }
@@ -101,38 +98,19 @@ final class MessageRelay {
   void copyResponses() throws IOException {
     for (int type = in.read(); type >= 0; type = in.read()) {
       int length = readLength();
-      if (type == 'E' && length <= BUFFER_SIZE) {
-        String fields = new String(read(length), ISO_8859_1);
-        Matcher marked = MARKED.matcher(fields);
-        write(type, marked.find() ? rejection(marked.group(1)) : fields);
-      } else {
+      if (length > BUFFER_SIZE || (type != 'E' && type != 'S' && type != 'Z')) {
         copy(type, length);
+        continue;
       }
+      String content = new String(read(length), ISO_8859_1);
+      if (type == 'Z') {
+        session.ready(!content.equals("I"));
+      } else if (type == 'S') {
+        String[] fields = (content + '\0').split("\0", -1);
+        session.report(fields[0], fields[1]);
+      }
+      write(type, type == 'E' ? Rejections.explain(content) : content);
     }
-  }
-
-  /** The fields of an ErrorResponse with the SQLSTATE feature_not_supported. */
-  private static String rejection(String statement) {
-    return "SERROR\0VERROR\0C0A000\0M"
-        + statement
-        + " needs a session, but regent pooler resets the session after every transaction\0"
-        + "H"
-        + hint(statement)
-        + "\0\0";
-  }
-
-  private static String hint(String statement) {
-    String alternative;
-    if (statement.startsWith("pg_")) {
-      alternative = statement.replace("advisory_", "advisory_xact_");
-    } else if (statement.equals("SET SESSION CHARACTERISTICS")) {
-      alternative = "SET TRANSACTION";
-    } else if (statement.startsWith("SET")) {
-      alternative = "SET LOCAL";
-    } else {
-      return "Connect through regent proxy.";
-    }
-    return "Use %s in a transaction, or connect through regent proxy.".formatted(alternative);
   }
 
   /** Reads the length of a message's content. */
@@ -181,13 +159,14 @@ final class MessageRelay {
    * next chunk. The last chunk is sent only after the check has passed, so PostgreSQL cannot
    * execute an unchecked message.
    */
-  private final class Statement implements SqlTokens.Source {
+  private final class Statement implements SqlCharacters.Source {
     private final int type;
     private final int length;
     private byte[] chunk;
     private int position;
     private int unread;
     private boolean isHeaderSent;
+    private boolean hasBackslash;
 
     Statement(int type, int length) throws IOException {
       this.type = type;
@@ -196,30 +175,50 @@ final class MessageRelay {
       unread = length - chunk.length;
     }
 
-    void forward(Set<String> allowed) throws IOException {
+    void forward(List<Dialect> dialects, Set<String> allowed) throws IOException {
       while (type == 'P' && next() != 0) {
         // A Parse message begins with the name of the prepared statement.
       }
-      int start = position;
-      Optional<String> found =
-          SessionStatements.findIn(this, allowed).map(it -> it.replaceAll("[^\\w. ()]", "_"));
-      if (found.isEmpty()) {
-        sendChunk();
-        copyContent(unread);
-      } else if (length > MAX_REPLACEABLE) {
-        throw new RejectedException(found.get());
-      } else {
-        String content = new String(chunk, ISO_8859_1);
-        int end = content.indexOf('\0', start);
-        write(
-            type,
-            "%s'%s%s'%s"
-                .formatted(
-                    content.substring(0, start),
-                    MARKER,
-                    found.get(),
-                    end < 0 ? "" : content.substring(end)));
+      if (length > MAX_REPLACEABLE) {
+        forwardLong(dialects, allowed);
+        return;
       }
+      int start = position;
+      List<Verdict> verdicts = new ArrayList<>();
+      for (Dialect dialect : dialects) {
+        position = start;
+        verdicts.add(SessionStatements.check(new SqlTokens(this, dialect), allowed, session));
+      }
+      Verdict verdict = Verdict.combine(verdicts);
+      if (verdict.rejectedOrUndecided().isEmpty()) {
+        sendChunk();
+        return;
+      }
+      String content = new String(chunk, ISO_8859_1);
+      int end = (content + '\0').indexOf('\0', start);
+      write(
+          type,
+          content.substring(0, start)
+              + Rejections.apply(verdict, content.substring(start, end))
+              + content.substring(end));
+    }
+
+    /**
+     * A long statement can be read only once. That is enough unless it has a backslash, because the
+     * dialects agree on where other strings end.
+     */
+    private void forwardLong(List<Dialect> dialects, Set<String> allowed) throws IOException {
+      Optional<String> rejected =
+          SessionStatements.check(new SqlTokens(this, dialects.getFirst()), allowed, session)
+              .rejectedOrUndecided();
+      if (dialects.size() > 1 && hasBackslash) {
+        throw new RejectedException(
+            "a long statement in a pipeline after SET client_encoding or standard_conforming_strings");
+      } else if (rejected.isPresent()) {
+        throw new RejectedException(rejected.get());
+      }
+      sendChunk();
+      copyContent(unread);
     }
 
     @Override
@@ -233,6 +232,7 @@ final class MessageRelay {
         unread -= chunk.length;
         position = 0;
       }
+      hasBackslash |= chunk[position] == '\\';
       return Byte.toUnsignedInt(chunk[position++]);
     }
 

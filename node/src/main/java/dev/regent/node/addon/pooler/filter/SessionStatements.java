@@ -1,9 +1,14 @@
 package dev.regent.node.addon.pooler.filter;
 
 import dev.regent.node.addon.pooler.filter.SqlTokens.Kind;
+import dev.regent.node.addon.pooler.filter.SqlTokens.Token;
+import dev.regent.node.addon.pooler.filter.Verdict.Condition;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -21,11 +26,29 @@ final class SessionStatements {
           "pg_try_advisory_lock",
           "pg_try_advisory_lock_shared");
 
-  private static final Set<String> FALSE = Set.of("false", "f", "off", "no", "n", "0");
+  /** After these keywords, a name with parentheses is a table, an alias or a signature. */
+  private static final Set<String> NOT_BEFORE_CALL =
+      Set.of(
+          "into",
+          "table",
+          "exists",
+          "references",
+          "copy",
+          "analyze",
+          "as",
+          "with",
+          "recursive",
+          "function");
 
-  /** These forms of SET last only until the end of the transaction. */
-  private static final Set<String> TRANSACTION_FORMS =
-      Set.of("local", "transaction", "constraints");
+  /** These statements name functions, but call none. */
+  private static final Set<String> WITHOUT_CALLS = Set.of("grant", "revoke", "comment", "drop");
+
+  /** Creating or altering these objects stores their expressions without evaluating them. */
+  private static final Set<String> DEFINITIONS =
+      Set.of("function", "procedure", "routine", "view", "rule", "policy", "trigger", "index");
+
+  private static final Set<String> CREATE_OPTIONS =
+      Set.of("or", "replace", "temp", "temporary", "recursive", "constraint", "unique");
 
   /**
    * These forms of {@code SET SESSION CHARACTERISTICS} are allowed. They only repeat PostgreSQL's
@@ -36,142 +59,245 @@ final class SessionStatements {
 
   private static final int MAX_TEXT_LENGTH = 100;
 
-  /**
-   * Limits the memory that checking a statement can use. PostgreSQL rejects far deeper nesting
-   * anyway.
-   */
-  private static final int MAX_NESTED_CALLS = 100;
+  /** Limits the memory that checking a message can use. Further calls are rejected. */
+  private static final int MAX_CALLS = 10_000;
 
   private final SqlTokens tokens;
   private final Set<String> allowed;
-  private final Deque<SetConfig> calls = new ArrayDeque<>();
+  private final SessionDialect session;
+  private final Deque<SetConfigCall> calls = new ArrayDeque<>();
+  private final List<Condition> conditions = new ArrayList<>();
+  private Optional<String> rejected = Optional.empty();
+  private Token token;
+  private Token previous;
+
+  /** The number of open brackets. */
   private int depth;
 
-  /** A call of {@code set_config} whose arguments are being read. */
-  private static final class SetConfig {
-    final int depth;
-    final String parameter;
-    int commas;
-
-    SetConfig(int depth, String parameter) {
-      this.depth = depth;
-      this.parameter = parameter;
-    }
-  }
-
-  private SessionStatements(SqlTokens tokens, Set<String> allowed) {
+  private SessionStatements(SqlTokens tokens, Set<String> allowed, SessionDialect session)
+      throws IOException {
     this.tokens = tokens;
     this.allowed = allowed;
+    this.session = session;
+    token = tokens.next();
+    previous = token;
   }
 
   /**
-   * Describes the first statement that changes such session state, for example as {@code SET
-   * search_path}.
+   * Checks all statements of a message, and tells the session which settings they may change.
    *
    * @param allowed the parameters that may be set, in lower case
    */
-  static Optional<String> findIn(SqlTokens.Source sql, Set<String> allowed) throws IOException {
-    return new SessionStatements(new SqlTokens(sql), allowed).find();
+  static Verdict check(SqlTokens tokens, Set<String> allowed, SessionDialect session)
+      throws IOException {
+    SessionStatements statements = new SessionStatements(tokens, allowed, session);
+    do {
+      statements.readStatement();
+    } while (statements.accept(";"));
+    return new Verdict(statements.rejected, statements.conditions, tokens.isUnterminated());
   }
 
-  private Optional<String> find() throws IOException {
-    Optional<String> found = readStatementStart();
-    while (found.isEmpty() && tokens.kind() != Kind.END) {
-      found = tokens.accept(";") ? readStatementStart() : readExpressionToken();
+  private void readStatement() throws IOException {
+    boolean isDdl = accept("create") || accept("alter");
+    while (isDdl && CREATE_OPTIONS.contains(token.keyword())) {
+      advance();
     }
-    return found;
+    if ((isDdl ? DEFINITIONS : WITHOUT_CALLS).contains(token.keyword())) {
+      skipDefinition();
+    } else if (accept("listen")) {
+      reject("LISTEN");
+    } else if (accept("set")) {
+      readSet();
+    } else if (accept("reset") || accept("discard")) {
+      session.mayReset();
+    }
+    while (!isAtStatementEnd()) {
+      if (token.isName()) {
+        readReference();
+      } else {
+        readSymbol(isDdl);
+      }
+    }
   }
 
-  private Optional<String> readStatementStart() throws IOException {
-    if (tokens.accept("listen")) {
-      return Optional.of("LISTEN");
+  /** Each statement of a {@code BEGIN ATOMIC} body ends with a semicolon, and END follows them. */
+  private void skipDefinition() throws IOException {
+    boolean isRoutine = token.is("function") || token.is("procedure");
+    while (!isAtStatementEnd()) {
+      advance();
+      if (isRoutine && depth == 0 && previous.is("begin") && accept("atomic")) {
+        while (token.kind() != Kind.END && !accept("end")) {
+          while (!isAtStatementEnd()) {
+            advance();
+          }
+          advance();
+        }
+      }
     }
-    return tokens.accept("set") ? readSet() : Optional.empty();
   }
 
-  private Optional<String> readSet() throws IOException {
-    String name = readName();
-    if (name.equals("session")) {
-      name = readName();
+  private void readSet() throws IOException {
+    String name = readParameter();
+    boolean isLocal = isKeyword(name, "local");
+    if (isLocal || isKeyword(name, "session")) {
+      name = readParameter();
     }
-    if (name.isEmpty() || TRANSACTION_FORMS.contains(name)) {
-      return Optional.empty();
+    if (isKeyword(name, "session")) {
+      name = readParameter();
     }
-    if (name.equals("characteristics")) {
-      return DEFAULT_CHARACTERISTICS.contains(readRest())
-          ? Optional.empty()
-          : Optional.of("SET SESSION CHARACTERISTICS");
+    if (name.isEmpty() || isKeyword(name, "transaction") || isKeyword(name, "constraints")) {
+      return;
+    }
+    if (isKeyword(name, "characteristics")) {
+      if (!isLocal && !DEFAULT_CHARACTERISTICS.contains(readRest())) {
+        reject("SET SESSION CHARACTERISTICS");
+      }
+      return;
     }
     String parameter =
         switch (name) {
           case "time" -> "timezone";
           case "names" -> "client_encoding";
           case "schema" -> "search_path";
+          case "xml" -> "xmloption";
           case "authorization" -> "session_authorization";
           default -> name;
         };
-    if (tokens.is("to") || tokens.is("=")) {
-      tokens.advance();
+    if (token.is("to") || token.is("=")) {
+      advance();
     }
-    boolean resets = tokens.is("default") || (parameter.equals("role") && tokens.is("none"));
-    return resets || allowed.contains(parameter)
-        ? Optional.empty()
-        : Optional.of("SET " + parameter);
+    if (token.is("default") || isAtStatementEnd()) {
+      session.mayReset();
+      return;
+    }
+    session.maySet(parameter, token.value());
+    boolean resetsRole = parameter.equals("role") && token.text().equals("none");
+    if (!isLocal && !resetsRole && !allowed.contains(parameter)) {
+      reject("SET " + parameter);
+    }
   }
 
-  /** Reads a name such as {@code work_mem} or {@code app.tenant}. */
-  private String readName() throws IOException {
+  /** Whether the name that has just been read is this keyword, and not a quoted identifier. */
+  private boolean isKeyword(String name, String keyword) {
+    return name.equals(keyword) && previous.is(keyword);
+  }
+
+  /** Reads a name such as {@code work_mem} or {@code app.tenant}, whose case does not matter. */
+  private String readParameter() throws IOException {
     StringBuilder name = new StringBuilder();
-    while (tokens.kind() == Kind.WORD && name.length() < MAX_TEXT_LENGTH) {
-      name.append(tokens.text());
-      tokens.advance();
-      if (!tokens.accept(".")) {
+    while (token.isName() && name.length() < MAX_TEXT_LENGTH) {
+      name.append(advance().text());
+      if (!accept(".")) {
         break;
       }
       name.append('.');
     }
-    return name.toString();
+    return name.toString().toLowerCase(Locale.ROOT);
   }
 
   /** Reads the rest of a short statement. */
   private String readRest() throws IOException {
     StringBuilder words = new StringBuilder();
-    while (tokens.kind() != Kind.END && !tokens.is(";") && words.length() < MAX_TEXT_LENGTH) {
-      words.append(' ').append(tokens.text());
-      tokens.advance();
+    while (!isAtStatementEnd() && words.length() < MAX_TEXT_LENGTH) {
+      words.append(' ').append(advance().text());
     }
     return words.toString().strip();
   }
 
-  private Optional<String> readExpressionToken() throws IOException {
-    if (tokens.kind() == Kind.WORD) {
-      String word = tokens.text();
-      tokens.advance();
-      if (LOCKS.contains(word) && tokens.is("(")) {
-        return Optional.of(word + "()");
-      }
-      if (word.equals("set_config") && calls.size() < MAX_NESTED_CALLS && tokens.accept("(")) {
-        calls.push(new SetConfig(++depth, tokens.kind() == Kind.STRING ? tokens.text() : ""));
-      }
-      return Optional.empty();
+  /** Reads a name that may have a schema, and checks it if it is a built-in function or view. */
+  private void readReference() throws IOException {
+    Token before = previous;
+    if (before.is("update")) {
+      accept("only");
     }
-    SetConfig call = calls.peek();
-    boolean isInCall = call != null && call.depth == depth;
-    if (call != null && isInCall && tokens.accept(",")) {
-      boolean isForSession = ++call.commas == 2 && FALSE.contains(tokens.text());
-      return isForSession && !allowed.contains(call.parameter)
-          ? Optional.of(("SET " + call.parameter).strip() + " by set_config()")
-          : Optional.empty();
+    if (!token.isName()) {
+      return;
     }
-    if (tokens.is("(") || tokens.is("[")) {
+    String schema = "pg_catalog";
+    String name = advance().text();
+    while (accept(".") && token.isName()) {
+      schema = name;
+      name = advance().text();
+    }
+    if (!schema.equals("pg_catalog")) {
+      return;
+    }
+    boolean isCall = token.is("(") && !NOT_BEFORE_CALL.contains(before.keyword());
+    if (LOCKS.contains(name) && (isCall || before.is("."))) { // (1::bigint).f means f(1::bigint).
+      reject(name + "()");
+    } else if (name.equals("pg_settings") && before.is("update")) {
+      reject("SET by UPDATE pg_settings");
+    } else if (name.equals("set_config") && isCall) {
+      advance();
+      if (calls.size() + conditions.size() < MAX_CALLS) {
+        calls.push(new SetConfigCall(depth));
+      } else {
+        reject("SET by set_config()");
+      }
+    }
+  }
+
+  private void readSymbol(boolean isDdl) throws IOException {
+    SetConfigCall call = calls.peek();
+    if (call == null || call.depth != depth || !(token.is(",") || token.is(")"))) {
+      advance();
+      return;
+    }
+    calls.pop(); // The token is not part of an argument.
+    Token end = advance();
+    call.endArgument(end);
+    if (end.is(",")) {
+      calls.push(call);
+    } else if (call.isBuiltIn()) {
+      checkCall(call, end, isDdl);
+    }
+  }
+
+  /** DDL gets no condition, because PostgreSQL might store it as part of a default or a check. */
+  private void checkCall(SetConfigCall call, Token end, boolean isDdl) {
+    session.maySet(call.parameter(), call.value());
+    if (call.isLocal().orElse(false)
+        || (!call.parameter().isEmpty() && allowed.contains(call.parameter()))) {
+      return;
+    }
+    String statement = ("SET " + call.parameter()).strip() + " by set_config()";
+    if (isDdl || call.isLocal().isPresent()) {
+      reject(statement);
+    } else {
+      conditions.add(new Condition(call.lastArgumentOffset(), end.offset(), statement));
+    }
+  }
+
+  private void reject(String statement) {
+    rejected = rejected.or(() -> Optional.of(statement));
+  }
+
+  /** The actions of a rule are separated by semicolons inside parentheses. */
+  private boolean isAtStatementEnd() {
+    return token.kind() == Kind.END || (depth <= 0 && token.is(";"));
+  }
+
+  /** Advances if the current token is this keyword or symbol, and returns whether it was. */
+  private boolean accept(String keywordOrSymbol) throws IOException {
+    boolean matches = token.is(keywordOrSymbol);
+    if (matches) {
+      advance();
+    }
+    return matches;
+  }
+
+  /** Moves to the next token, and returns the one that was current. */
+  private Token advance() throws IOException {
+    if (token.is("(") || token.is("[")) {
       depth++;
-    } else if (tokens.is(")") || tokens.is("]")) {
+    } else if (token.is(")") || token.is("]")) {
       depth--;
-      if (isInCall) {
-        calls.pop();
-      }
     }
-    tokens.advance();
-    return Optional.empty();
+    if (!calls.isEmpty()) {
+      calls.element().add(token);
+    }
+    previous = token;
+    token = tokens.next();
+    return previous;
   }
 }
