@@ -3,6 +3,8 @@ package dev.regent.node.addon.pooler.pgbouncer;
 import dev.regent.node.addon.pooler.filter.FilterSettings;
 import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +27,8 @@ record EffectiveSettings(Map<String, String> values) {
   private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
   private static final String SSL_MODE = "server_tls_sslmode";
   private static final String AUTHORITY = "server_tls_ca_file";
+  private static final String TRACKED = "track_extra_parameters";
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * The parameters that clients may always set. PgBouncer itself restores the first five whenever a
@@ -98,13 +102,28 @@ record EffectiveSettings(Map<String, String> values) {
     return otherServerTlsSetting();
   }
 
+  /**
+   * Returns these settings with the parameters that the running PgBouncer tracks. It reads that
+   * list only at its start, and the filter must not allow a parameter that would be lost.
+   */
+  EffectiveSettings asRunning(PoolerSettings pooler) {
+    Map<String, String> running = new HashMap<>(values);
+    try (Console console = Console.open(pooler.socket(), TIMEOUT)) {
+      console.show("CONFIG", TIMEOUT).stream()
+          .filter(row -> TRACKED.equals(row.get("key")))
+          .forEach(row -> running.put(TRACKED, row.getOrDefault("value", "")));
+    } catch (IOException e) {
+      // PgBouncer is not running, and will start with the configured list.
+    }
+    return new EffectiveSettings(running);
+  }
+
   FilterSettings filterSettings(
       Endpoint server, PgBouncerVersion version, Set<String> sessionUsers) {
     Set<String> allowed = new HashSet<>(ALWAYS_ALLOWED);
     Stream.of(
             get("ignore_startup_parameters"),
-            values.getOrDefault(
-                "track_extra_parameters", version.tracksIntervalStyle() ? "IntervalStyle" : ""))
+            values.getOrDefault(TRACKED, version.tracksIntervalStyle() ? "IntervalStyle" : ""))
         .flatMap(SEPARATOR::splitAsStream)
         .filter(name -> !name.isEmpty())
         .forEach(name -> allowed.add(name.toLowerCase(Locale.ROOT)));

@@ -81,7 +81,11 @@ final class PoolerFiles {
    * sees a different host at the next reload, and replaces its server connections.
    */
   private String throughFilter(Endpoint server) throws IOException {
-    String text = effective.filterSettings(server, version, operator.sessionUsers()).render();
+    String text =
+        effective
+            .asRunning(settings)
+            .filterSettings(server, version, operator.sessionUsers())
+            .render();
     OwnerOnly.makeFolder(settings.filter());
     Durable.write(settings.filter().resolve(FilterSettings.FILE), text);
     Path alias = settings.filter().resolve(Integer.toHexString(text.hashCode()));

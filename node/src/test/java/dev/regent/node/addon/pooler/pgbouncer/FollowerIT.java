@@ -279,6 +279,7 @@ class FollowerIT {
         ini,
         """
         default_pool_size = 5
+        track_extra_parameters = default_transaction_read_only
         [databases]
         app = pool_size=3
         tools = dbname=app pool_mode=session
@@ -291,6 +292,11 @@ class FollowerIT {
         Connection byDatabase = connect("tools", "app", PASSWORD)) {
       assertThatThrownBy(() -> execute(shared, "set search_path = tenant1"))
           .hasMessageContaining("needs a session");
+      // PgBouncer changes the parameters that it tracks only at a restart.
+      assertThatThrownBy(() -> execute(shared, "set default_transaction_read_only = on"))
+          .hasMessageContaining("needs a session");
+      execute(shared, "set intervalstyle = iso_8601");
+      assertThat(value(shared, "show intervalstyle")).isEqualTo("iso_8601");
       for (Connection session : List.of(byUser, byDatabase)) {
         execute(session, "set search_path = tenant1");
         assertThat(value(session, "show search_path")).isEqualTo("tenant1");
