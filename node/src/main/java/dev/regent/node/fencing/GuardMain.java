@@ -37,11 +37,20 @@ public final class GuardMain {
   /** The time between two checks of a suspended PostgreSQL. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
+  /**
+   * How long before the end of the lease the guard lists PostgreSQL's processes. That reads an
+   * entry of every process on the machine, which takes too long to begin only at the end.
+   */
+  private static final Duration LISTING_LEAD = Duration.ofMillis(200);
+
   private final Path data;
   private final SignalShell signals;
   private final BlockingQueue<Optional<GuardLine>> inbox;
   private final PrintStream out;
   private Optional<Processes.Suspension> suspension = Optional.empty();
+
+  /** PostgreSQL's process ids, while the lease is about to end. */
+  private Optional<long[]> listed = Optional.empty();
 
   private GuardMain(
       Path data, SignalShell signals, BlockingQueue<Optional<GuardLine>> inbox, PrintStream out) {
@@ -85,6 +94,7 @@ public final class GuardMain {
     try {
       LeaseWatch watch = LeaseWatch.RELEASED;
       while (true) {
+        listIfLeaseEndsSoon(watch);
         Optional<GuardLine> order = inbox.poll(pause(watch), TimeUnit.NANOSECONDS);
         if (suspension.filter(Processes.Suspension::isOver).isPresent()) {
           // The node has stopped this PostgreSQL, and may start another one.
@@ -105,6 +115,9 @@ public final class GuardMain {
         if (watch.suspended() && !heard.next().suspended()) {
           resume();
         }
+        if (!heard.next().equals(watch)) {
+          listed = Optional.empty(); // Other programs may get these ids before the new lease ends.
+        }
         watch = heard.next();
         send(heard.answer());
       }
@@ -115,7 +128,22 @@ public final class GuardMain {
 
   private long pause(LeaseWatch watch) {
     long left = watch.nanosLeft(System.nanoTime());
-    return suspension.isPresent() ? Math.min(left, POLL_INTERVAL.toNanos()) : left;
+    if (suspension.isPresent()) {
+      return Math.min(left, POLL_INTERVAL.toNanos());
+    }
+    return listed.isPresent() ? left : left - LISTING_LEAD.toNanos();
+  }
+
+  private void listIfLeaseEndsSoon(LeaseWatch watch) {
+    if (watch.suspended() || !watch.isDue(System.nanoTime() + LISTING_LEAD.toNanos())) {
+      listed = Optional.empty();
+    } else if (listed.isEmpty()) {
+      try {
+        listed = Optional.of(Processes.pids(data).toArray());
+      } catch (IOException e) {
+        listed = Optional.of(new long[0]); // The suspension lists the processes again.
+      }
+    }
   }
 
   /** Ends the lease. PostgreSQL serves no client when this returns. */
@@ -137,7 +165,7 @@ public final class GuardMain {
 
   private boolean suspend() {
     try {
-      suspension = Optional.of(Processes.suspend(data, signals));
+      suspension = Optional.of(Processes.suspend(data, signals, listed.orElse(new long[0])));
       return true;
     } catch (Throwable e) { // Fall back to killing, which needs fewer resources.
       signals.close(); // Otherwise a delayed signal could suspend the next PostgreSQL.

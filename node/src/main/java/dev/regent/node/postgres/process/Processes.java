@@ -110,9 +110,14 @@ public final class Processes {
    * Lists the processes twice, because a process that was just started may be missing from the
    * first list.
    *
+   * @param known recently listed {@link #pids}, which get the signal before anything else is done
    * @throws PostgresException if a process is still running after one second
    */
-  public static Suspension suspend(Path directory, SignalShell signals) throws Exception {
+  public static Suspension suspend(Path directory, SignalShell signals, long... known)
+      throws Exception {
+    if (known.length > 0) {
+      signals.send("STOP", known);
+    }
     boolean still =
         Polling.until(
             SUSPEND_TIMEOUT, Duration.ofMillis(2), () -> areAllSuspended(directory, signals));
@@ -164,7 +169,7 @@ public final class Processes {
   }
 
   /** The process ids, with the postmaster first. */
-  private static LongStream pids(Path directory) throws IOException {
+  public static LongStream pids(Path directory) throws IOException {
     long postmaster = postmaster(directory);
     return of(directory).stream()
         .map(Seen::pid)

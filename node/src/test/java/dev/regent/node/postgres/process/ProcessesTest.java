@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,22 @@ class ProcessesTest {
   }
 
   @Test
+  void suspendsTheListedProcessesAndThoseThatStartedLater() throws Exception {
+    Path data = folder.resolve("data");
+    long[] listed = Processes.pids(data).toArray();
+    Process later =
+        new ProcessBuilder(folder.resolve("postgres").toString(), "600").directory(data.toFile()).start();
+    try (SignalShell signals = SignalShell.start()) {
+      Processes.suspend(data, signals, listed);
+
+      assertThat(listed).containsExactly(victim.pid());
+      assertThat(List.of(victim.pid(), later.pid())).allMatch(Processes::isStopped);
+    } finally {
+      later.destroyForcibly();
+    }
+  }
+
+  @Test
   void knowsAServerWhoseProgramWasReplaced() throws IOException {
     String lockFile = victim.pid() + "\n" + folder.resolve("data");
     assertThat(Processes.isServer(lockFile)).isTrue();
@@ -62,7 +79,7 @@ class ProcessesTest {
       disk.replaced = true;
       assertThatThrownBy(() -> disk.loadClass(Commands.class.getName()))
           .isInstanceOf(ClassNotFoundException.class);
-      processes.getMethod("suspend", Path.class, shell).invoke(null, data, signals);
+      processes.getMethod("suspend", Path.class, shell, long[].class).invoke(null, data, signals, new long[0]);
       assertThat(Processes.isStopped(victim.pid())).isTrue();
       processes.getMethod("resume", Path.class, shell).invoke(null, data, signals);
       while (Processes.isStopped(victim.pid())) {
