@@ -454,6 +454,41 @@
       </properties>
     </profile>
     <profile>
+      <!-- Compiling the node takes minutes on one core, so mvn verify builds the images meanwhile. The container tests repeat
+           the build, which then takes seconds, and they report it if it fails. -->
+      <id>images</id>
+      <activation>
+        <property>
+          <name>!tests.area</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.5.0</version>
+            <executions>
+              <execution>
+                <id>images</id>
+                <inherited>false</inherited>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <skip>${skipTests}</skip>
+                  <async>true</async>
+                  <executable>sh</executable>
+                  <commandlineArgs>-c "mkdir -p target; docker compose --profile observe build >target/image.log 2>&amp;1 || true"</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>arm64</id>
       <activation>
         <os>

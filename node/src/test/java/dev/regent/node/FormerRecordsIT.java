@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.MemberClient;
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** An arbiter starts with the files of a released version, and keeps its promises. */
+@Area("releases")
 class FormerRecordsIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

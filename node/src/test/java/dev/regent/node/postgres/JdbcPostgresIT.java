@@ -18,6 +18,7 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests one or two real servers of the newest installed PostgreSQL. */
 @NeedsPostgres
+@Area("server")
 class JdbcPostgresIT {
   @TempDir Path folder;
 

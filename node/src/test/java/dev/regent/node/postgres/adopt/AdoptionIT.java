@@ -13,6 +13,7 @@ import dev.regent.node.postgres.inspection.AdoptionMark;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An existing database becomes a cluster's first primary, with all of its content. */
 @NeedsPostgres
+@Area("adoption")
 class AdoptionIT {
   private static final String[] CONFIGURATION = {
     "shared_buffers = '32MB'",
@@ -138,6 +140,7 @@ class AdoptionIT {
   }
 
   @Test
+  @Area(Area.CORE)
   void adoptedPrimaryIsClonedAndFollowed() throws Exception {
     try (TestMember one = TestMember.member("one", folder);
         TestMember two = TestMember.member("two", folder)) {

@@ -13,6 +13,7 @@ import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member can be cloned regardless of what clients do or lock. */
 @NeedsPostgres
+@Area("server")
 class CloneIT {
   private static final int CONNECTIONS = 14;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -104,6 +106,7 @@ class CloneIT {
 
   /** The server replays all WAL from the time of the clone before it starts to stream. */
   @Test
+  @Area(Area.CORE)
   void whatIsWrittenAfterACloneIsKeptForIt() throws Exception {
     Map<String, String> sparing = Map.of("wal_keep_size", "0", "max_connections", "20");
     try (TestMember one = TestMember.member("one", folder, sparing).asFirstPrimary();

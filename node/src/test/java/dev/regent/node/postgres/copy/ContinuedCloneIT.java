@@ -15,6 +15,7 @@ import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /** Data that a member already has is not sent again. */
 @NeedsPostgres
+@Area("server")
 class ContinuedCloneIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(2);

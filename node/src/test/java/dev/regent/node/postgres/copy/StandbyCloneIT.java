@@ -11,6 +11,7 @@ import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A standby is cloned, and its copy follows the primary. */
 @NeedsPostgres
+@Area("server")
 class StandbyCloneIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LOOK = Duration.ofMillis(5);

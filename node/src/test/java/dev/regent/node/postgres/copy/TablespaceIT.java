@@ -7,6 +7,7 @@ import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a tablespace outside the data directory, at the same path on every member. */
 @NeedsPostgres
+@Area("server")
 class TablespaceIT {
   private static final String SUM = "select count(*) || ' ' || sum(n) from far";
 

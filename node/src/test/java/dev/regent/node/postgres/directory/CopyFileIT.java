@@ -7,6 +7,7 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** S4: tests with real servers after which reboots a copy keeps its id. */
 @NeedsPostgres
+@Area("server")
 class CopyFileIT {
   private static final String ANY = "-";
 

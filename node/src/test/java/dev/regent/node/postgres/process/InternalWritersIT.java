@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.postgresql.PGConnection;
 
 /** Which processes of a real server are suspended while clients are blocked (S10). */
 @NeedsPostgres
+@Area("server")
 class InternalWritersIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,9 @@ class ProcessesTest {
     Path data = folder.resolve("data");
     long[] listed = Processes.pids(data).toArray();
     Process later =
-        new ProcessBuilder(folder.resolve("postgres").toString(), "600").directory(data.toFile()).start();
+        new ProcessBuilder(folder.resolve("postgres").toString(), "600")
+            .directory(data.toFile())
+            .start();
     try (SignalShell signals = SignalShell.start()) {
       Processes.suspend(data, signals, listed);
 
@@ -79,7 +81,9 @@ class ProcessesTest {
       disk.replaced = true;
       assertThatThrownBy(() -> disk.loadClass(Commands.class.getName()))
           .isInstanceOf(ClassNotFoundException.class);
-      processes.getMethod("suspend", Path.class, shell, long[].class).invoke(null, data, signals, new long[0]);
+      processes
+          .getMethod("suspend", Path.class, shell, long[].class)
+          .invoke(null, data, signals, new long[0]);
       assertThat(Processes.isStopped(victim.pid())).isTrue();
       processes.getMethod("resume", Path.class, shell).invoke(null, data, signals);
       while (Processes.isStopped(victim.pid())) {

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import dev.regent.node.postgres.TestMember;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /** PostgreSQL's log reaches the logger that has its own appender in logback.xml. */
 @NeedsPostgres
+@Area("server")
 class ServerLogIT {
   private static final String PREFIX =
       "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d\\.\\d{3} \\S+ \\[\\d+] client backend ";

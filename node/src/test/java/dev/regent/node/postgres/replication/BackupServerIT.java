@@ -13,6 +13,7 @@ import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ import org.postgresql.replication.PGReplicationStream;
 /** Physical replication by a client that is not a member, such as Barman or pg_receivewal. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @NeedsPostgres
+@Area("server")
 class BackupServerIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);

@@ -7,6 +7,7 @@ import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The members that may replicate change while the server is running. */
 @NeedsPostgres
+@Area("server")
 class PeersIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration LOOK = Duration.ofMillis(50);

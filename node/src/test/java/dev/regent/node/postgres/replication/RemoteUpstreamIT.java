@@ -11,6 +11,7 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a standby whose primary is in another site, and that gets its WAL from another standby. */
 @NeedsPostgres
+@Area("server")
 class RemoteUpstreamIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(50);

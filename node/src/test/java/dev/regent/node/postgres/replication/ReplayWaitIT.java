@@ -8,6 +8,7 @@ import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A synchronous standby that flushes WAL at once, but replays it seconds later. */
 @NeedsPostgres
+@Area("server")
 class ReplayWaitIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);

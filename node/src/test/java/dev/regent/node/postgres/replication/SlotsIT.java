@@ -8,6 +8,7 @@ import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members whose servers keep no more WAL than they must. */
 @NeedsPostgres
+@Area("server")
 class SlotsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(50);
@@ -33,6 +35,7 @@ class SlotsIT {
   }
 
   @Test
+  @Area(Area.CORE)
   void promotedStandbyHasTheWalThatAThirdNeedsWhoWasAway() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one);

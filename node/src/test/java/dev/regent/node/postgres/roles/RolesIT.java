@@ -13,6 +13,7 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes to roles and passwords lock out neither the node nor the other members. */
 @NeedsPostgres
+@Area("server")
 class RolesIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -164,6 +166,7 @@ class RolesIT {
   }
 
   @Test
+  @Area(Area.CORE)
   void everyPasswordIsChangedWhileTheServerServes() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Connection client = one.app()) {

@@ -10,6 +10,7 @@ import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Client access by pg_hba.conf, in a real server. */
 @NeedsPostgres
+@Area("server")
 class HbaClientAccessIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(5);

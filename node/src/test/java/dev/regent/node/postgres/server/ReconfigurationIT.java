@@ -11,6 +11,7 @@ import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes the settings of a running server. */
 @NeedsPostgres
+@Area("server")
 class ReconfigurationIT {
   @TempDir Path folder;
 

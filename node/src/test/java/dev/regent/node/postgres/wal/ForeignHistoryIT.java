@@ -8,6 +8,7 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A diverged standby that has the history file of a timeline that it cannot follow (S16). */
 @NeedsPostgres
+@Area("server")
 class ForeignHistoryIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);

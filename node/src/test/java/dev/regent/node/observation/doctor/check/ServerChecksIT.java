@@ -7,6 +7,7 @@ import dev.regent.node.postgres.Binaries;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the doctor's checks against a real server. */
 @NeedsPostgres
+@Area("server")
 class ServerChecksIT {
   @TempDir Path folder;
 

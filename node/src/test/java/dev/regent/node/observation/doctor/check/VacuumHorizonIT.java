@@ -7,6 +7,7 @@ import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NeedsPostgres
+@Area("server")
 class VacuumHorizonIT {
   @Test
   void namesEveryKindOfHolderAndOldDatabases(@TempDir Path folder) throws Exception {
