@@ -36,7 +36,7 @@ conda_packages() { # conda_packages FOLDER PACKAGE=VERSION…
 trixie_program() { # trixie_program WRAPPER PACKAGE…
   local root=$PWD/target/tools/$2 loader
   [ ! -x "$1" ] || return 0
-  unpack_trixie "$root" "${@:2}" libc6 || return
+  unpack deb "$root" "${@:2}" libc6 || return
   loader=$(echo "$root"/usr/lib/*-linux-gnu/ld-linux*.so.*)
   mkdir -p "${1%/*}"
   printf '#!/bin/sh\nexec "%s" --library-path "%s" "%s" "$@"\n' "$loader" "${loader%/*}" "$root/usr/sbin/${1##*/}" >"$1"
@@ -86,7 +86,7 @@ require_pgbouncer() {
 require_pgbackrest() {
   local root=$PWD/target/tools/pgbackrest program=target/tools/bin/pgbackrest
   if ! [ -x $program ]; then
-    unpack_trixie "$root" pgbackrest || return
+    unpack deb "$root" pgbackrest || return
     install -D "$root/usr/bin/pgbackrest" $program
   fi
   $program version >/dev/null 2>&1 || debian_packages libpq5 libssh2-1 libxml2
@@ -110,14 +110,16 @@ require_debian_tools() {
   debian_packages barman pgbadger "postgresql-$newest-cron"
 }
 
-# conda-forge has no pg_cron, so this builds it from the source of Debian 14, whose version supports PostgreSQL 18.
+# conda-forge has no pg_cron, so this builds it from the source in Debian 13.
 require_extensions() {
   local version folder
   for version in 15 17 18; do
     folder=target/postgresql-extensions/$version
     [ ! -e $folder/lib/pg_cron.so ] || continue
     { command -v make && command -v cc; } >/dev/null || debian_packages make gcc libc6-dev || return
-    conda_packages $folder postgresql=$version pgvector && unpack_source "$PWD/$folder/pg_cron" forky pg-cron || return
+    conda_packages $folder postgresql=$version pgvector && unpack deb-src "$PWD/$folder/pg_cron" pg-cron || return
+    # That source is older than PostgreSQL 18, which removed this argument.
+    [ $version -lt 18 ] || sed -i '/PortalRun(/s/isTopLevel, true,/isTopLevel,/' $folder/pg_cron/src/pg_cron.c
     # conda-forge's headers expect this file, which current C libraries have merged into locale.h.
     echo '#include <locale.h>' >$folder/pg_cron/include/xlocale.h
     make --silent -C $folder/pg_cron install PG_CONFIG="$PWD/$folder/bin/pg_config" CC=cc \
