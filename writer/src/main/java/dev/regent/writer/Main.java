@@ -26,6 +26,7 @@ public final class Main {
   static CommandLine commandLine() {
     CommandLine line = new CommandLine(new WriteCommand()).setUsageHelpWidth(HELP_WIDTH);
     line.addSubcommand(new VerifyCommand());
+    line.setExpandAtFiles(false);
     line.setParameterExceptionHandler(
         (failure, given) -> {
           CommandLine command = failure.getCommandLine();

@@ -121,6 +121,9 @@ public final class Regent {
           }
         });
     return line.setUsageHelpWidth(100)
+        // A value may begin with @. Inside a node, such an argument would also let local users read
+        // the node's files.
+        .setExpandAtFiles(false)
         .setExecutionExceptionHandler(
             (failure, command, parsed) -> {
               if (failure instanceof SettingsException wrong) {
