@@ -40,7 +40,7 @@ public final class Main {
         new PoolerAddOn(),
         new CacheAddOn(),
         new FleetAddOn(Main::addOns),
-        new SetupAddOn());
+        new SetupAddOn(Main::addOns));
   }
 
   /**

@@ -8,8 +8,15 @@ import java.util.function.Supplier;
 
 /** Adds the command {@code regent setup} to Regent. */
 public final class SetupAddOn implements AddOn {
+  private final Supplier<List<AddOn>> addOns;
+
+  /** Takes all add-ons, because each validates its own part of a member's configuration. */
+  public SetupAddOn(Supplier<List<AddOn>> addOns) {
+    this.addOns = addOns;
+  }
+
   @Override
   public List<Map.Entry<String, Supplier<Object>>> commands(Supplier<Config> configuration) {
-    return List.of(Map.entry("setup", SetupCommand::new));
+    return List.of(Map.entry("setup", () -> new SetupCommand(addOns.get())));
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.setup;
 
+import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.setup.bundle.ListedMember;
 import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.host.Host;
@@ -149,6 +150,12 @@ final class SetupCommand implements Callable<Integer> {
   @Option(names = "--unprotect-data", hidden = true)
   private boolean unprotectData;
 
+  private final List<AddOn> addOns;
+
+  SetupCommand(List<AddOn> addOns) {
+    this.addOns = addOns;
+  }
+
   @Override
   public Integer call() {
     if (Stream.of(bundle != null, added != null, undo, passwords).filter(given -> given).count()
@@ -160,7 +167,7 @@ final class SetupCommand implements Callable<Integer> {
       if (Ownership.ofProcess() != Ownership.ROOT) {
         throw new SetupException("this command must be run as root");
       }
-      run(Host.local(line -> CommandOutput.line(spec, line)));
+      run(Host.local(addOns, line -> CommandOutput.line(spec, line)));
       return ExitStatus.OK;
     } catch (SetupException | SettingsException | IOException e) {
       spec.commandLine().getErr().println("regent setup: " + Failures.describe(e));

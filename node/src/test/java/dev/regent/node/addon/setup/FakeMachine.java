@@ -1,5 +1,6 @@
 package dev.regent.node.addon.setup;
 
+import dev.regent.node.Main;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalPrograms;
 import dev.regent.node.addon.setup.host.Network;
@@ -67,7 +68,7 @@ public final class FakeMachine implements Programs, Network {
   }
 
   public Host host() {
-    return new Host(root, this, this, environment, said::add);
+    return new Host(root, this, this, environment, Main.addOns(), said::add);
   }
 
   public Path write(String file, String text) throws IOException {

@@ -28,7 +28,7 @@ public final class BackupSection {
       Pattern.compile("(?<member>[a-z][a-z0-9-]{0,39}):(?!//)(?<path>%s)".formatted(PATH));
   private static final Pattern BUCKET =
       Pattern.compile(
-          "s3://(?<name>[\\w.-]+)(?<path>%s)?(\\?(?<query>%s(&%2$s)*))?"
+          "s3://(?<name>[\\w.-]+)(?<path>%s)?(\\?(?<query>%s(&%2$s)*+))?"
               .formatted(PATH, "(endpoint|region)=[\\w.:\\[\\]-]+"));
   private static final String TIME = "([01]\\d|2[0-3]):[0-5]\\d";
   private static final List<String> DERIVED =
@@ -134,6 +134,11 @@ public final class BackupSection {
           REPOSITORY,
           "%s is not an arbiter in regent.members: use the name of an arbiter"
               .formatted(remote.member().name()));
+    } else if (remote.path().toString().contains(" ")) {
+      // pgBackRest adds quotes to such a path when it passes the path to the repository's host.
+      section.reportError(
+          REPOSITORY,
+          "pgBackRest cannot use a path with a space on an arbiter: choose another path");
     } else if (!settings.node().tls().enabled()) {
       section.reportError(REPOSITORY, "a repository on an arbiter requires tls.enabled = true");
     } else if (settings.port() == 0) {

@@ -8,7 +8,6 @@ import dev.regent.protocol.values.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -22,8 +21,11 @@ public record BackupRepository(String location) {
     return !location.isEmpty();
   }
 
-  /** Checks the location, and returns the keys of an S3-compatible store by file name. */
-  public Map<String, String> check(List<ListedMember> members, Map<String, String> environment) {
+  /**
+   * Returns the keys of an S3-compatible store by file name. The backup add-on validates the
+   * location, apart from the characters that setup does not write into a systemd unit.
+   */
+  public Map<String, String> keys(Map<String, String> environment) {
     if (location.matches("(?s).*[\"\\\\\\s].*")) {
       throw new SetupException(
           "the backup repository must not contain quotes, backslashes or spaces");
@@ -33,26 +35,11 @@ public record BackupRepository(String location) {
       String secret = environment.getOrDefault("AWS_SECRET_ACCESS_KEY", "");
       if (key.isEmpty() || secret.isEmpty()) {
         throw new SetupException(
-            "%s needs keys: export AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", location);
+            "an S3 repository needs keys: export AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
       }
       return Map.of("s3-key", key + "\n", "s3-secret", secret + "\n");
     }
-    if (isSet() && !location.startsWith("/")) {
-      checkArbiter(members);
-    }
     return Map.of();
-  }
-
-  private void checkArbiter(List<ListedMember> members) {
-    if (!location.matches("[^:]+:/[^/].*")) {
-      throw new SetupException(
-          "'%s' is not a backup repository: use /DIRECTORY, ARBITER:/DIRECTORY or s3://BUCKET/PATH",
-          location);
-    }
-    String name = location.substring(0, location.indexOf(':'));
-    if (members.stream().noneMatch(each -> !each.isData() && each.name().equals(name))) {
-      throw new SetupException("%s in --backup is not the name of an arbiter", name);
-    }
   }
 
   /** Throws if this member needs pgBackRest and does not have it. */

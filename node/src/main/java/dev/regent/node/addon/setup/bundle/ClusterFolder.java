@@ -93,7 +93,7 @@ public record ClusterFolder(Host host, Path path) {
     try (TemporaryFolder temporary = TemporaryFolder.create()) {
       Path content = temporary.path();
       // An invalid configuration is reported here, and not when the node starts.
-      var unused = describe(member, content).settings();
+      describe(member, content).validate(host.addOns());
       Instant now = Instant.now();
       Authority.in(path, now)
           .issue(

@@ -2,11 +2,13 @@ package dev.regent.node.addon.setup.bundle;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -24,9 +26,14 @@ public record MemberFiles(Path folder) {
     return SettingsReader.loadOther(configurationFile(), ConfigFactory.empty());
   }
 
-  /** Validates the configuration as a node does. */
+  /** Reads the settings, without the blocks of the add-ons. */
   public NodeSettings settings() {
     return SettingsReader.read(configuration());
+  }
+
+  /** Validates the whole configuration as {@code regent reload} does. */
+  public void validate(List<AddOn> addOns) {
+    var unused = SettingsReader.readStrictly(AddOn.configured(addOns, this::configuration).get());
   }
 
   public BackupRepository repository() {

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.setup.host;
 
+import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.disk.Durable;
 import dev.regent.protocol.KnownVersions;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * The machine that is being set up.
  *
  * @param root the root of its file system, which is a temporary directory in tests
+ * @param addOns the add-ons with which a node runs on it
  * @param output prints one line for the operator
  */
 public record Host(
@@ -23,6 +25,7 @@ public record Host(
     Programs programs,
     Network network,
     Map<String, String> environment,
+    List<AddOn> addOns,
     Consumer<String> output) {
   /** Configuration management tools search the output for this sentence. Do not reword it. */
   public static final String UNCHANGED = "Nothing was changed.";
@@ -31,9 +34,14 @@ public record Host(
   public static final String STATE = "/var/lib/regent";
 
   /** Returns the machine on which this process runs. */
-  public static Host local(Consumer<String> output) {
+  public static Host local(List<AddOn> addOns, Consumer<String> output) {
     return new Host(
-        Path.of("/"), new LocalPrograms(Map.of()), new LocalNetwork(), System.getenv(), output);
+        Path.of("/"),
+        new LocalPrograms(Map.of()),
+        new LocalNetwork(),
+        System.getenv(),
+        addOns,
+        output);
   }
 
   /** Locates an absolute path of this machine. */

@@ -72,6 +72,6 @@ public record Units(Host host) {
 
   private static String quoted(String prefix, Path folder) {
     String text = prefix + folder.toString().replace("%", "%%");
-    return text.contains(" ") ? '"' + text + '"' : text;
+    return text.contains(" ") || text.contains("'") ? '"' + text + '"' : text;
   }
 }

@@ -68,7 +68,7 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
     }
     // The operator may have stored passwords in advance.
     Map<String, String> secrets = new TreeMap<>(MemberFiles.contents(folder.secrets()));
-    secrets.putAll(new BackupRepository(repository).check(members, host.environment()));
+    secrets.putAll(new BackupRepository(repository).keys(host.environment()));
     String configuration = configuration(members, founder, secrets, acceptChanges);
     try (TemporaryFolder temporary = TemporaryFolder.create()) {
       ClusterFolder draft = new ClusterFolder(host, temporary.path());

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.setup.task;
 
+import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
 import dev.regent.node.addon.setup.bundle.ClusterFolder;
 import dev.regent.node.addon.setup.bundle.MemberFiles;
@@ -17,6 +18,7 @@ import dev.regent.node.disk.Durable;
 import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.PostgresSettings.Certificate;
+import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.values.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,7 +97,9 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
   }
 
   private void join(MemberFiles files) throws IOException {
-    NodeSettings settings = files.settings();
+    // An earlier release may have created the bundle, so its warnings are tolerated.
+    NodeSettings settings =
+        SettingsReader.read(AddOn.configured(host.addOns(), files::configuration).get());
     Member me = settings.me();
     boolean isFounder = settings.founder().equals(me);
     files.repository().checkProgram(host, me);

@@ -53,7 +53,7 @@ class RemoteRepositoryIT {
     certificates.issue(new MemberId("arbiter"), "127.0.0.3", Instant.now());
     String lines =
         """
-        backup { repository = "arbiter:%s/repository", port = %d }
+        backup { repository = "arbiter:%s/repo'%%p$(id)#x", port = %d }
         tls.folder = "%1$s/certificates/"${regent.member}
         management.host = 127.0.0.3
         """
@@ -70,7 +70,7 @@ class RemoteRepositoryIT {
         assertThat(problems.all()).isEmpty();
         awaitPort("127.0.0.3", server.port());
         backUpAndRestore(one);
-        assertThat(folder.resolve("repository/backup/regent/backup.info"))
+        assertThat(folder.resolve("repo'%p$(id)#x/backup/regent/backup.info"))
             .content(ISO_8859_1)
             .startsWith("Salted__");
       }

@@ -70,6 +70,7 @@ class BackupSectionTest {
           backup.repository = "gs://bucket"                                  | "/DIRECTORY"
           backup.repository = "s3://bucket?endpont=x"                        | "/DIRECTORY"
           backup.repository = "other:/backups"                               | other is not an arbiter
+          backup.repository = "arbiter:/a b"                                 | path with a space
           backup.repository = "arbiter:/b", tls.enabled = false              | requires tls.enabled
           backup.repository = "/b", postgres.settings.archive_command = x    | remove archive_command
           backup.repository = "/b", postgres.settings.archive_mode = off     | remove archive_mode

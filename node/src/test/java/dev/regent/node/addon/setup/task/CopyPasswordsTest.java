@@ -71,7 +71,8 @@ class CopyPasswordsTest {
     Programs programs =
         (command, input) ->
             command.getFirst().equals("ssh") ? ssh(command, input) : primary.run(command, input);
-    new CopyPasswords(new Host(primary.root, programs, primary, Map.of(), primary.said::add))
+    new CopyPasswords(
+            new Host(primary.root, programs, primary, Map.of(), List.of(), primary.said::add))
         .send();
   }
 

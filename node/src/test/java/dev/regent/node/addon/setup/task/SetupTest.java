@@ -109,6 +109,10 @@ class SetupTest {
     assertThatThrownBy(() -> create(Ports.DEFAULT, "pg-2:/srv")).hasMessageContaining("arbiter");
     assertThatThrownBy(() -> create(Ports.DEFAULT, "s3://b/p")).hasMessageContaining("AWS_");
     assertThatThrownBy(() -> create(Ports.DEFAULT, "backups")).hasMessageContaining("/DIRECTORY");
+    first.environment.putAll(Map.of("AWS_ACCESS_KEY_ID", "a", "AWS_SECRET_ACCESS_KEY", "b"));
+    for (String invalid : List.of("s3://KEY:SECRET@b/p", "s3://b?endpont=x", "/srv/a?b")) {
+      assertThatThrownBy(() -> create(Ports.DEFAULT, invalid)).hasMessageContaining("s3://BUCKET");
+    }
     assertThatThrownBy(() -> create(Ports.parse("1,1,1,1"), "")).hasMessageContaining("port");
     assertThatThrownBy(() -> Ports.parse("1,2,3")).hasMessageContaining("four ports");
     assertThatThrownBy(() -> ListedMember.parse("data", "a=\"b")).hasMessageContaining("NAME=HOST");
