@@ -75,6 +75,12 @@ public final class ConfigRoutes {
     if (key.isEmpty() || !action.equals(value.isPresent() ? "set" : "unset")) {
       return JsonResponse.declined(StatusCodes.BAD_REQUEST, USAGE, false);
     }
+    if (given.isContainerNode() && !SettingKeys.isList(key)) {
+      return JsonResponse.declined(
+          StatusCodes.BAD_REQUEST,
+          "the value of this key must be a string, such as \"a, b\"",
+          false);
+    }
     // The value is left out, because it may be a secret that the command is about to reject.
     audit.add("config %s %s".formatted(action, key), operator);
     return run(command -> command.change(key, value, System.currentTimeMillis()));

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigUtil;
 import dev.regent.node.settings.syntax.SingleQuotes;
+import dev.regent.node.settings.syntax.ValueLimits;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -83,8 +84,13 @@ final class ConfigurationText {
         : Optional.empty();
   }
 
-  /** Returns an error message if the file is encoded in UTF-16. */
+  /** Returns an error message if the file is encoded in UTF-16, or a line is nested too deeply. */
   Optional<String> errorMessage() {
+    for (int number = 1; number <= lines.size(); number++) {
+      if (ValueLimits.isTooDeep(line(number))) {
+        return Optional.of("%s:%d: %s".formatted(name, number, ValueLimits.TOO_DEEP));
+      }
+    }
     return utf16.map(encoding -> name + " is saved as UTF-16: save it as UTF-8");
   }
 
@@ -165,6 +171,7 @@ final class ConfigurationText {
    */
   Config parseIgnoringErrors() {
     List<String> remaining = new ArrayList<>(lines);
+    remaining.replaceAll(line -> ValueLimits.isTooDeep(line) ? "" : line);
     for (int attempt = 0; attempt < lines.size(); attempt++) {
       try {
         return ConfigFactory.parseString(

@@ -18,7 +18,7 @@ final class HostLine {
           ("host(?:ssl|nossl|gssenc|nogssenc)?\\h+%1$s\\h+%1$s\\h+(?<address>%1$s)"
                   + "(?:\\h+(?<mask>[0-9.]+|[0-9a-fA-F:]*:[0-9a-fA-F:]*))?"
                   + "\\h+(?:trust|reject|scram-sha-256|md5|password|gss|ident|pam|ldap|radius|cert|oauth)"
-                  + "(?:\\h+[a-z_]+=%1$s)*\\h*")
+                  + "(?:\\h+[a-z_]+=%1$s)*+\\h*")
               .formatted(FIELD));
 
   private static final String BYTE = "(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)";

@@ -1,5 +1,6 @@
 package dev.regent.node.settings;
 
+import dev.regent.node.settings.syntax.ParameterValues;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -25,11 +26,11 @@ public final class OverriddenSettings {
               ? Optional.empty()
               : Optional.of("Regent (it needs PostgreSQL's messages in English)");
       case "update_process_title" ->
-          written.matches("on|true|yes|1")
+          ParameterValues.isOn(value)
               ? Optional.empty()
               : Optional.of(
                   "Regent (it reads process titles to see what a process is waiting for)");
-      case "ssl" -> written.matches("on|true|yes|1") ? Optional.empty() : byCertificate(tls);
+      case "ssl" -> ParameterValues.isOn(value) ? Optional.empty() : byCertificate(tls);
       case "ssl_cert_file", "ssl_key_file" -> byCertificate(tls);
       default -> Optional.empty();
     };

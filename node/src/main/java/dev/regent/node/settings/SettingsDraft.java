@@ -74,6 +74,7 @@ final class SettingsDraft {
   /** Reads the configuration, and adds every unknown key and invalid value to the problems. */
   SettingsDraft(Config config, Problems problems) {
     Section regent = Section.of(FormerNames.replaced(config), problems).section("regent");
+    problems.warnings().addAll(MisreadValues.in(config));
     members = ConfiguredMembers.read(regent);
     derivesRestoreCommand = regent.has(REPOSITORY) && !regent.isDefault(REPOSITORY);
     String cluster = cluster(regent);

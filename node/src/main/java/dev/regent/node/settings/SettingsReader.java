@@ -6,7 +6,9 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigSyntax;
+import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import dev.regent.node.settings.syntax.ValueLimits;
 import dev.regent.node.settings.syntax.Variables;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
@@ -89,6 +91,21 @@ public final class SettingsReader {
    * @param extraDefaults defaults that take precedence over reference.conf
    */
   private static Config loadOwn(Optional<Path> file, Config overrides, Config extraDefaults) {
+    String place = file.map(Path::toString).orElse("the configuration");
+    try {
+      Config config = parse(file, overrides, extraDefaults);
+      Optional<ConfigValue> deep = ValueLimits.tooDeep(config.root());
+      if (deep.isEmpty()) {
+        return config;
+      }
+      place = "a value" + Section.origin(deep.get());
+    } catch (StackOverflowError e) {
+      // The library has no limit, and only it sees the included files and the substitutions.
+    }
+    throw new SettingsException(place + ": " + ValueLimits.TOO_DEEP);
+  }
+
+  private static Config parse(Optional<Path> file, Config overrides, Config extraDefaults) {
     if (file.filter(Files::notExists).isPresent()) {
       throw new SettingsException(
           "%s does not exist: if this machine is not a member yet, run regent setup"

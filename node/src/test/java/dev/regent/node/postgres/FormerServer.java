@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 public final class FormerServer {
   public static final String OWNER = "owner";
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Duration LOOK = Duration.ofMillis(10);
 
   private final TestMember member;

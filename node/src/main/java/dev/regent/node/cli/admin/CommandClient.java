@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.http.CommandDocument;
+import dev.regent.node.http.OperatorPost;
 import dev.regent.node.http.OperatorToken;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
@@ -120,6 +121,10 @@ public final class CommandClient {
    * Posts a JSON document to a resource below {@code /regent} on the local node, with the token.
    */
   public Outcome post(String resource, String document, Duration deadline) {
+    // The node would close the connection before this client could read its response.
+    if (document.getBytes(StandardCharsets.UTF_8).length > OperatorPost.MAX_BYTES) {
+      return refused(OperatorPost.TOO_LARGE);
+    }
     OperatorToken token;
     try {
       token = OperatorToken.read(settings.management().tokenFile());

@@ -5,6 +5,8 @@ import dev.regent.node.settings.cluster.SettingKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -24,6 +26,12 @@ import picocli.CommandLine.Parameters;
           + " the result is unknown, or a member could not apply the value."
     })
 final class SetCommand extends ConfigRequest {
+  /** Matches a key, which may be followed by its value as in a file or in an SQL statement. */
+  private static final Pattern FIRST_ARGUMENT =
+      Pattern.compile(
+          "(?is)\\s*(?<sql>alter\\s+system\\s+set\\s+)?(?<name>[^\\s=]++)\\s*+"
+              + "(?<operator>=|to(?=[\\s']))?\\s*+(?<value>.*)");
+
   @Parameters(
       index = "0",
       paramLabel = "KEY",
@@ -33,10 +41,11 @@ final class SetCommand extends ConfigRequest {
 
   @Parameters(
       index = "1..*",
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "VALUE",
       description =
-          "The value. For postgres.clients and postgres.hba, give one argument per entry, or []"
+          "The value, which may have quotes as in postgresql.conf or ALTER SYSTEM. KEY=VALUE works too."
+              + " For postgres.clients and postgres.hba, give one argument per entry, or []"
               + " for an empty list.")
   private List<String> values = new ArrayList<>();
 
@@ -46,12 +55,39 @@ final class SetCommand extends ConfigRequest {
 
   @Override
   public Integer call() {
-    boolean isList = SettingKeys.isList(SettingKeys.of(key));
-    if (!isList && values.size() > 1) {
-      throw new ParameterException(
-          spec.commandLine(), key + " takes one value: put a value with spaces in quotes");
+    Matcher first = FIRST_ARGUMENT.matcher(key);
+    if (!first.matches()) {
+      throw usage("the key is missing");
     }
-    boolean isJson = values.size() == 1 && values.getFirst().strip().startsWith("[");
-    return send(Body.set(key, isList && !isJson ? values : values.getFirst()));
+    String name = first.group("name");
+    List<String> words = new ArrayList<>(values);
+    String operator = first.group("operator");
+    if (!first.group("value").isEmpty() || (operator != null && words.isEmpty())) {
+      words.addFirst(first.group("value"));
+    } else if (operator == null && words.size() > 1 && words.getFirst().matches("(?i)=|to")) {
+      operator = words.removeFirst();
+    } else if (operator == null && !words.isEmpty() && words.getFirst().matches("(?s)=.+")) {
+      words.set(0, words.getFirst().substring(1).stripLeading());
+    }
+    if (words.isEmpty() || (operator == null && values.equals(List.of("=")))) {
+      throw usage("the value is missing");
+    }
+    String value = words.getFirst();
+    if (SettingKeys.isList(SettingKeys.of(name))) {
+      boolean isJson = words.size() == 1 && value.strip().startsWith("[");
+      return send(Body.set(name, isJson ? value : words));
+    }
+    if (words.size() > 1) {
+      throw usage(name + " takes one value: put a value with spaces in quotes");
+    }
+    // With a semicolon, the node reads a string as SQL does, and not as postgresql.conf does.
+    boolean isSql = first.group("sql") != null || "to".equalsIgnoreCase(operator);
+    return send(Body.set(name, isSql && value.startsWith("'") ? value + ";" : value));
+  }
+
+  private ParameterException usage(String mistake) {
+    return new ParameterException(
+        spec.commandLine(),
+        mistake + ". The form is regent config set KEY VALUE, as in search_path \"app, public\"");
   }
 }

@@ -84,11 +84,19 @@ public final class SettingsCommand {
   /**
    * Sets a key, or removes it if the value is empty.
    *
+   * @param typed the value in any notation that {@link SettingKeys#storedForm} accepts
    * @param nowMillis the wall-clock time. It only decides between changes that do not know each
    *     other, so that the later one usually wins
    */
-  public SettingsReport change(String key, Optional<String> value, long nowMillis)
+  public SettingsReport change(String key, Optional<String> typed, long nowMillis)
       throws FailedException {
+    Optional<String> value;
+    try {
+      value = typed.map(it -> SettingKeys.storedForm(key, it));
+    } catch (IllegalArgumentException e) {
+      throw new FailedException(
+          UNCHANGED + AllowedSettings.objection(key).orElseGet(e::getMessage));
+    }
     failIfPresent(value.flatMap(it -> AllowedSettings.objection(key, it)), UNCHANGED);
     read();
     if (!voters.hasMajority(present)) {

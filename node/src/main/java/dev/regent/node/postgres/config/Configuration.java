@@ -6,6 +6,7 @@ import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.node.settings.syntax.ParameterValues;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
@@ -367,7 +368,7 @@ public final class Configuration {
    */
   public boolean synchronizesSlots(boolean slotsExist) {
     return (copiesSlots || (decodesOnDemand && slotsExist))
-        && !settings.own().getOrDefault("hot_standby_feedback", "").matches("(?i)off|false|no|0");
+        && !ParameterValues.isOff(settings.own().getOrDefault("hot_standby_feedback", ""));
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.regent.node.postgres.config;
 import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.settings.syntax.ParameterValues;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -233,8 +234,8 @@ final class ServerSettings {
     Map<String, String> all = new HashMap<>(requested);
     all.replaceAll(
         (name, value) ->
-            SHARED.contains(name.toLowerCase(Locale.ROOT)) && value.strip().matches("\\d{1,5}")
-                ? Integer.toString(Integer.parseInt(value.strip()) + OF_MEMBERS)
+            SHARED.contains(name.toLowerCase(Locale.ROOT)) && number(requested, name, -1) >= 0
+                ? Integer.toString(number(requested, name, -1) + OF_MEMBERS)
                 : value);
     all.replaceAll(
         (name, value) ->
@@ -350,8 +351,8 @@ final class ServerSettings {
   }
 
   private static int number(Map<String, String> requested, String name, int otherwise) {
-    String configured = requested.getOrDefault(name, "").strip();
-    return configured.matches("\\d{1,9}") ? Integer.parseInt(configured) : otherwise;
+    int number = ParameterValues.integer(requested.getOrDefault(name, "")).orElse(-1);
+    return number < 0 ? otherwise : number;
   }
 
   private static void putRecovery(Map<String, String> lines, int majorVersion) {

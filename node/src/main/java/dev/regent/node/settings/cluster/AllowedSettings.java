@@ -1,5 +1,6 @@
 package dev.regent.node.settings.cluster;
 
+import dev.regent.node.settings.syntax.ValueLimits;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -11,7 +12,6 @@ import java.util.regex.Pattern;
  * settings that it receives.
  */
 public final class AllowedSettings {
-  private static final int MAX_VALUE_LENGTH = 8000;
   private static final String USE_FILE = ": set it in application.conf";
 
   private static final Pattern OF_REGENT =
@@ -120,9 +120,13 @@ public final class AllowedSettings {
   }
 
   private static Optional<String> ofValue(String key, String value) {
-    if (value.length() > MAX_VALUE_LENGTH || value.chars().anyMatch(Character::isISOControl)) {
+    if (value.length() > ValueLimits.MAX_LENGTH) {
+      return Optional.of(ValueLimits.TOO_LONG);
+    }
+    if (value.chars().anyMatch(Character::isISOControl)) {
       return Optional.of(
-          "the value must be one line of at most %d characters".formatted(MAX_VALUE_LENGTH));
+          "the value must be one line without tabs or other control characters. In single quotes,"
+              + " write a backslash twice");
     }
     if (key.endsWith("_preload_libraries") && !INSTALLED_LIBRARIES.matcher(value).matches()) {
       return Optional.of(
@@ -134,7 +138,9 @@ public final class AllowedSettings {
     }
     Optional<List<String>> list = SettingKeys.list(value);
     if (list.isEmpty()) {
-      return Optional.of("a list of strings in JSON is expected, such as [\"a\", \"b\"]");
+      return Optional.of(
+          (ValueLimits.isTooDeep(value) ? ValueLimits.TOO_DEEP + ": " : "")
+              + "a list of strings in JSON is expected, such as [\"a\", \"b\"]");
     }
     return key.equals("postgres.hba")
             && !list.get().stream().allMatch(line -> PASSWORD_LINE.matcher(line).matches())

@@ -9,7 +9,10 @@ import com.typesafe.config.ConfigUtil;
 import dev.regent.node.settings.FormerNames;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
+import dev.regent.node.settings.syntax.ParameterNotation;
+import dev.regent.node.settings.syntax.SingleQuotes;
 import dev.regent.node.settings.syntax.Spelling;
+import dev.regent.node.settings.syntax.ValueLimits;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -82,6 +85,9 @@ public final class SettingKeys {
 
   /** Parses a JSON list of strings. Returns empty if the text is something else. */
   static Optional<List<String>> list(String json) {
+    if (ValueLimits.isTooDeep(json)) {
+      return Optional.empty();
+    }
     try {
       return Optional.of(
           ConfigFactory.parseString(
@@ -91,6 +97,23 @@ public final class SettingKeys {
     } catch (ConfigException e) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Returns the form in which a value that an operator has typed is stored. PostgreSQL's notations
+   * are resolved here and not by each member, so that members of all versions read the same value,
+   * and the values that earlier versions have stored keep their meaning.
+   *
+   * @throws IllegalArgumentException with the limit or the correct form
+   */
+  public static String storedForm(String key, String typed) {
+    if (typed.length() > ValueLimits.MAX_LENGTH) {
+      throw new IllegalArgumentException(ValueLimits.TOO_LONG);
+    }
+    return key.startsWith(POSTGRES)
+        ? SingleQuotes.addedIfNeeded(
+            ParameterNotation.read(key.substring(POSTGRES.length()), typed))
+        : typed;
   }
 
   /** Whether only data members use the setting. */

@@ -21,6 +21,15 @@ public final class SingleQuotes {
   }
 
   /**
+   * Adds quotes if the value would otherwise be taken for a quoted one. Undoes {@link #removed}.
+   */
+  public static String addedIfNeeded(String value) {
+    return value.strip().startsWith("'")
+        ? "'" + value.replace("\\", "\\\\").replace("'", "''") + "'"
+        : value;
+  }
+
+  /**
    * Like {@link #removed}, for a shell command. The quotes stay if they enclose the path of a
    * program, because the shell needs them if that path contains a space.
    */

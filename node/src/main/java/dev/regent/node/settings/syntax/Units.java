@@ -14,6 +14,9 @@ public final class Units {
   private static final Pattern QUANTITY = Pattern.compile("([\\d.]+)\\h*([a-zA-Z]{2,}|[SHD])");
   private static final String KEY = "value";
 
+  /** The library would compute every digit of a size such as 1e99999999MB, which takes minutes. */
+  private static final Pattern HUGE_EXPONENT = Pattern.compile("[eE][+-]?\\p{Nd}{3}");
+
   /** Maps lower-case spellings to HOCON's. {@code 5M} stays invalid: it could mean months. */
   private static final Map<String, String> SPELLINGS =
       Map.ofEntries(
@@ -46,6 +49,9 @@ public final class Units {
 
   /** Throws a {@code ConfigException} if the value is not a size. */
   public static long bytes(Config config, String key) {
+    if (HUGE_EXPONENT.matcher(config.getString(key)).find()) {
+      throw new ConfigException.BadValue(key, "the size is out of range");
+    }
     try {
       return config.getBytes(key);
     } catch (ConfigException.BadValue e) {

@@ -20,9 +20,13 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigCommandTest {
   private static final String KEY = "postgres.settings.max_connections";
+  private static final SettingsReport NONE =
+      new SettingsReport("", List.of(), List.of(), List.of());
 
   @TempDir Path folder;
   private final List<String> requests = new CopyOnWriteArrayList<>();
@@ -79,13 +83,49 @@ class ConfigCommandTest {
 
   @Test
   void onlyAListTakesSeveralArguments() throws Exception {
-    SettingsReport none = new SettingsReport("", List.of(), List.of(), List.of());
-    assertThat(types(none, "config", "set", "search_path", "a,", "b").status()).isEqualTo(2);
-    types(none, "config", "set", "postgres.clients", "10.0.0.0/8", "fd00::/8");
-    types(none, "config", "set", "log_temp_files", "-1");
+    assertThat(types(NONE, "config", "set", "search_path", "a,", "b").status()).isEqualTo(2);
+    types(NONE, "config", "set", "postgres.clients", "10.0.0.0/8", "fd00::/8");
+    types(NONE, "config", "set", "log_temp_files", "-1");
     assertThat(requests.getFirst()).contains("\"value\":[\"10.0.0.0/8\",\"fd00::/8\"]");
     assertThat(requests.getLast()).contains("\"value\":\"-1\"");
     ApiDocument.read().describes(new ObjectMapper().readTree(requests.getFirst()), "ConfigRequest");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          work_mem=21MB                         | 21MB
+          work_mem:=:22MB                       | 22MB
+          work_mem=:22MB                        | 22MB
+          work_mem:=22MB                        | 22MB
+          work_mem = '22MB' # a                 | '22MB' # a
+          work_mem 22MB                         | 22MB
+          work_mem:TO:22MB                      | 22MB
+          work_mem to '22MB'                    | '22MB';
+          ALTER SYSTEM SET work_mem = '22MB'    | '22MB';
+          work_mem=                             | ~~
+          work_mem=a=b                          | a=b
+          work_mem=-1kB                         | -1kB
+          work_mem:to                           | to
+          work_mem:@/etc/hostname               | @/etc/hostname
+          work_mem:@@x                          | @@x
+          """)
+  void theKeyAndTheValueMayBeWrittenAsInPostgres(String arguments, String value) throws Exception {
+    types(NONE, ("config:set:" + arguments).split(":", -1));
+    assertThat(requests).containsExactly(Json.line(ConfigRequest.Body.set("work_mem", value)));
+  }
+
+  @Test
+  void aMissingOrHugeValueIsRejectedWithoutARequest() throws Exception {
+    assertThat(types(NONE, "config", "set", "work_mem").err()).contains("the value is missing");
+    assertThat(types(NONE, "config", "set", "work_mem", "=").status()).isEqualTo(2);
+    assertThat(types(NONE, "config", "set", "=", "1").status()).isEqualTo(2);
+    assertThat(types(NONE, "config", "set", "event_source", "x".repeat(100_000)).err())
+        .contains("8000 characters");
+    assertThat(requests).isEmpty();
   }
 
   @Test

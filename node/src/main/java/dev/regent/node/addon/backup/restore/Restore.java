@@ -14,6 +14,7 @@ import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.settings.syntax.ParameterValues;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -179,9 +180,8 @@ public final class Restore {
     // Replay fails if the WAL has more prepared transactions than max_prepared_transactions allows,
     // and that setting may have been raised since the backup.
     String configured = postgres.own().getOrDefault(PREPARED, "").strip();
-    if (configured.matches("\\d{1,6}")
-        && Integer.parseInt(configured)
-            > ControlFile.of(destination.directory()).limits().getOrDefault(PREPARED, 0)) {
+    if (ParameterValues.integer(configured).orElse(0)
+        > ControlFile.of(destination.directory()).limits().getOrDefault(PREPARED, 0)) {
       settings.put(PREPARED, configured);
     }
     Progress wal = new Progress(progress);
