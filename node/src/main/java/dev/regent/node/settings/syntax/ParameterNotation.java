@@ -54,7 +54,7 @@ public final class ParameterNotation {
   /** The start of a string in any of SQL's notations. */
   private static final Pattern STRING = Pattern.compile("(?i)(?:[en]|u&)?'|u&\"|\\$\\w*\\$");
 
-  /** A list of names that has neither brackets nor characters of another notation. */
+  /** A list of names or words that has neither brackets nor characters of another notation. */
   private static final Pattern PLAIN_NAMES =
       Pattern.compile("(?:%s|(?!--|/\\*)[^\"'#;=()\\[\\]{}])*+".formatted(NAME));
 

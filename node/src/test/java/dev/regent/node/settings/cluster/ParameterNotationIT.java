@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Generates values in every notation, and compares Regent's reading with PostgreSQL's. For a longer
- * run, set {@code -Dvalues.count} and {@code -Dvalues.seed}.
+ * run, raise {@code -Dvalues.count} and change {@code -Dvalues.seed}.
  */
 @NeedsPostgres
 class ParameterNotationIT {
