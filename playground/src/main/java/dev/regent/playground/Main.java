@@ -20,7 +20,6 @@ public final class Main {
   static CommandLine commandLine() {
     return new CommandLine(new DemoCommand())
         .setUsageHelpWidth(HELP_WIDTH)
-        .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExecutionExceptionHandler(
             (failure, command, parsed) -> {

@@ -26,7 +26,6 @@ public final class Main {
   static CommandLine commandLine() {
     CommandLine line = new CommandLine(new WriteCommand()).setUsageHelpWidth(HELP_WIDTH);
     line.addSubcommand(new VerifyCommand());
-    line.setExpandAtFiles(false);
     line.setParameterExceptionHandler(
         (failure, given) -> {
           CommandLine command = failure.getCommandLine();

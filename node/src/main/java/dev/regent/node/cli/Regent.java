@@ -121,9 +121,8 @@ public final class Regent {
           }
         });
     return line.setUsageHelpWidth(100)
-        // A value may begin with @. Inside a node, such an argument would also let local users read
-        // the node's files.
-        .setExpandAtFiles(false)
+        // A setting's value may begin with @. The other commands read arguments from such a file.
+        .setExpandAtFiles(!first.isEmpty() && !first.equals("config"))
         .setExecutionExceptionHandler(
             (failure, command, parsed) -> {
               if (failure instanceof SettingsException wrong) {

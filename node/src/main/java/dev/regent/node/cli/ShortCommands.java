@@ -88,6 +88,8 @@ public final class ShortCommands implements CommandRoutes.Commands {
                 (settings, written) -> ExitStatus.USAGE, // A node cannot be started from here.
                 addOns,
                 configuration)
+            // An @file argument would let local users read the node's files.
+            .setExpandAtFiles(false)
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err));
     int status = line.execute(complete(words, terminal).toArray(String[]::new));

@@ -23,6 +23,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RegentTest {
@@ -44,6 +45,13 @@ class RegentTest {
     assertThat(run("node").err())
         .containsSubsequence("correct that file", "--offline", "on every member");
     assertThat(started).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"config, false", "status, true", "@arguments, true"})
+  void onlyTheConfigCommandReadsNoArgumentFiles(String first, boolean reads) {
+    assertThat(Regent.commandLine(first, node, List.of(), () -> config).isExpandAtFiles())
+        .isEqualTo(reads);
   }
 
   @Test
