@@ -260,6 +260,38 @@ services:
     <<: *pgbackrest
     volumes: ["pg-slave:/var/lib/regent", *tls-backup, *configuration]
 
+  # Copies the passwords of application roles to a separate volume every second, so that the pooler, which accepts
+  # connections from clients, has none of the members' secrets.
+  pooler-passwords:
+    profiles: [pooler]
+    image: *image
+    pull_policy: *ours
+    entrypoint: [tini, --, sh, -c]
+    command:
+      - |
+        umask 077
+        from=/etc/regent-pooler/passwords
+        cd /run/regent/secrets || exit
+        while :; do
+          for file in "$$from"/*; do
+            role=$${file##*/}
+            case $$role in superuser | replicator | rewind | backup-passphrase | s3-key | s3-secret) continue ;; esac
+            [ ! -f "$$file" ] || cmp -s "$$file" "./$$role" || { cat "$$file" >.new && mv .new "./$$role"; }
+          done
+          for role in *; do [ -f "$$from/$$role" ] || rm -f "./$$role"; done
+          : >/tmp/copied
+          sleep 1
+        done
+    restart: unless-stopped
+    network_mode: none
+    cap_drop: [ALL]
+    read_only: true
+    tmpfs: ["/tmp:mode=1777"]
+    depends_on: *after-secrets
+    healthcheck: {test: [CMD, test, -e, /tmp/copied], interval: 2s, start_period: 1m}
+    # A new volume gets its owner from the image's directory, so the copies go to the directory that belongs to postgres.
+    volumes: ["secrets:/etc/regent-pooler/passwords:ro", "pooler-passwords:/run/regent/secrets"]
+
   # PgBouncer, which hides a switchover from applications: docs/applications/pgbouncer.md
   pooler:
     profiles: [pooler]
@@ -277,10 +309,12 @@ services:
     cap_drop: [ALL]
     read_only: true
     tmpfs: ["/run/postgresql:uid=999,gid=999,mode=0755", "/tmp:mode=1777"]
-    depends_on: *after-secrets
+    depends_on:
+      <<: *after-secrets
+      pooler-passwords: {condition: service_healthy}
     networks: [regent]
     ports: ["${REGENT_POOLER_PORT:-6432}:6432"]
-    volumes: ["secrets:/etc/regent-pooler/passwords:ro", "tls-pooler:/etc/regent-pooler/tls:ro", *configuration]
+    volumes: ["pooler-passwords:/etc/regent-pooler/passwords:ro", "tls-pooler:/etc/regent-pooler/tls:ro", *configuration]
 
   # One address for the primary (6433) and one for a standby (6434), with whole sessions: docs/applications/proxy.md
   proxy:
@@ -335,6 +369,7 @@ networks:
 
 volumes:
   secrets:
+  pooler-passwords:
   pg-master:
   pg-slave:
   pg-slave-new:

@@ -27,7 +27,7 @@ final class Upgrades {
     }
     if (deployment.runsFormerRelease) {
       deployment.runsFormerRelease = false;
-      operator.cluster.compose("up", "--detach", "--no-deps", "pooler");
+      operator.cluster.compose("up", "--detach", "--no-deps", "pooler-passwords", "pooler");
       ConfigurationFile.add(Deployment.BACKUPS);
       operator.regent(ARBITER, "reload");
       operator.regent(ARBITER, "restart --pending");
