@@ -93,10 +93,9 @@ public final class ShortCommands implements CommandRoutes.Commands {
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err));
     int status = line.execute(complete(words, terminal).toArray(String[]::new));
+    // An error in the configuration may quote a file that the caller may not read.
     boolean runInOwnProcess =
-        status
-                == ExitStatus
-                    .CONFIGURATION // The error might quote a file that the caller may not read.
+        err.toString().contains("regent: configuration: ")
             || (status == ExitStatus.NOT_DONE && REPEATED.contains(words.getFirst()));
     return runInOwnProcess
         ? Optional.empty()

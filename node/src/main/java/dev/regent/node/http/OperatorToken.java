@@ -1,6 +1,8 @@
 package dev.regent.node.http;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.runtime.KnownSecrets;
+import dev.regent.node.runtime.SecretFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -58,6 +60,10 @@ public record OperatorToken(String word) {
     }
     if (word.isEmpty()) {
       throw new IOException(file + " is empty");
+    }
+    KnownSecrets.add(word);
+    if (word.lines().count() > 1) {
+      throw SecretFile.notOneLine(file);
     }
     return new OperatorToken(word);
   }

@@ -1,5 +1,6 @@
 package dev.regent.node.http;
 
+import dev.regent.node.settings.SecretSettings;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.SettingChange;
 import dev.regent.protocol.messages.SettingChange.Result;
@@ -73,14 +74,15 @@ public final class ReloadSummary {
   /** The JSON form of a {@link SettingChange}. */
   record Line(String member, String setting, String value, String result, String reason) {}
 
+  /** Hides the values that may hold a secret, also in the answers of earlier versions. */
   static List<Line> written(Answer.SettingsRead read) {
     return read.changes().stream()
         .map(
             change ->
                 new Line(
                     change.member().name(),
-                    change.setting(),
-                    change.value(),
+                    change.setting().isEmpty() ? "" : SecretSettings.shownKey(change.setting()),
+                    SecretSettings.shown(change.setting(), change.value()),
                     change.result().name().toLowerCase(Locale.ROOT).replace('_', '-'),
                     change.reason()))
         .toList();

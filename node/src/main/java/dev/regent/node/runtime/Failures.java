@@ -17,13 +17,17 @@ import java.util.concurrent.TimeoutException;
 /**
  * Describes exceptions to operators. Use this class for every log line and message that reports an
  * exception: {@code toString()} shows a Java class name, and {@code getMessage()} may be null or
- * only a file name.
+ * only a file name. A description contains none of the {@link KnownSecrets}.
  */
 public final class Failures {
   private Failures() {}
 
   /** Returns what went wrong, such as {@code /etc/regent/tls: Permission denied}. */
   public static String describe(Throwable failure) {
+    return KnownSecrets.hide(inWords(failure));
+  }
+
+  private static String inWords(Throwable failure) {
     return switch (failure) {
       case FileSystemException e when e.getReason() == null -> e.getMessage() + ": " + reason(e);
       case UnknownHostException e -> "cannot resolve host name " + e.getMessage();

@@ -3,8 +3,10 @@ package dev.regent.node.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigUtil;
+import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.settings.syntax.SingleQuotes;
 import dev.regent.node.settings.syntax.ValueLimits;
 import java.io.IOException;
@@ -14,14 +16,45 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The text of a configuration file. Explains common mistakes that the parser reports unclearly. */
-final class ConfigurationText {
+/**
+ * The text of a configuration file. Explains the parser's errors, whose own messages are never
+ * shown, because they quote the file.
+ */
+public final class ConfigurationText {
+  static final String USE_DOUBLE_QUOTES =
+      "put the whole value in double quotes, and write \\\" for each double quote inside it";
+
+  /** The reason for an error, by a phrase in the parser's message. The first match applies. */
+  private static final List<Map.Entry<String, String>> REASONS =
+      List.of(
+          Map.entry("Could not resolve", "a ${…} names a variable or setting that is not set"),
+          Map.entry("backslash", "a backslash is not escaped: write \\\\"),
+          Map.entry("unescaped", "a double quote is not closed, or the value has a tab"),
+          Map.entry("still open", "a double quote is not closed"),
+          Map.entry("unbalanced", "a closing brace has no opening one"),
+          Map.entry(
+              "may not be followed",
+              "a key without = and a value was found: add them, or " + USE_DOUBLE_QUOTES),
+          Map.entry("end of file", "a brace or a bracket is not closed"),
+          Map.entry("", "the syntax is invalid: check the braces, and " + USE_DOUBLE_QUOTES));
+
+  /**
+   * Matches the lines for which a correction may be shown. The block of a line that cannot be
+   * parsed is unknown, so only the names of some of PostgreSQL's settings prove that it has no
+   * secret.
+   */
+  private static final Pattern HARMLESS_LINE =
+      Pattern.compile(
+          "(?i)[\\w.\\s{]*\\b(search_path|datestyle|log_\\w+|\\w+_(libraries|tablespaces|addresses))"
+              + "\\s*[=:](?:[^=]|=%)*+");
+
   private static final Pattern DECIMAL_COMMA =
-      Pattern.compile("[=:]\\s*(\\d+),(\\d+\\s*[a-zA-Z]*)");
+      Pattern.compile("[=:]\\s*(\\d{1,3}),(\\d{1,3}\\s*[a-zA-Z]{0,7})(?![^\\s}])");
   private static final Pattern TYPOGRAPHIC = Pattern.compile("[“”„‟‘’‚‛«»]");
 
   private static final Pattern SINGLE_QUOTED =
@@ -94,42 +127,73 @@ final class ConfigurationText {
     return utf16.map(encoding -> name + " is saved as UTF-16: save it as UTF-8");
   }
 
-  /** Explains a parser error, or returns empty if the parser's own message is clear enough. */
-  Optional<String> errorMessage(ConfigException failure) {
-    int number = lineOf(failure);
-    String line = line(number);
-    if (NO_VALUE.matcher(line).matches()) {
-      return Optional.of(
-          "%s:%d: the value is missing: add one, or remove the line".formatted(name, number));
+  /** Describes a parser error with its file, its line and a reason. */
+  public static Mistake explain(ConfigException failure) {
+    ConfigOrigin origin = failure.origin();
+    String message = String.valueOf(failure.getMessage());
+    if (failure instanceof ConfigException.IO) {
+      // This message names a file or a URL that cannot be read.
+      return Mistake.of(message.replaceAll("://\\S*", "://" + KnownSecrets.HIDDEN));
     }
-    return correction(line).map(advice -> "%s:%d: %s".formatted(name, number, advice));
+    Mistake reason =
+        REASONS.stream()
+            .filter(it -> message.contains(it.getKey()))
+            .map(it -> Mistake.of(it.getValue()))
+            .findFirst()
+            .orElseThrow();
+    if (origin == null) {
+      return reason;
+    }
+    return Optional.ofNullable(origin.filename())
+        .flatMap(file -> of(Path.of(file)))
+        .filter(text -> failure instanceof ConfigException.Parse)
+        .map(text -> text.explain(text.lineOf(failure), reason))
+        .orElseGet(() -> reason.after(origin.description().replaceAll(": (?=\\d)", ":") + ": "));
   }
 
-  private static Optional<String> correction(String line) {
+  private Mistake explain(int number, Mistake otherwise) {
+    return correction(line(number)).orElse(otherwise).after("%s:%d: ".formatted(name, number));
+  }
+
+  private static Optional<Mistake> correction(String line) {
+    if (NO_VALUE.matcher(line).matches()) {
+      return Optional.of(Mistake.of("the value is missing: add one, or remove the line"));
+    }
     if (TYPOGRAPHIC.matcher(line).find()) {
-      return Optional.of("the line has typographic quotes: use straight double quotes");
+      return Optional.of(Mistake.of("the line has typographic quotes: use straight double quotes"));
     }
     Matcher single = SINGLE_QUOTED.matcher(line);
     while (single.find()) {
       if (RESERVED.matcher(single.group(1)).find()) {
-        return inDoubleQuotes(SingleQuotes.removed(single.group(1)));
+        return inDoubleQuotes(line, SingleQuotes.removed(single.group(1)));
       }
     }
     Matcher list = BARE_LIST.matcher(line);
     boolean isList = list.matches();
     if (isList && LIST_KEY.matcher(list.group(1)).find()) {
-      return Optional.of("write the list in brackets, as [\"a\", \"b\"]");
+      return Optional.of(Mistake.of("write the list in brackets, as [\"a\", \"b\"]"));
     }
     Matcher comma = DECIMAL_COMMA.matcher(line);
     if (comma.find()) {
-      return Optional.of(
-          "write %s.%s, with a decimal point".formatted(comma.group(1), comma.group(2)));
+      return Optional.of(withDecimalPoint(comma));
     }
-    return isList ? inDoubleQuotes(list.group(2)) : Optional.empty();
+    return isList ? inDoubleQuotes(line, list.group(2)) : Optional.empty();
   }
 
-  private static Optional<String> inDoubleQuotes(String value) {
-    return Optional.of("write %s, in double quotes".formatted(ConfigUtil.quoteString(value)));
+  /** Corrects a number, whose parts before and after the comma are the matcher's groups. */
+  static Mistake withDecimalPoint(Matcher comma) {
+    return new Mistake(
+        "write %s.%s, with a decimal point".formatted(comma.group(1), comma.group(2)),
+        "write the number with a decimal point");
+  }
+
+  private static Optional<Mistake> inDoubleQuotes(String line, String value) {
+    return Optional.of(
+        new Mistake(
+            HARMLESS_LINE.matcher(line).matches()
+                ? "write %s, in double quotes".formatted(ConfigUtil.quoteString(value))
+                : USE_DOUBLE_QUOTES,
+            USE_DOUBLE_QUOTES));
   }
 
   /**
@@ -142,10 +206,12 @@ final class ConfigurationText {
     }
     Matcher key = KEY.matcher(String.valueOf(failure.getMessage()));
     String word = key.find() ? key.group(1) : "";
-    int number = Math.min(failure.origin().lineNumber(), lines.size());
+    int reported = Math.min(failure.origin().lineNumber(), lines.size());
+    int number = reported;
     while (number > 0 && !lines.get(number - 1).contains(word)) {
       number--;
     }
+    number = number > 0 ? number : reported; // The parser has changed the spelling of the key.
     // After "key =" the parser takes the next line as the value, and fails there.
     int previous = number - 1;
     while (previous > 0 && BLANK.matcher(line(previous)).matches()) {

@@ -48,34 +48,43 @@ final class MisreadLines {
   }
 
   /** Returns one warning for each such line, with its location and a correction. */
-  static List<String> in(Config config) {
+  static List<Mistake> in(Config config) {
     return new MisreadLines(config).warnings();
   }
 
-  private List<String> warnings() {
-    List<String> warnings = new ArrayList<>();
+  private List<Mistake> warnings() {
+    List<Mistake> warnings = new ArrayList<>();
     values.forEach(
         (key, value) -> {
           if (FormerNames.isDefault(value)
               || value.origin().description().equals("system properties")) {
             return;
           }
-          (key.startsWith(PREFIX) ? alteredValue(key, value) : ignoredKey(key))
-              .ifPresent(why -> warnings.add(key + Section.origin(value) + ": " + why));
+          (key.startsWith(PREFIX) ? alteredValue(key, value) : ignoredKey(key, value))
+              .ifPresent(warnings::add);
         });
     return warnings;
   }
 
-  private Optional<String> ignoredKey(String key) {
+  private Optional<Mistake> ignoredKey(String key, ConfigValue value) {
     List<String> path = ConfigUtil.splitPath(key);
     if (OTHER_BLOCKS.contains(path.getFirst()) || isVariable(path.getFirst())) {
       return Optional.empty();
     }
+    String why = ": this key has no effect, because it is not in the block regent: ";
+    Optional<String> intended =
+        intendedKey(String.join(".", path)).filter(it -> SecretSettings.shownKey(key).equals(key));
     return Optional.of(
-        "this key has no effect, because it is not in the block regent"
-            + intendedKey(String.join(".", path))
-                .map(intended -> ": did you mean " + intended + "?")
-                .orElse(": move it there or remove it"));
+        new Mistake(
+            SecretSettings.shownKey(key) + Section.origin(value) + why + advice(intended),
+            "a key"
+                + Section.origin(value)
+                + why
+                + advice(intended.filter(it -> values.containsKey(it)))));
+  }
+
+  private static String advice(Optional<String> intended) {
+    return intended.map(key -> "did you mean " + key + "?").orElse("move it there or remove it");
   }
 
   /** Whether one of the files refers to this top-level key in a substitution. */
@@ -105,15 +114,26 @@ final class MisreadLines {
         .or(() -> Optional.of(PREFIX + "postgres.settings." + key).filter(it -> key.contains("_")));
   }
 
-  private Optional<String> alteredValue(String key, ConfigValue value) {
+  private Optional<Mistake> alteredValue(String key, ConfigValue value) {
+    String line = file(value.origin()).map(it -> it.line(value.origin().lineNumber())).orElse("");
+    String name = SecretSettings.shownKey(key);
+    // A correction can include the rest of the line, and so another setting.
+    String rest = line.replaceFirst("[^=:]*[=:]", "");
+    boolean isHidden =
+        !name.equals(key) || SecretSettings.mayHoldSecret(key, value.unwrapped() + " " + rest);
+    return alteredValue(key, value, line)
+        .map(why -> isHidden ? Mistake.of(why.withoutQuotation()) : why)
+        .map(why -> why.after(name + Section.origin(value) + ": "));
+  }
+
+  private static Optional<Mistake> alteredValue(String key, ConfigValue value, String line) {
     String text = String.valueOf(value.unwrapped());
     if (text.indexOf('\uFFFD') >= 0) {
-      return Optional.of("the value is not valid UTF-8: save the file as UTF-8");
+      return Optional.of(Mistake.of("the value is not valid UTF-8: save the file as UTF-8"));
     }
     if (value.valueType() != ConfigValueType.STRING) {
       return Optional.empty();
     }
-    String line = file(value.origin()).map(it -> it.line(value.origin().lineNumber())).orElse("");
     String assignment = Pattern.quote(ConfigUtil.splitPath(key).getLast()) + "\"?\\s*[=:]\\s*";
     if (text.startsWith("'")) {
       return alteredInSingleQuotes(text, assignment, line);
@@ -121,14 +141,21 @@ final class MisreadLines {
     Matcher cut =
         Pattern.compile(assignment + "(" + Pattern.quote(text) + "//[^\\s#][^#]*)").matcher(line);
     return cut.find()
-        ? Optional.of(
-            "the value is read as %s, because // starts a comment: write %s"
-                .formatted(text, ConfigUtil.quoteString(cut.group(1).strip())))
+        ? misread(text, "// starts a comment", cut.group(1).strip())
         : withoutInnerQuotes(text, assignment, line);
   }
 
+  private static Optional<Mistake> misread(String text, String reason, String intended) {
+    return Optional.of(
+        new Mistake(
+            "the value is read as %s, because %s: write %s"
+                .formatted(text, reason, ConfigUtil.quoteString(intended)),
+            "the value is misread, because %s: %s"
+                .formatted(reason, ConfigurationText.USE_DOUBLE_QUOTES)));
+  }
+
   /** Checks for double quotes inside a value. HOCON joins the parts and removes those quotes. */
-  private static Optional<String> withoutInnerQuotes(String text, String assignment, String line) {
+  private static Optional<Mistake> withoutInnerQuotes(String text, String assignment, String line) {
     Matcher parts = Pattern.compile(assignment + "(" + PARTS + ")").matcher(line);
     if (!parts.find() || line.contains("${") || parts.group(1).startsWith("\"\"\"")) {
       return Optional.empty();
@@ -140,29 +167,28 @@ final class MisreadLines {
     // In "cp "%p" x" the outer quotes enclose the value, whereas in "a b" "c" they enclose words.
     boolean isEnclosed = written.matches(DOUBLE_QUOTED + "\\S.*\"");
     String intended = isEnclosed ? written.substring(1, written.length() - 1) : written;
-    return Optional.of(
-        "the value is read as %s, because double quotes inside a value are removed: write %s"
-            .formatted(text, ConfigUtil.quoteString(intended.replaceAll("\\\\([\"\\\\])", "$1"))));
+    return misread(
+        text,
+        "double quotes inside a value are removed",
+        intended.replaceAll("\\\\([\"\\\\])", "$1"));
   }
 
   /**
    * Checks a value in single quotes. HOCON does not treat them as quotes, so {@code #}, {@code //}
    * and {@code "} keep their special meaning between them.
    */
-  private static Optional<String> alteredInSingleQuotes(
+  private static Optional<Mistake> alteredInSingleQuotes(
       String text, String assignment, String line) {
     Matcher written = Pattern.compile(assignment + "(" + SingleQuotes.VALUE + ")").matcher(line);
     if (!written.find()) {
       return text.lastIndexOf('\'') == 0
-          ? Optional.of("the value %s has no closing single quote: add one".formatted(text))
+          ? Optional.of(Mistake.of("the value has no closing single quote: add one"))
           : Optional.empty();
     }
     String quoted = written.group(1);
     return text.startsWith(quoted) || quoted.contains("${")
         ? Optional.empty()
-        : Optional.of(
-            "the value is read as %s, because single quotes do not protect #, // and \": write %s"
-                .formatted(text, ConfigUtil.quoteString(SingleQuotes.removed(quoted))));
+        : misread(text, "single quotes do not protect #, // and \"", SingleQuotes.removed(quoted));
   }
 
   private Optional<ConfigurationText> file(ConfigOrigin origin) {

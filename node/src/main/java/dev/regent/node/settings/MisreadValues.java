@@ -19,13 +19,19 @@ final class MisreadValues {
 
   private MisreadValues() {}
 
-  static List<String> in(Config config) {
+  static List<Mistake> in(Config config) {
     return config.withOnlyPath("regent").entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
         .flatMap(
             entry ->
                 reason(entry.getKey(), entry.getValue())
-                    .map(why -> entry.getKey() + Section.origin(entry.getValue()) + ": " + why)
+                    .map(
+                        why ->
+                            SecretSettings.shownKey(entry.getKey())
+                                + Section.origin(entry.getValue())
+                                + ": "
+                                + why)
+                    .map(Mistake::of)
                     .stream())
         .toList();
   }

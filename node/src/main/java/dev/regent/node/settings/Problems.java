@@ -11,7 +11,7 @@ import java.util.List;
  *     rejects such lines. A node still starts with them, because earlier releases of Regent
  *     accepted them.
  */
-record Problems(List<String> errors, List<String> warnings) {
+record Problems(List<Mistake> errors, List<Mistake> warnings) {
   Problems() {
     this(new ArrayList<>(), new ArrayList<>());
   }
@@ -21,7 +21,7 @@ record Problems(List<String> errors, List<String> warnings) {
    */
   void throwIfInvalid() {
     if (!errors.isEmpty()) {
-      List<String> all = new ArrayList<>(warnings);
+      List<Mistake> all = new ArrayList<>(warnings);
       all.addAll(errors);
       throw new SettingsException(all);
     }

@@ -105,7 +105,8 @@ public final class Section {
     if (number < min || number > max) {
       reportError(key, expected);
     } else if (isWrittenAs(key, FRACTION)) {
-      warn(key, "the value is read as %d: write a whole number".formatted(number));
+      String why = "write a whole number";
+      warn(key, new Mistake("the value is read as %d: %s".formatted(number, why), why));
     }
     return number;
   }
@@ -137,10 +138,8 @@ public final class Section {
       reportError(key, expected);
     } else if (isWrittenAs(key, NUMBER)) {
       String number = config.getString(key).strip();
-      warn(
-          key,
-          "a duration without a unit is read as milliseconds: write %ss or %sms"
-              .formatted(number, number));
+      String why = "a duration without a unit is read as milliseconds: ";
+      warn(key, new Mistake("write %1$ss or %1$sms".formatted(number), "add a unit").after(why));
     }
     return duration;
   }
@@ -155,8 +154,11 @@ public final class Section {
   /** Reads a list of strings, which may be empty. The predicate must accept every element. */
   public List<String> texts(String key, Predicate<String> accepted, String expected) {
     List<String> texts = read(key, List.of(), expected, config::getStringList);
-    if (!texts.stream().allMatch(accepted)) {
-      reportError(key, expected);
+    for (int i = 0; i < texts.size(); i++) {
+      if (!accepted.test(texts.get(i))) {
+        // The entry has its own line, and the other entries may hold secrets.
+        problem("%s[%d]".formatted(key, i), config.getList(key).get(i), expected);
+      }
     }
     return texts;
   }
@@ -213,18 +215,23 @@ public final class Section {
     config.root().entrySet().stream()
         .filter(entry -> !knownKeys.contains(entry.getKey()))
         .sorted(Map.Entry.comparingByKey())
-        .forEach(
-            entry ->
-                problems
-                    .errors()
-                    .add(
-                        "%s%s: unknown key%s"
-                            .formatted(
-                                qualified(entry.getKey()),
-                                origin(entry.getValue()),
-                                Spelling.closest(entry.getKey(), knownKeys)
-                                    .map(meant -> ", did you mean " + meant + "?")
-                                    .orElse(""))));
+        .forEach(entry -> problems.errors().add(unknown(entry.getKey(), entry.getValue())));
+  }
+
+  private Mistake unknown(String key, ConfigValue value) {
+    String why =
+        origin(value)
+            + ": unknown key"
+            + Spelling.closest(key, knownKeys).map(it -> ", did you mean " + it + "?").orElse("");
+    return new Mistake(SecretSettings.shownKey(qualified(key)) + why, path + why);
+  }
+
+  /** Reports an invalid entry of a block that was read with {@link #texts(String)}. */
+  public void reportError(String key, String name, String why) {
+    Config block = config.getConfig(key);
+    block.entrySet().stream()
+        .filter(entry -> String.join(".", ConfigUtil.splitPath(entry.getKey())).equals(name))
+        .forEach(entry -> problem(key + "." + name, entry.getValue(), why));
   }
 
   /** Reports an invalid value. */
@@ -234,7 +241,7 @@ public final class Section {
 
   /** Reports an error that concerns the block as a whole. */
   public void reportError(String why) {
-    problems.errors().add(path + ": " + why);
+    problems.errors().add(Mistake.of(path + ": " + why));
   }
 
   private <T> T read(String key, T placeholder, String expected, Function<String, T> getter) {
@@ -242,7 +249,9 @@ public final class Section {
     try {
       return getter.apply(key);
     } catch (ConfigException.Missing e) {
-      problems.errors().add(qualified(key) + ": not set; " + expected);
+      problems
+          .errors()
+          .add(Mistake.of(SecretSettings.shownKey(qualified(key)) + ": not set; " + expected));
     } catch (ConfigException | InvalidPathException e) {
       reportError(key, expected);
     }
@@ -267,13 +276,8 @@ public final class Section {
         && form.matcher(config.getString(key).strip()).matches();
   }
 
-  private void warn(String key, String why) {
-    problems
-        .warnings()
-        .add(
-            "%s = %s%s: %s"
-                .formatted(
-                    qualified(key), config.getString(key), origin(config.getValue(key)), why));
+  private void warn(String key, Mistake why) {
+    problems.warnings().add(about(key, config.getValue(key), config.getString(key), why));
   }
 
   private Path absolutePath(String key) {
@@ -285,11 +289,24 @@ public final class Section {
   }
 
   private void problem(String key, ConfigValue value, String why) {
-    String rendered = value.render(ConfigRenderOptions.concise());
-    String reason = correction(String.valueOf(value.unwrapped())).orElse(why);
-    problems
-        .errors()
-        .add("%s = %s%s: %s".formatted(qualified(key), rendered, origin(value), reason));
+    Mistake reason = correction(String.valueOf(value.unwrapped())).orElse(Mistake.of(why));
+    problems.errors().add(about(key, value, value.render(ConfigRenderOptions.concise()), reason));
+  }
+
+  /** Builds every message that shows a value, so that none can show a secret. */
+  private Mistake about(String key, ConfigValue value, String written, Mistake why) {
+    String name = SecretSettings.shownKey(qualified(key));
+    String located = name + origin(value) + ": " + why.withoutQuotation();
+    // An invalid line of pg_hba.conf, a list or a block can have a secret at any place.
+    boolean isHidden =
+        qualified(key).startsWith("regent.postgres.hba")
+            || value.valueType() == ConfigValueType.OBJECT
+            || (value.valueType() == ConfigValueType.LIST && written.contains("{"))
+            || !name.equals(qualified(key))
+            || SecretSettings.mayHoldSecret(name, String.valueOf(value.unwrapped()));
+    return new Mistake(
+        isHidden ? located : "%s = %s%s: %s".formatted(name, written, origin(value), why.text()),
+        located);
   }
 
   private static boolean isTypographic(String text) {
@@ -298,17 +315,17 @@ public final class Section {
   }
 
   /** Suggests a correction for a value with the wrong kind of quotes or a decimal comma. */
-  private static Optional<String> correction(String text) {
+  private static Optional<Mistake> correction(String text) {
     Matcher quoted = QUOTED.matcher(text);
     if (quoted.matches()) {
-      String meant = isTypographic(text) ? quoted.group("typographic") : quoted.group("single");
+      String kind = isTypographic(text) ? "typographic" : "single";
       return Optional.of(
-          "%s quotes would become part of the value: write \"%s\""
-              .formatted(isTypographic(text) ? "typographic" : "single", meant));
+          new Mistake("write \"%s\"".formatted(quoted.group(kind)), "use straight double quotes")
+              .after(kind + " quotes would become part of the value: "));
     }
     Matcher comma = COMMA.matcher(text);
     return comma.matches()
-        ? Optional.of("write %s.%s, with a decimal point".formatted(comma.group(1), comma.group(2)))
+        ? Optional.of(ConfigurationText.withDecimalPoint(comma))
         : Optional.empty();
   }
 

@@ -47,7 +47,7 @@ public final class SettingsReader {
     try {
       return plainWithoutCertificates(ConfigFactory.load());
     } catch (ConfigException e) {
-      throw new SettingsException(String.valueOf(e.getMessage()));
+      throw new SettingsException(List.of(ConfigurationText.explain(e)));
     }
   }
 
@@ -122,8 +122,7 @@ public final class SettingsReader {
       return loadAll(file, overrides, extraDefaults); // The file refers to a default of a library.
     } catch (ConfigException e) {
       throw new SettingsException(
-          text.flatMap(it -> it.errorMessage(e)).orElse(String.valueOf(e.getMessage())),
-          readLeniently(text));
+          List.of(ConfigurationText.explain(e)), Optional.of(readLeniently(text)));
     }
   }
 
@@ -176,7 +175,7 @@ public final class SettingsReader {
       return readOver(
           extraDefaults.withFallback(ConfigFactory.defaultReferenceUnresolved()), file, overrides);
     } catch (ConfigException e) {
-      throw new SettingsException(String.valueOf(e.getMessage()));
+      throw new SettingsException(List.of(ConfigurationText.explain(e)));
     }
   }
 
@@ -225,7 +224,7 @@ public final class SettingsReader {
       Config block = ConfigFactory.parseString(member, MEMBER);
       configured = ConfiguredMembers.one(Section.of(block, problems));
     } catch (ConfigException e) {
-      throw new SettingsException(String.valueOf(e.getMessage()));
+      throw new SettingsException(List.of(ConfigurationText.explain(e)));
     }
     problems.throwIfInvalid();
     throwIfAny(problems.warnings());
@@ -249,13 +248,15 @@ public final class SettingsReader {
       problems.warnings().addAll(MisreadLines.in(config));
     }
     problems.throwIfInvalid();
+    // Only a valid configuration reaches other programs, which may then quote it.
+    WrittenSettings.of(config).values().forEach(SecretSettings::remember);
     return draft.settings();
   }
 
   /** Like {@link #read}, but also throws if there are {@link #warnings}. A reload uses this. */
   public static NodeSettings readStrictly(Config config) {
     NodeSettings settings = read(config);
-    throwIfAny(warnings(config));
+    throwIfAny(mistakes(config));
     return settings;
   }
 
@@ -265,6 +266,11 @@ public final class SettingsReader {
    * still start after Regent has been upgraded.
    */
   public static List<String> warnings(Config config) {
+    return mistakes(config).stream().map(Mistake::text).toList();
+  }
+
+  /** Returns the {@link #warnings}, each also in a form that does not quote the file. */
+  public static List<Mistake> mistakes(Config config) {
     Problems problems = new Problems();
     var unused = new SettingsDraft(config, problems);
     problems.warnings().addAll(MisreadLines.in(config));
@@ -285,7 +291,7 @@ public final class SettingsReader {
     return published;
   }
 
-  private static void throwIfAny(List<String> problems) {
+  private static void throwIfAny(List<Mistake> problems) {
     if (!problems.isEmpty()) {
       throw new SettingsException(problems);
     }

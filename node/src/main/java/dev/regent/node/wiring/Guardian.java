@@ -187,7 +187,7 @@ final class Guardian {
                 node,
                 sources,
                 data.map(LocalDatabase::postgres),
-                addOns::isReloadable,
+                addOns,
                 next -> setTiming(next, coordinator, heartbeat),
                 events,
                 scatterGather,

@@ -1,5 +1,6 @@
 package dev.regent.node.wiring;
 
+import com.typesafe.config.Config;
 import dev.regent.node.addon.api.Job;
 import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.api.MemberExtension;
@@ -78,6 +79,10 @@ final class MemberAddOns {
 
   boolean isReloadable(String key) {
     return all.stream().anyMatch(each -> each.isReloadable(key));
+  }
+
+  void checkReload(Config next) {
+    all.forEach(each -> each.checkReload(next));
   }
 
   Answer answer(Effect.ToAddOn effect) {

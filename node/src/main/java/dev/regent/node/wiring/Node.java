@@ -17,6 +17,7 @@ import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.directory.DataMove;
 import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.runtime.LastCrash;
 import dev.regent.node.runtime.LogQueue;
 import dev.regent.node.settings.NodeSettings;
@@ -187,6 +188,7 @@ public final class Node {
               .formatted(settings.tls().folder(), Failures.describeRootCause(e)));
     }
     if (settings.me().role() == Role.DATA) {
+      KnownSecrets.addFiles(settings.postgres().secrets());
       checkDataDirectory(settings);
     }
     Optional<LocalDatabase> data;

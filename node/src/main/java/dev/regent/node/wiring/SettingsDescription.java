@@ -3,9 +3,11 @@ package dev.regent.node.wiring;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import dev.regent.node.postgres.api.PendingSetting;
+import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.settings.FormerNames;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.OverriddenSettings;
+import dev.regent.node.settings.SecretSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.node.settings.cluster.Overlay;
@@ -26,9 +28,6 @@ import java.util.function.Supplier;
 final class SettingsDescription {
   /** These keys identify the members, which {@code regent status} shows. */
   private static final Set<String> OMITTED = Set.of("member", "members");
-
-  /** The keys whose values often contain a password or a token. */
-  private static final String HIDDEN = "hooks\\.(?!deadline).*|backup\\.options\\..*";
 
   /**
    * What the member does at present.
@@ -91,6 +90,7 @@ final class SettingsDescription {
       keys.addAll(running.inForce().values().keySet());
       running.pending().forEach(each -> keys.add(SettingKeys.POSTGRES + name(each)));
       keys.removeAll(OMITTED);
+      keys.removeIf(each -> !SecretSettings.shownKey(each).equals(each));
     } else {
       keys.add(key);
     }
@@ -122,7 +122,7 @@ final class SettingsDescription {
     return new SettingValue(
         settings.me().name().name(),
         key,
-        shown(key, written),
+        source.equals(SettingValue.DERIVED) ? written.value(key) : shown(key, written),
         source,
         location,
         overridden.getOrDefault(key, ""),
@@ -147,7 +147,7 @@ final class SettingsDescription {
     for (PendingSetting pending : running.pending()) {
       if (key.equals(SettingKeys.POSTGRES + name(pending))) {
         return pending.restart()
-            ? new State("needs-postgres-restart", pending.value())
+            ? new State("needs-postgres-restart", SecretSettings.shown(key, pending.value()))
             : new State("waits", "it can be lowered below " + pending.value());
       }
     }
@@ -167,6 +167,9 @@ final class SettingsDescription {
 
   private static String shown(String key, WrittenSettings from) {
     String value = from.value(key);
-    return key.matches(HIDDEN) && !value.isEmpty() ? "(hidden)" : value;
+    // A misspelled key may be that of a secret.
+    return SettingKeys.unknown(key).isPresent() && !OMITTED.contains(key) && !value.isEmpty()
+        ? KnownSecrets.HIDDEN
+        : SecretSettings.shown(key, value);
   }
 }

@@ -8,10 +8,12 @@ import dev.regent.node.network.messaging.ScatterGather;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.OverriddenSettings;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.node.settings.SecretSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsInForce;
 import dev.regent.node.settings.SettingsReader;
@@ -36,7 +38,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -111,7 +112,7 @@ final class SettingsReload {
   private final Optional<RemoteWrite> remoteWrite;
   private final ActorRef<Event> coordinator;
   private final SettingsInForce inForce;
-  private final Predicate<String> reloadedByAddOn;
+  private final MemberAddOns addOns;
   private final Consumer<NodeSettings> setTiming;
   private final ConfigurationSources sources;
 
@@ -127,7 +128,7 @@ final class SettingsReload {
       NodeContext node,
       ConfigurationSources sources,
       Optional<Postgres> postgres,
-      Predicate<String> reloadedByAddOn,
+      MemberAddOns addOns,
       Consumer<NodeSettings> setTiming,
       ActorRef<Event> coordinator,
       ActorRef<ScatterGather.Command> scatterGather,
@@ -138,7 +139,7 @@ final class SettingsReload {
     this.inForce = node.inForce();
     this.sources = sources;
     this.postgres = postgres;
-    this.reloadedByAddOn = reloadedByAddOn;
+    this.addOns = addOns;
     this.setTiming = setTiming;
     this.coordinator = coordinator;
   }
@@ -150,7 +151,7 @@ final class SettingsReload {
       NodeContext node,
       ConfigurationSources sources,
       Optional<Postgres> postgres,
-      Predicate<String> reloadedByAddOn,
+      MemberAddOns addOns,
       Consumer<NodeSettings> setTiming,
       ActorRef<Event> coordinator,
       ActorRef<ScatterGather.Command> scatterGather,
@@ -165,7 +166,7 @@ final class SettingsReload {
                           node,
                           sources,
                           postgres,
-                          reloadedByAddOn,
+                          addOns,
                           setTiming,
                           coordinator,
                           scatterGather,
@@ -179,7 +180,8 @@ final class SettingsReload {
                         switch (command) {
                           case Read(long replyId) -> {
                             Answer answer =
-                                reload.read(sources::onDisk, SettingsReader::readStrictly);
+                                reload.read(
+                                    sources::onDisk, reload::readStrictly, Failures::describe);
                             context.getLog().info("configuration read again: {}", describe(answer));
                             replies.answer(replyId, answer);
                           }
@@ -206,7 +208,7 @@ final class SettingsReload {
   private static String describe(Answer answer) {
     return answer instanceof Answer.SettingsRead read
         ? read.changes().stream()
-            .map(it -> "%s (%s)".formatted(it.setting(), it.result()))
+            .map(it -> "%s (%s)".formatted(SecretSettings.shownKey(it.setting()), it.result()))
             .collect(Collectors.joining(", ", "[", "]"))
         : "refused, nothing has changed: "
             + (answer instanceof Answer.Declined declined ? declined.reason() : answer);
@@ -218,7 +220,9 @@ final class SettingsReload {
    * @return the pause before the next attempt; empty if the settings were applied
    */
   private Optional<Duration> applyClusterSettings() {
-    Answer answer = read(sources::loaded, SettingsReader::read);
+    // The doctor shows the reason for a failure without credentials.
+    Answer answer =
+        read(sources::loaded, SettingsReader::read, SettingsException::withoutQuotation);
     if (answer instanceof Answer.Declined declined) {
       sources.failed(declined.reason());
       Duration delay = applyDelay;
@@ -260,7 +264,19 @@ final class SettingsReload {
     }
   }
 
-  private Answer read(Supplier<Config> source, Function<Config, NodeSettings> reader) {
+  private NodeSettings readStrictly(Config config) {
+    NodeSettings next = SettingsReader.readStrictly(config);
+    if (postgres.isPresent()) {
+      KnownSecrets.addFiles(settings.postgres().secrets());
+    }
+    addOns.checkReload(config);
+    return next;
+  }
+
+  private Answer read(
+      Supplier<Config> source,
+      Function<Config, NodeSettings> reader,
+      Function<SettingsException, String> reason) {
     try {
       Config files = source.get();
       Config config = sources.combine(files, sources.clusterSettings());
@@ -283,7 +299,7 @@ final class SettingsReload {
       sources.applied(files);
       return new Answer.SettingsRead(changes, shared);
     } catch (SettingsException e) {
-      return new Answer.Declined(String.valueOf(e.getMessage()), false);
+      return new Answer.Declined(reason.apply(e), false);
     } catch (CompletionException e) {
       // The failed reload may have interrupted the switch to remote_write, so apply the previously
       // configured synchronous_commit level again.
@@ -323,7 +339,7 @@ final class SettingsReload {
 
   private boolean isChangeable(String key) {
     return CHANGEABLE.contains(key)
-        || reloadedByAddOn.test(key)
+        || addOns.isReloadable(key)
         || key.startsWith(POSTGRES_PREFIX)
         || key.startsWith(WrittenSettings.DELAY)
         || key.startsWith(WrittenSettings.UPSTREAM);
@@ -369,7 +385,11 @@ final class SettingsReload {
         (key, setting) ->
             changes.add(
                 setting.restart()
-                    ? change(key, file, Result.NEEDS_POSTGRES_RESTART, setting.value())
+                    ? change(
+                        key,
+                        file,
+                        Result.NEEDS_POSTGRES_RESTART,
+                        SecretSettings.shown(key, setting.value()))
                     : change(
                         key,
                         file,
@@ -382,6 +402,7 @@ final class SettingsReload {
   }
 
   private SettingChange change(String key, WrittenSettings file, Result result, String reason) {
-    return new SettingChange(settings.me().name(), key, file.value(key), result, reason);
+    String value = SecretSettings.shown(key, file.value(key));
+    return new SettingChange(settings.me().name(), key, value, result, reason);
   }
 }

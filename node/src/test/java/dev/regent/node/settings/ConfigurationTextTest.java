@@ -65,7 +65,7 @@ class ConfigurationTextTest {
           regent.postgres.settings.search_path = '"$user", public'        | write "\\"$user\\", public", in double quotes
           regent.postgres.settings.search_path = "$user", public          | write "\\"$user\\", public", in double quotes
           regent.postgres.settings.datestyle = iso, mdy                   | write "iso, mdy", in double quotes
-          regent.postgres.settings.archive_command = 'cp %p /a\\ b/%f'    | write "cp %p /a\\\\ b/%f", in double quotes
+          regent.postgres.settings.archive_command = 'cp %p /a\\ b/%f'    | put the whole value in double quotes, and write \\" for each double quote inside it
           regent.management.former-operators = alice, bob                 | write the list in brackets, as ["a", "b"]
           regent.postgres.settings.search_path = “a, b”                   | the line has typographic quotes: use straight double quotes
           """)

@@ -56,11 +56,13 @@ class MisreadLinesTest {
           regent.postgres.clone-limit = 1.000      | is read as 1: write a whole number
           regent.postgres.data-directory = /srv//a | // starts a comment: write "/srv//a"
           regent.postgres.settings.log_line_prefix = '%m # %p '          | write "%m # %p "
-          regent.postgres.settings.archive_command = 'cp %p /backup//%f' | write "cp %p /backup//%f"
-          regent.postgres.settings.archive_command = 'cp %p "/a b/%f"'   | write "cp %p \\"/a b/%f\\""
-          regent.postgres.settings.archive_command = "cp "%p" "/a b/%f"" | write "cp \\"%p\\" \\"/a b/%f\\""
-          regent.postgres.settings.archive_command = cp %p "/a b/%f" # x | write "cp %p \\"/a b/%f\\""
-          regent.hooks { failover = "/my tools/page" "on call" }         | write "\\"/my tools/page\\" \\"on call\\""
+          regent.postgres.settings.archive_command = 'cp %p /backup//%f' | for each double quote inside it
+          regent.postgres.settings.archive_command = 'cp %p "/a b/%f"'   | for each double quote inside it
+          regent.postgres.settings.archive_command = "cp "%p" "/a b/%f"" | for each double quote inside it
+          regent.postgres.settings.archive_command = cp %p "/a b/%f" # x | for each double quote inside it
+          regent.hooks { failover = "/my tools/page" "on call" }         | for each double quote inside it
+          regent.postgres.settings.search_path = a "b c" # x             | write "a \\"b c\\""
+          regent.postgres.settings.application_name = "a "b" c"          | write "a \\"b\\" c"
           regent.postgres.settings.work_mem = '7MB                       | has no closing single quote: add one
           """)
   void aNodeStartsWithAWarningAndAReloadIsRejected(String line, String correction)

@@ -219,16 +219,16 @@ class SettingsReaderTest {
           timing.unresponsive-after = 1999ms    | regent.timing.unresponsive-after = "1999ms" (application.conf:7): at least twice postgres.probe-deadline (1s) is expected
           timing = fast                         | regent.timing = "fast" (application.conf:7): a block {…} is expected
           replication.synchronous-commit = all  | regent.replication.synchronous-commit = "all" (application.conf:7): one of off, local, remote_write, on, remote_apply is expected
-          replication.delay.a = 25d             | regent.replication.delay = {"a":"25d"} (application.conf:7): a delay of at most 24d is expected
-          replication.upstream.pg-slave = archive | regent.replication.upstream = {"pg-slave":"archive"} (application.conf:7): archive requires regent.postgres.settings.restore_command: set that too
+          replication.delay.a = 25d             | regent.replication.delay (application.conf:7): a delay of at most 24d is expected
+          replication.upstream.pg-slave = archive | regent.replication.upstream (application.conf:7): archive requires regent.postgres.settings.restore_command: set that too
           replication.delay.a = soon            | regent.replication.delay.a = "soon" (application.conf:7): a duration of at least 1ms is expected, such as 300ms, 1s or 2m
           replication.confirmations = -1        | regent.replication.confirmations = -1 (application.conf:7): a whole number from 1 to 100 is expected
           replication.maximum-lag = -1          | regent.replication.maximum-lag = -1 (application.conf:7): a size of at least 1B is expected, such as 500kB or 1MB
           replication {strict = true, synchronous-commit = off} | regent.replication.strict = true (application.conf:7): commits do not wait for standbys with synchronous-commit = off: change one of the two settings
           fence.kind = moat                     | regent.fence.kind = "moat" (application.conf:7): one of nftables, process is expected
-          postgres.clients = ["10.0.0.1"]       | regent.postgres.clients = ["10.0.0.1"] (application.conf:7): a list of networks is expected, such as ["10.0.0.0/8", "fd00::/8"]
+          postgres.clients = ["10.0.0.1"]       | regent.postgres.clients[0] = "10.0.0.1" (application.conf:7): a list of networks is expected, such as ["10.0.0.0/8", "fd00::/8"]
           postgres.clients = all                | regent.postgres.clients = "all" (application.conf:7): a list of networks is expected, such as ["10.0.0.0/8", "fd00::/8"]
-          postgres.hba = ["all all trust"]      | regent.postgres.hba = ["all all trust"] (application.conf:7): a list of pg_hba.conf lines is expected, each of the form host DATABASE USER ADDRESS METHOD
+          postgres.hba = ["all all trust"]      | regent.postgres.hba[0] (application.conf:7): a list of pg_hba.conf lines is expected, each of the form host DATABASE USER ADDRESS METHOD
           postgres.settings.work_mem = [1]      | regent.postgres.settings.work_mem = [1] (application.conf:7): a string is expected, such as "a, b"
           postgres.settings.work_mem = “64MB”   | regent.postgres.settings.work_mem = "“64MB”" (application.conf:7): typographic quotes would become part of the value: write "64MB"
           postgres.data-directory = '/data'     | regent.postgres.data-directory = "'/data'" (application.conf:7): single quotes would become part of the value: write "/data"

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.api;
 
+import com.typesafe.config.Config;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.observation.doctor.Check;
 import dev.regent.protocol.messages.Answer;
@@ -60,6 +61,12 @@ public interface MemberExtension {
   default boolean isReloadable(String key) {
     return false;
   }
+
+  /**
+   * Throws a {@code SettingsException} if {@code regent reload} must reject this configuration
+   * because of a file that it names. Unlike the other methods, this one may read files.
+   */
+  default void checkReload(Config next) {}
 
   /**
    * Checks a command that this member has received, before it is forwarded. Returns why the command

@@ -12,6 +12,12 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs a hook that is a shell command. */
 final class CommandHook {
+  /**
+   * Takes the command from the environment, because it may contain a secret and all users of the
+   * machine can read a program's arguments.
+   */
+  private static final String RUN = "eval \"unset hook; $hook\"";
+
   private CommandHook() {}
 
   /**
@@ -20,11 +26,11 @@ final class CommandHook {
    */
   static String run(String command, String json, Duration deadline) {
     try {
+      ProcessBuilder shell =
+          new ProcessBuilder(Unprivileged.command(List.of("/bin/sh", "-c", RUN)));
+      shell.environment().put("hook", command);
       Process process =
-          new ProcessBuilder(Unprivileged.command(List.of("/bin/sh", "-c", command)))
-              .redirectOutput(Redirect.DISCARD)
-              .redirectError(Redirect.DISCARD)
-              .start();
+          shell.redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD).start();
       write(process, json + "\n");
       if (process.waitFor(deadline.toMillis(), TimeUnit.MILLISECONDS)) {
         return process.exitValue() == 0 ? "" : "exit status " + process.exitValue();

@@ -39,7 +39,7 @@ final class HttpHook {
     } catch (ExecutionException e) {
       return Failures.describe(e);
     } catch (IllegalArgumentException e) {
-      return Failures.describe(e);
+      return "the URL is not valid"; // The exception quotes the URL, which may contain a token.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return "interrupted";

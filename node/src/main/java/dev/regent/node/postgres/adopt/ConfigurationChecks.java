@@ -5,6 +5,7 @@ import dev.regent.node.postgres.config.FormerConfiguration;
 import dev.regent.node.postgres.config.FormerSettings;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.config.OfflineSettings;
+import dev.regent.node.settings.SecretSettings;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,8 +76,7 @@ final class ConfigurationChecks {
       ofLibraries(files, staying, system);
       if (!files.value("archive_mode").equals("off")) {
         String command = files.value("archive_command");
-        findings.remarks.add(
-            "archive_command is kept, and must work on every data member: " + command);
+        findings.remarks.add("archive_command is kept, and must work on every data member");
         ArchiveCommand.missingProgram(command)
             .ifPresent(
                 program ->
@@ -127,7 +127,10 @@ final class ConfigurationChecks {
     List<String> kept = new ArrayList<>();
     for (Matcher line = ALTERED.matcher(FormerConfiguration.read(file)); line.find(); ) {
       if (overridden.stream().noneMatch(each -> each.startsWith(line.group(1) + " "))) {
-        kept.add(line.group());
+        String value = line.group().substring(line.group().indexOf('=') + 1);
+        boolean isSecret =
+            SecretSettings.mayHoldSecret("postgres.settings." + line.group(1), value);
+        kept.add(isSecret ? line.group(1) : line.group());
       }
     }
     if (!kept.isEmpty()) {

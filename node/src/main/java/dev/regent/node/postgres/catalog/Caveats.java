@@ -2,6 +2,7 @@ package dev.regent.node.postgres.catalog;
 
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
@@ -84,7 +85,7 @@ public final class Caveats {
 
   /** The lines of {@code pg_hba.conf} that PostgreSQL cannot read; empty if there are none. */
   public static String unreadableLines(Session session) throws SQLException {
-    return session.text(UNREADABLE_LINES);
+    return KnownSecrets.hide(session.text(UNREADABLE_LINES));
   }
 
   /** The lines of {@code pg_ident.conf} that PostgreSQL cannot read; empty if there are none. */

@@ -111,7 +111,7 @@ public final class ArchiveCommand {
       if (COMMENT.matcher(command).find()) {
         throw new IllegalArgumentException(
             "PostgreSQL's settings %s and %s must not contain a shell comment: remove it from %s"
-                .formatted(ARCHIVE, RESTORE, command));
+                .formatted(ARCHIVE, RESTORE, command.equals(archive) ? ARCHIVE : RESTORE));
       }
     }
     String fetch = restore.replace("%p", FETCHED);

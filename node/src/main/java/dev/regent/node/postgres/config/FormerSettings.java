@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.config;
 
+import dev.regent.node.settings.SecretSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -94,8 +95,13 @@ public final class FormerSettings {
       if (!PLACES.contains(name)
           && files.isSet(name)
           && !files.value(name).equals(files.written(name, setting.getValue()))) {
+        String key = "postgres.settings." + name;
         overridden.add(
-            "%s = '%s', not '%s'".formatted(name, setting.getValue(), files.value(name)));
+            "%s = '%s', not '%s'"
+                .formatted(
+                    name,
+                    SecretSettings.shown(key, setting.getValue()),
+                    SecretSettings.shown(key, files.value(name))));
       }
     }
     return overridden;

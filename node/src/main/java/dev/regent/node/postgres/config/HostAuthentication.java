@@ -157,7 +157,9 @@ public final class HostAuthentication {
             role ->
                 ("the line \"%s\" of regent.postgres.hba cannot admit the role %s, which is reserved"
                         + " for the cluster's members. Create a role of your own and name that instead")
-                    .formatted(line, role));
+                    .formatted(
+                        line.replaceFirst("\\s+\\w+=.*", " …"),
+                        role)); // An option may be a secret.
   }
 
   /** Admits clients from these networks with a password. */

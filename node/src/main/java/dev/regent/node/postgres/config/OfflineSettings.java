@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.config;
 
 import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.settings.SecretSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,9 +77,14 @@ public final class OfflineSettings {
     return ask(NOWHERE, name, WITHOUT_FILE);
   }
 
-  /** Converts a value to PostgreSQL's own notation. */
+  /**
+   * Converts a value to PostgreSQL's own notation. A value that may hold a secret is returned
+   * unchecked, because all users of the machine can read a program's arguments.
+   */
   String written(String name, String value) throws IOException, InterruptedException {
-    return ask(NOWHERE, name, List.of(WITHOUT_FILE.getFirst(), name + "=" + value));
+    return SecretSettings.mayHoldSecret("postgres.settings." + name, value)
+        ? value
+        : ask(NOWHERE, name, List.of(WITHOUT_FILE.getFirst(), name + "=" + value));
   }
 
   /**

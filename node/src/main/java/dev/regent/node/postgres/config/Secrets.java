@@ -1,6 +1,8 @@
 package dev.regent.node.postgres.config;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.runtime.KnownSecrets;
+import dev.regent.node.runtime.SecretFile;
 import dev.regent.protocol.text.PasswordText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +36,7 @@ public final class Secrets {
   /** Reads the password of a role. */
   public String password(String role) throws IOException {
     try {
-      String password = read(role);
+      String password = SecretFile.line(file(role));
       missing.remove(role);
       return password;
     } catch (IOException e) {
@@ -45,6 +47,7 @@ public final class Secrets {
       if (missing.add(role)) {
         LOG.warn("{}. The previous password stays in use: restore that file", e.getMessage());
       }
+      KnownSecrets.add(kept.get());
       return kept.get();
     }
   }
@@ -59,20 +62,6 @@ public final class Secrets {
         .filter(each -> each.startsWith(line.strip()))
         .map(each -> each.substring(line.strip().length()).replaceAll("\\\\(.)", "$1"))
         .findFirst();
-  }
-
-  private String read(String role) throws IOException {
-    Path file = file(role);
-    String password;
-    try {
-      password = PasswordText.of(Files.readString(file));
-    } catch (IOException e) {
-      throw new IOException("cannot read the password file " + file, e);
-    }
-    if (password.isEmpty() || password.lines().count() != 1) {
-      throw new IOException(file + " must hold exactly one line, the password");
-    }
-    return password;
   }
 
   /**

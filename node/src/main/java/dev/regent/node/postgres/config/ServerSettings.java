@@ -3,6 +3,7 @@ package dev.regent.node.postgres.config;
 import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.settings.SecretSettings;
 import dev.regent.node.settings.syntax.ParameterValues;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
@@ -161,7 +162,11 @@ final class ServerSettings {
               .formatted(name, value));
     }
     if (!NAME.matcher(name).matches() || value.lines().count() > 1) {
-      throw new IllegalArgumentException("not a valid PostgreSQL setting: " + name + " = " + value);
+      throw new IllegalArgumentException(
+          "not a valid PostgreSQL setting: %s = %s"
+              .formatted(
+                  SecretSettings.shownKey(name),
+                  SecretSettings.shown("postgres.settings." + name, value)));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.log;
 
+import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.protocol.text.BoundedLines;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ public final class ServerLog {
     try (BoundedLines lines = new BoundedLines(server.getInputStream(), MAX_LINE_BYTES)) {
       for (String line = lines.next(); line != null; line = lines.next()) {
         if (!retries.isRepeated(line, System.nanoTime())) {
-          SERVER_LOG.info("{}", line);
+          SERVER_LOG.info("{}", KnownSecrets.hide(line));
         }
         add(lines.last(BoundedLines.MAX_LINE_LENGTH));
         if (line.contains(COLLECTED)) {
@@ -98,7 +99,8 @@ public final class ServerLog {
     }
   }
 
-  private synchronized void add(String line) {
+  private synchronized void add(String written) {
+    String line = KnownSecrets.hide(written);
     lastLines.add(line);
     if (!isDetached) {
       LogLine.parse(line).ifPresent(this::report);

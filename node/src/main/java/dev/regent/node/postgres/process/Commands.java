@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.process;
 
 import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.runtime.Unprivileged;
 import dev.regent.protocol.text.BoundedText;
 import java.io.IOException;
@@ -101,7 +102,7 @@ public final class Commands {
       if (process.exitValue() != 0) {
         throw new PostgresException(
             "%s exited with status %d: %s"
-                .formatted(command.getFirst(), process.exitValue(), text));
+                .formatted(command.getFirst(), process.exitValue(), KnownSecrets.hide(text)));
       }
       return text;
     } finally {

@@ -3,6 +3,8 @@ package dev.regent.node.postgres.replication;
 import dev.regent.node.postgres.config.ArchiveCommand;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.runtime.KnownSecrets;
+import dev.regent.node.settings.SecretSettings;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
@@ -43,6 +45,8 @@ public final class ArchiveCheck {
   }
 
   private Optional<Finding> problem(String inForce, String library) {
+    // An adopted database has its own command, which PostgreSQL logs after each failure.
+    SecretSettings.remember("postgres.settings.archive_command", inForce);
     if (inForce.isBlank() && library.isBlank()) {
       return Optional.of(
           Finding.warning(
@@ -56,7 +60,7 @@ public final class ArchiveCheck {
                 Finding.warning(
                     ProblemCode.ARCHIVE_COMMAND_MISSING,
                     "archive_command needs %s, which is not installed here: on this member WAL would stay on the disk until it fills up"
-                        .formatted(program),
+                        .formatted(KnownSecrets.hide(program)),
                     "install it on every data member"));
   }
 }

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import dev.regent.node.settings.FormerNames;
+import dev.regent.node.settings.SecretSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.WrittenSettings;
 import java.nio.file.Files;
@@ -93,7 +94,8 @@ public final class Overlay {
     for (String key : written.differing(WrittenSettings.of(with(files, values)))) {
       ConfigValue value = located.get(key);
       if (value != null && !FormerNames.isDefault(value)) {
-        overridden.put(key, "%s (%s)".formatted(written.value(key), location(value)));
+        String shown = SecretSettings.shown(key, written.value(key));
+        overridden.put(key, "%s (%s)".formatted(shown, location(value)));
       }
     }
     return overridden;

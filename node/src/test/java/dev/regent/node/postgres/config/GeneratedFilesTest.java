@@ -374,7 +374,7 @@ class GeneratedFilesTest {
     Map<String, String> own = Map.of("archive_command", "push %p # mine", "restore_command", "get");
     assertThatThrownBy(() -> ServerSettings.check(settings(own)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("remove it from push %p # mine");
+        .hasMessageContaining("remove it from archive_command");
   }
 
   private static ServerSettings.Place place(
@@ -426,7 +426,7 @@ class GeneratedFilesTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"primary_conninfo", "Fsync", "recovery_target_lsn", "restart_after_crash", "a b"})
+      strings = {"primary_conninfo", "Fsync", "recovery_target_lsn", "restart_after_crash", "a-b"})
   void operatorCannotSetWhatSafetyRestsOn(String name) {
     assertThatThrownBy(() -> ServerSettings.check(settings(Map.of(name, "x"))))
         .isInstanceOf(IllegalArgumentException.class)

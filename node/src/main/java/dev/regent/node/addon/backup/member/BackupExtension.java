@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.member;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.addon.api.Job;
 import dev.regent.node.addon.api.MemberContext;
@@ -12,13 +13,16 @@ import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Capacity;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
 import dev.regent.node.addon.backup.repository.LiveCluster;
+import dev.regent.node.addon.backup.repository.PgBackRestOptions;
 import dev.regent.node.addon.backup.repository.PrimaryTask;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.rollback.UndoCheck;
+import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.OperatorCommand;
@@ -112,6 +116,23 @@ public final class BackupExtension implements MemberExtension {
   }
 
   @Override
+  public void checkReload(Config configuration) {
+    BackupSettings next = BackupSection.read(configuration, member.settings());
+    if (next.repository().isPresent() && member.server().isPresent()) {
+      try {
+        var unused = new PgBackRestOptions(next).ofClient(next.repository().get());
+      } catch (IOException e) {
+        throw new SettingsException(Failures.describe(e));
+      }
+    }
+  }
+
+  @Override
+  public List<Check> checks() {
+    return List.of(new IgnoredOptions(() -> repository));
+  }
+
+  @Override
   public Map<Job, Duration> backgroundJobs() {
     Map<Job, Duration> jobs = new HashMap<>();
     jobs.put(new Job("applying the backup settings", this::applySettings), TICK);
@@ -154,7 +175,7 @@ public final class BackupExtension implements MemberExtension {
           Finding.warning(
               ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE,
               "pgBackRest's configuration cannot be generated: " + Failures.describe(e),
-              "fix the permissions of that file, or free disk space"));
+              "correct that file or its permissions, or free disk space"));
     }
   }
 

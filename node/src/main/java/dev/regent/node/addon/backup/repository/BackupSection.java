@@ -157,6 +157,11 @@ public final class BackupSection {
       return Optional.of(
           new Location.OnMember(
               new MemberId(member.group("member")), Path.of(member.group("path")).normalize()));
+    } else if (text.matches("(?s).*//.*@.*")) {
+      section.reportError(
+          REPOSITORY,
+          "the URL must not contain keys: write \"s3://BUCKET/PATH\", and put the keys into the"
+              + " files s3-key and s3-secret in regent.postgres.secrets");
     } else if (!text.isEmpty()) {
       section.reportError(
           REPOSITORY,
@@ -216,9 +221,9 @@ public final class BackupSection {
     options.forEach(
         (name, value) -> {
           if (!name.matches("[a-z][a-z0-9-]*") || value.lines().count() > 1) {
-            section.reportError(name + " in options is not a valid pgBackRest option");
+            section.reportError("options", name, "this is not a valid pgBackRest option");
           } else if (name.matches("stanza|config.*|lock-path|pg\\d.*|repo([2-9]|1\\d).*")) {
-            section.reportError("Regent sets the pgBackRest option %s: remove it".formatted(name));
+            section.reportError("options", name, "Regent sets this pgBackRest option: remove it");
           }
         });
     return options;

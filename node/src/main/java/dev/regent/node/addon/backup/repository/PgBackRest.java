@@ -2,8 +2,13 @@ package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.ChildProcess.Program;
+import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.protocol.text.BoundedText;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +37,14 @@ public record PgBackRest(List<String> words) {
   private static final Pattern LOG_PREFIX =
       Pattern.compile("(?m)^(\\d{4}-\\S+ \\S+ )?(P\\d\\d)? +");
 
+  /**
+   * Matches the first line of a message about the configuration, or a continuation line. pgBackRest
+   * prints such messages to standard output, because it has not applied the log options yet.
+   */
+  private static final Pattern EARLY_MESSAGE = Pattern.compile("P00 +(WARN|ERROR):| {11}");
+
+  private static final int EARLY_PREFIX_BYTES = 12;
+
   public PgBackRest {
     words = List.copyOf(words);
   }
@@ -45,10 +58,23 @@ public record PgBackRest(List<String> words) {
 
   /** Runs a command that copies no data, and passes its standard output to the reader. */
   public void run(List<String> arguments, Output output) throws IOException, InterruptedException {
-    BoundedText errors = new BoundedText();
+    run(arguments, output, new BoundedText());
+  }
+
+  /** Returns pgBackRest's warnings about its options, without accessing the repository. */
+  public List<String> warnings() throws IOException, InterruptedException {
+    BoundedText messages = new BoundedText();
+    run(List.of("help", "info"), Output.lines(line -> {}), messages);
+    return Stream.of(oneLine(messages.toString()).split("WARN:"))
+        .skip(1)
+        .map(String::strip)
+        .toList();
+  }
+
+  private void run(List<String> arguments, Output output, BoundedText errors)
+      throws IOException, InterruptedException {
     List<String> quiet = List.of("--log-level-console=off", "--log-level-stderr=warn");
-    try (ChildProcess child =
-        new ChildProcess(program(quiet, arguments), output, in -> in.transferTo(errors))) {
+    try (ChildProcess child = start(quiet, arguments, output, errors)) {
       if (!child.await(SHORT)) {
         throw new BackupException(
             "pgbackrest %s did not finish within %d minutes"
@@ -75,9 +101,7 @@ public record PgBackRest(List<String> words) {
             percent.accept(Integer.parseInt(progress.group(1)));
           }
         };
-    try (ChildProcess child =
-        new ChildProcess(
-            program(detailed, arguments), Output.lines(log), in -> in.transferTo(errors))) {
+    try (ChildProcess child = start(detailed, arguments, Output.lines(log), errors)) {
       while (!child.await(POLL_INTERVAL)) {
         watchdog.check();
       }
@@ -111,17 +135,46 @@ public record PgBackRest(List<String> words) {
     return String.valueOf(failure.getMessage()).contains("does not match pg_control timeline");
   }
 
-  /** Removes timestamps and line breaks from pgBackRest's log output. */
+  /** Removes timestamps, line breaks and secrets from pgBackRest's log output. */
   public static String oneLine(String log) {
-    return LOG_PREFIX.matcher(log).replaceAll("").strip().replaceAll("\\s+", " ");
+    return LOG_PREFIX
+        .matcher(KnownSecrets.hide(log))
+        .replaceAll("")
+        .strip()
+        .replaceAll("\\s+", " ");
   }
 
-  private Program program(List<String> logging, List<String> arguments) {
+  private ChildProcess start(
+      List<String> logging, List<String> arguments, Output output, BoundedText errors)
+      throws IOException {
     List<String> all = new ArrayList<>(words);
     all.add("--log-level-file=off");
     all.addAll(logging);
     all.addAll(arguments);
-    return new Program(all);
+    return new ChildProcess(
+        new Program(all),
+        in -> output.read(afterEarlyMessages(in, errors)),
+        in -> in.transferTo(errors));
+  }
+
+  /** Moves the messages that precede a command's output to its errors. */
+  private static InputStream afterEarlyMessages(InputStream stream, BoundedText errors)
+      throws IOException {
+    InputStream in = new BufferedInputStream(stream);
+    while (true) {
+      in.mark(EARLY_PREFIX_BYTES);
+      String start = new String(in.readNBytes(EARLY_PREFIX_BYTES), StandardCharsets.UTF_8);
+      in.reset();
+      if (!EARLY_MESSAGE.matcher(start).lookingAt()) {
+        return in;
+      }
+      ByteArrayOutputStream line = new ByteArrayOutputStream();
+      for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
+        line.write(next);
+      }
+      line.write('\n');
+      line.writeTo(errors); // A single write keeps standard error from splitting a secret.
+    }
   }
 
   private void requireSuccess(ChildProcess child, List<String> arguments, BoundedText errors)

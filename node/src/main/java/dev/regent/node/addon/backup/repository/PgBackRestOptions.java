@@ -3,8 +3,8 @@ package dev.regent.node.addon.backup.repository;
 import dev.regent.node.addon.backup.repository.BackupSettings.Location;
 import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.runtime.SecretFile;
 import dev.regent.node.settings.NodeSettings;
-import dev.regent.protocol.text.PasswordText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,13 +117,30 @@ public final class PgBackRestOptions {
       Path file = settings.postgres().secrets().resolve(secret.getValue());
       boolean applies = location instanceof Location.Bucket || !secret.getKey().contains("s3");
       if (applies && Files.exists(file)) {
-        options.put(secret.getKey(), PasswordText.of(Files.readString(file)));
+        String override = backup.options().get(secret.getKey());
+        options.put(secret.getKey(), override == null ? secret(file) : override);
       }
     }
     if (options.containsKey("repo1-cipher-pass")) {
       options.put("repo1-cipher-type", "aes-256-cbc");
     }
     return options;
+  }
+
+  /**
+   * Returns the first line of a file, and rejects a further one unless it is a comment. Version
+   * 0.4.0 copied the whole file into pgBackRest's configuration, so repositories are encrypted with
+   * files that have comments, or a carriage return inside the passphrase.
+   */
+  private static String secret(Path file) throws IOException {
+    List<String> lines = List.of(SecretFile.text(file).split("\n", -1));
+    if (lines.getFirst().isEmpty()
+        || !lines.stream()
+            .skip(1)
+            .allMatch(line -> line.isBlank() || line.strip().startsWith("#"))) {
+      throw SecretFile.notOneLine(file);
+    }
+    return lines.getFirst();
   }
 
   private Map<String, String> remote(String prefix, String host, int port) {

@@ -137,7 +137,9 @@ public final class Repository {
     } catch (BackupException e) {
       throw unreadable(String.valueOf(e.getMessage()));
     }
-    JsonNode info = PlainJson.mapper().readTree(json.get()).path(0);
+    // With a wrong passphrase, pgBackRest quotes binary data without escaping it.
+    String text = String.valueOf(json.get()).replaceAll("\\p{Cntrl}", " ");
+    JsonNode info = PlainJson.mapper().readTree(text).path(0);
     if (info.at("/repo/0/status/code").asInt(UNREADABLE) == UNREADABLE) {
       throw unreadable(info.at("/repo/0/status/message").asText("pgbackrest info gave no result"));
     }

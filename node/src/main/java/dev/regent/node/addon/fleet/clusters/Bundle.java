@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.network.tls.Credentials;
+import dev.regent.node.settings.ConfigurationText;
 import dev.regent.node.settings.SettingsException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -167,7 +168,7 @@ public record Bundle(Map<String, byte[]> files) {
     try {
       return ArbiterSettings.extract(parse(MACHINE).withFallback(parse(CONFIGURATION)));
     } catch (ConfigException e) {
-      throw new SettingsException(String.valueOf(e.getMessage()));
+      throw new SettingsException(ConfigurationText.explain(e).text());
     }
   }
 

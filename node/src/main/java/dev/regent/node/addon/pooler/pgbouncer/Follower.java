@@ -131,9 +131,13 @@ public final class Follower {
    */
   private Optional<String> checkLogins() throws IOException {
     Optional<Endpoint> server = primary;
+    PoolerFiles.Passwords passwords = files.readPasswords();
+    if (!passwords.rejected().isEmpty()) {
+      return Optional.of(passwords.rejected());
+    }
     return server.isEmpty()
         ? Optional.of("the pooler is still starting")
-        : new LoginCheck(settings, files.effective(), files.readPasswords(), server.get()).run();
+        : new LoginCheck(settings, files.effective(), passwords.byRole(), server.get()).run();
   }
 
   private void follow(Route route) throws InterruptedException {
@@ -175,6 +179,8 @@ public final class Follower {
       if (files.update()) {
         bouncer.reload();
       }
+      String rejected = files.readPasswords().rejected();
+      problems.append(rejected.isEmpty() ? "" : rejected + ". ");
     } catch (IOException e) {
       problems
           .append("cannot update PgBouncer's files: ")

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
+import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.runtime.Unprivileged;
 import java.io.File;
 import java.io.IOException;
@@ -53,6 +54,8 @@ record PgBouncerProgram(Path path, PgBouncerVersion version) {
             .map(
                 line ->
                     line.replaceFirst(".*? ERROR ", "").replaceFirst(" in configuration \\(.*", ""))
+            // PgBouncer quotes a rejected value, and a connection string may have a password.
+            .map(line -> line.replaceFirst("(?i)(password\\s*=).*", "$1" + KnownSecrets.HIDDEN))
             .collect(Collectors.joining("; ")));
   }
 

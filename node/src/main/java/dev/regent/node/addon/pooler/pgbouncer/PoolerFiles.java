@@ -5,10 +5,9 @@ import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.runtime.SecretFile;
 import dev.regent.node.settings.ConnectionTimeouts;
-import dev.regent.protocol.text.PasswordText;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -16,13 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Generates PgBouncer's configuration from the files in the pooler's directory. */
 final class PoolerFiles {
-  /** The password files of Regent's own roles may be in the same directory. They are skipped. */
-  private static final Set<String> INTERNAL_ROLES = Set.of("superuser", "replicator", "rewind");
+  /** The directory may be a member's, whose own secrets are not passwords of applications. */
+  private static final Set<String> MEMBER_SECRETS =
+      Set.of("superuser", "replicator", "rewind", "backup-passphrase", "s3-key", "s3-secret");
 
   private static final String DEFAULTS =
       """
@@ -303,32 +304,39 @@ final class PoolerFiles {
   private String users() throws IOException {
     StringBuilder users = new StringBuilder();
     readPasswords()
+        .byRole()
         .forEach(
             (role, password) ->
                 users.append(quoted(role)).append(' ').append(quoted(password)).append('\n'));
     return users.toString();
   }
 
-  /** Reads the password of each role, in the order of the names. Any thread may call this. */
-  Map<String, String> readPasswords() throws IOException {
+  /**
+   * The content of the password files.
+   *
+   * @param byRole the usable passwords, in the order of the names
+   * @param rejected why the other files cannot be used; empty if there are none
+   */
+  record Passwords(Map<String, String> byRole, String rejected) {}
+
+  /** Reads the password files. Any thread may call this. */
+  Passwords readPasswords() throws IOException {
     Map<String, String> all = new LinkedHashMap<>();
-    if (Files.isDirectory(passwords())) {
-      for (Path file : sorted(passwords())) {
-        String role = String.valueOf(file.getFileName());
-        if (!INTERNAL_ROLES.contains(role) && !role.startsWith(".")) {
-          all.put(role, password(file));
+    StringJoiner rejected = new StringJoiner("; ");
+    for (Path file : Files.isDirectory(passwords()) ? sorted(passwords()) : List.<Path>of()) {
+      String role = String.valueOf(file.getFileName());
+      if (!MEMBER_SECRETS.contains(role) && !role.startsWith(".")) {
+        String password = SecretFile.text(file); // With auth_type = trust, it may be empty.
+        if (password.lines().count() > 1) {
+          rejected.add(
+              "the role %s cannot log in, because %s"
+                  .formatted(role, SecretFile.notOneLine(file).getMessage()));
+        } else {
+          all.put(role, password);
         }
       }
     }
-    return all;
-  }
-
-  private static String password(Path file) throws IOException {
-    try {
-      return PasswordText.of(Files.readString(file));
-    } catch (CharacterCodingException e) {
-      throw new IOException(file + " is not UTF-8: save it as UTF-8", e);
-    }
+    return new Passwords(all, rejected.toString());
   }
 
   private static List<Path> sorted(Path folder) throws IOException {

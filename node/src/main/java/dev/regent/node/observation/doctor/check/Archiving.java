@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.api.WalUsage.Archive;
+import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainText;
@@ -35,7 +36,8 @@ public record Archiving(
    */
   private static final int MAX_WAITING_SEGMENTS = 32;
 
-  private static final int MAX_OUTPUT_BYTES = 1000;
+  private static final int MAX_READ_BYTES = 65_536;
+  private static final int MAX_OUTPUT_LENGTH = 1000;
 
   @Override
   public List<Finding> findings() {
@@ -51,7 +53,8 @@ public record Archiving(
   private Finding withOutput(Finding failure) {
     String output;
     try (InputStream in = Files.newInputStream(dataDirectory.resolve(WalUsage.ARCHIVE_ERROR))) {
-      output = new String(in.readNBytes(MAX_OUTPUT_BYTES), UTF_8).strip().replaceAll("\\s+", " ");
+      // The output is shortened last, so that the beginning of a secret cannot remain.
+      output = KnownSecrets.hide(new String(in.readNBytes(MAX_READ_BYTES), UTF_8));
     } catch (IOException e) {
       // No output was saved. That happens if archiving uses an archive_library, or the
       // archive_command that an adopted database already had.
@@ -65,7 +68,9 @@ public record Archiving(
     return Finding.warning(
         failure.code(),
         failure.problem(),
-        "fix the error of archive_command, which ended with " + PlainText.of(output) + advice);
+        "fix the error of archive_command, which ended with "
+            + PlainText.of(output.strip().replaceAll("\\s+", " "), MAX_OUTPUT_LENGTH)
+            + advice);
   }
 
   /** Returns the problems that the server's archiving statistics show. */

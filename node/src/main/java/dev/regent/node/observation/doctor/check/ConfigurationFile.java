@@ -2,6 +2,7 @@ package dev.regent.node.observation.doctor.check;
 
 import com.typesafe.config.Config;
 import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.settings.Mistake;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.status.Finding;
@@ -12,7 +13,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Checks that the node and its PostgreSQL would start with the current configuration file.
+ * Checks that the node and its PostgreSQL would start with the current configuration file. The
+ * findings need no credentials, so they never quote the file.
  *
  * @param file reads the file again
  * @param trouble why PostgreSQL has rejected the file's settings, if it has
@@ -25,18 +27,19 @@ public record ConfigurationFile(Supplier<Config> file, Supplier<Optional<Finding
     try {
       Config config = file.get();
       SettingsReader.read(config);
-      for (String warning : SettingsReader.warnings(config)) {
+      for (Mistake warning : SettingsReader.mistakes(config)) {
         findings.add(
             Finding.warning(
                 ProblemCode.CONFIG_INVALID,
-                "regent reload would reject the configuration file: " + warning,
+                "regent reload would reject the configuration file: " + warning.withoutQuotation(),
                 "correct application.conf, then run regent reload"));
       }
     } catch (SettingsException e) {
       findings.add(
           Finding.warning(
               ProblemCode.CONFIG_INVALID,
-              "this node would not start again with its configuration file: " + e.getMessage(),
+              "this node would not start again with its configuration file: "
+                  + e.withoutQuotation(),
               "correct application.conf, then run regent reload"));
     }
     trouble.get().ifPresent(findings::add);

@@ -7,9 +7,10 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.net.InetAddress;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Checks that this member can resolve the host names of the other members and of its hooks. */
@@ -20,8 +21,7 @@ public record HostNames(CurrentMembers members, Hooks hooks) implements Check {
             members.others().stream().map(other -> other.host()),
             hooks.hooks().values().stream()
                 .filter(hook -> hook.matches("https?://.*"))
-                .map(hook -> URI.create(hook).getHost())
-                .filter(Objects::nonNull))
+                .flatMap(hook -> host(hook).stream()))
         .distinct()
         .filter(host -> !resolves(host))
         .map(
@@ -31,6 +31,15 @@ public record HostNames(CurrentMembers members, Hooks hooks) implements Check {
                     "the host name %s cannot be resolved".formatted(host),
                     "correct it in application.conf, or in this machine's DNS or /etc/hosts"))
         .toList();
+  }
+
+  private static Optional<String> host(String hook) {
+    try {
+      return Optional.ofNullable(new URI(hook).getHost());
+    } catch (URISyntaxException e) {
+      // The exception quotes the URL, which may contain a token.
+      throw new IllegalArgumentException("the URL of a hook in regent.hooks is not valid");
+    }
   }
 
   private static boolean resolves(String host) {

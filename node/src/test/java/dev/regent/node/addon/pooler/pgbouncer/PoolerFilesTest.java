@@ -42,6 +42,21 @@ class PoolerFilesTest {
   }
 
   @Test
+  void aPasswordFileWithASecondLineIsNamedAndAffectsNoOtherRole() throws IOException {
+    Path passwords = Files.createDirectory(folder.resolve("passwords"));
+    Files.writeString(passwords.resolve("app"), "first\nsecond\n");
+    Files.writeString(passwords.resolve("backup-passphrase"), "not a role's");
+    Files.writeString(passwords.resolve("shop"), "good\n");
+
+    files.update();
+
+    assertThat(settings.users()).hasContent("\"shop\" \"good\"");
+    assertThat(files.readPasswords().rejected())
+        .contains(passwords.resolve("app") + " must hold exactly one line")
+        .doesNotContain("first", "second");
+  }
+
+  @Test
   void theOperatorsFilesAreMergedUnderOneHeading() throws IOException {
     Files.writeString(
         folder.resolve("pgbouncer.ini"),

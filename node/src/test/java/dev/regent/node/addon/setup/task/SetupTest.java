@@ -108,6 +108,10 @@ class SetupTest {
   void anInvalidRequestLeavesNothingBehind() {
     assertThatThrownBy(() -> create(Ports.DEFAULT, "pg-2:/srv")).hasMessageContaining("arbiter");
     assertThatThrownBy(() -> create(Ports.DEFAULT, "s3://b/p")).hasMessageContaining("AWS_");
+    for (String url :
+        List.of("s3://id:k3y@b/p", "s3://id:k3y/x@b", "s3:/id:k3y@b", "s3://b?k=k3y")) {
+      assertThatThrownBy(() -> create(Ports.DEFAULT, url)).hasMessageNotContaining("k3y");
+    }
     assertThatThrownBy(() -> create(Ports.DEFAULT, "backups")).hasMessageContaining("/DIRECTORY");
     first.environment.putAll(Map.of("AWS_ACCESS_KEY_ID", "a", "AWS_SECRET_ACCESS_KEY", "b"));
     for (String invalid : List.of("s3://KEY:SECRET@b/p", "s3://b?endpont=x", "/srv/a?b")) {

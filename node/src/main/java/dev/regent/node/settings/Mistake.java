@@ -1,0 +1,20 @@
+package dev.regent.node.settings;
+
+/**
+ * One problem in a configuration. Neither text contains a value that may hold a secret.
+ *
+ * @param text the description for an operator, which may quote the file
+ * @param withoutQuotation the description for a reader without credentials, which has only the
+ *     setting, its location and the reason
+ */
+public record Mistake(String text, String withoutQuotation) {
+  /** Creates a description that quotes nothing. */
+  static Mistake of(String text) {
+    return new Mistake(text, text);
+  }
+
+  /** Puts the same prefix before both texts. */
+  Mistake after(String prefix) {
+    return new Mistake(prefix + text, prefix + withoutQuotation);
+  }
+}
