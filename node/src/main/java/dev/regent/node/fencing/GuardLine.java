@@ -1,5 +1,6 @@
 package dev.regent.node.fencing;
 
+import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -38,7 +39,7 @@ record GuardLine(Command command, long number, long value) {
   /** Parses a line; empty for other output of the process. */
   static Optional<GuardLine> parse(String text) {
     Matcher matcher = FORM.matcher(text);
-    return matcher.matches()
+    return matcher.matches() && new BigInteger(matcher.group(3)).bitLength() < Long.SIZE
         ? Arrays.stream(Command.values())
             .filter(command -> command.name().toLowerCase(Locale.ROOT).equals(matcher.group(1)))
             .findFirst()

@@ -33,7 +33,7 @@ public final class SettingsException extends RuntimeException {
 
   private static String oneLine(List<Mistake> mistakes, Function<Mistake, String> text) {
     String all = mistakes.stream().map(text).collect(Collectors.joining("; "));
-    return all.strip().replaceAll("\\s*\\R\\s*", " ");
+    return all.strip().replaceAll("(?:(?<!\\s)\\s*)?\\R\\s*", " ");
   }
 
   /** Returns the message for a reader without credentials. */

@@ -7,7 +7,9 @@ import java.util.regex.Pattern;
  * forge a log line, and control characters cannot move the cursor or reverse the text.
  */
 public final class PlainText {
-  private static final Pattern BREAK = Pattern.compile("\\s*[\\r\\n\u2028\u2029]+\\s*");
+  /** The lookbehind tries each run of spaces only once, which keeps the search linear. */
+  private static final Pattern BREAK =
+      Pattern.compile("(?:(?<!\\s)\\s*)?[\\r\\n\u2028\u2029]+\\s*");
 
   /** Control characters and invisible characters, except those that join letters. */
   private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}&&[^\u200c\u200d]]");

@@ -1,5 +1,8 @@
 package dev.regent.protocol.values;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * A write-ahead log position, an unsigned 64-bit byte offset.
  *
@@ -9,15 +12,15 @@ public record Lsn(long value) implements Comparable<Lsn> {
   /** PostgreSQL's "no position": {@code 0/0}. */
   public static final Lsn ZERO = new Lsn(0);
 
+  private static final Pattern HALVES = Pattern.compile("(\\p{XDigit}{1,8})/(\\p{XDigit}{1,8})");
+
   /** Parses PostgreSQL's notation, two hexadecimal halves separated by a slash. */
   public static Lsn parse(String text) {
-    int slash = text.indexOf('/');
-    if (slash < 1) {
+    Matcher halves = HALVES.matcher(text);
+    if (!halves.matches()) {
       throw new IllegalArgumentException("not a WAL position: \"" + text + "\"");
     }
-    long high = Long.parseLong(text, 0, slash, 16);
-    long low = Long.parseLong(text, slash + 1, text.length(), 16);
-    return new Lsn(high << 32 | low);
+    return new Lsn(Long.parseLong(halves.group(1), 16) << 32 | Long.parseLong(halves.group(2), 16));
   }
 
   /** Whether this position is strictly after the other. */

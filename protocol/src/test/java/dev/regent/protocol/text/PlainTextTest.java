@@ -3,7 +3,9 @@ package dev.regent.protocol.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -32,5 +34,13 @@ class PlainTextTest {
         .isEqualTo("x\uFFFDy");
     assertThat(PlainJson.mapper().valueToTree(Map.of("a", "x\ny")).path("a").asText())
         .isEqualTo("x | y");
+  }
+
+  /** A search that began again at each space would take hours. */
+  @Test
+  @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aLongRunOfSpacesIsSearchedOnce() {
+    String spaces = " ".repeat(2_000_000);
+    assertThat(PlainText.of(spaces + "a \n b").equals(spaces + "a | b")).isTrue();
   }
 }

@@ -39,7 +39,7 @@ public final class StartTime {
         ZonedDateTime today = now.with(LocalTime.parse(text));
         return (today.isBefore(now) ? today.plusDays(1) : today).toInstant();
       }
-      return text.matches(".*T.*(Z|[+-].*)")
+      return text.matches("(?s)[^T]*T.*(Z|[+-].*)")
           ? OffsetDateTime.parse(text).toInstant()
           : LocalDateTime.parse(text).atZone(now.getZone()).toInstant();
     } catch (DateTimeException e) {

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /** The parameter {@code lag} of a health check: bytes, or a number with PostgreSQL's units. */
 final class LagLimit {
   private static final Pattern SIZE =
-      Pattern.compile("\\s*([0-9]+(?:\\.[0-9]+)?)\\s*(B|kB|MB|GB|TB)?\\s*");
+      Pattern.compile("\\s*+([0-9]+(?:\\.[0-9]+)?)\\s*+(B|kB|MB|GB|TB)?\\s*+");
 
   private static final Map<String, Long> UNITS =
       Map.of("B", 1L, "kB", 1L << 10, "MB", 1L << 20, "GB", 1L << 30, "TB", 1L << 40);

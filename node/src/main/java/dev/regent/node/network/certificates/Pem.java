@@ -51,8 +51,12 @@ public final class Pem {
     if (!key.find()) {
       throw new CertificateException(file + " does not contain an unencrypted PKCS #8 private key");
     }
-    return KeyFactory.getInstance(algorithm)
-        .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(key.group(1))));
+    try {
+      return KeyFactory.getInstance(algorithm)
+          .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(key.group(1))));
+    } catch (IllegalArgumentException e) {
+      throw new CertificateException(file + " is damaged: its private key is not valid Base64", e);
+    }
   }
 
   static String text(X509Certificate certificate) throws GeneralSecurityException {

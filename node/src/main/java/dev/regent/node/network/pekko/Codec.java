@@ -69,9 +69,10 @@ final class Codec {
   private Optional<Object> read(Frame frame, byte[] bytes) {
     Try<Object> message =
         SerializationExtension.get(system).deserialize(bytes, frame.serializer(), frame.manifest());
-    return message.isSuccess()
-        ? Optional.of(message.get())
-        : drop(frame, Failures.describe(message.failed().get()));
+    if (message.isFailure()) {
+      return drop(frame, Failures.describe(message.failed().get()));
+    }
+    return message.get() == null ? drop(frame, "it is null") : Optional.of(message.get());
   }
 
   private Optional<Object> drop(Frame frame, String reason) {

@@ -2,6 +2,7 @@ package dev.regent.node.network.pekko;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.netty.handler.codec.CorruptedFrameException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -74,8 +75,9 @@ record Frame(
    */
   static Optional<Frame> of(byte[] bytes) {
     ByteBuffer frame = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    require(frame, HEADER);
     if (frame.getShort(0) != 0) {
-      throw new IllegalArgumentException("the frame has an unknown version or flag");
+      throw new CorruptedFrameException("the frame has an unknown version or flag");
     }
     for (int i = 0; i < NAMES; i++) {
       if ((frame.getInt(NAME_OFFSETS + i * Integer.BYTES) & COMPRESSED) != 0) {
@@ -94,8 +96,16 @@ record Frame(
   }
 
   private static String name(ByteBuffer frame) {
+    require(frame, Short.BYTES);
     byte[] name = new byte[Short.toUnsignedInt(frame.getShort())];
+    require(frame, name.length);
     frame.get(name);
     return new String(name, US_ASCII);
+  }
+
+  private static void require(ByteBuffer frame, int bytes) {
+    if (frame.remaining() < bytes) {
+      throw new CorruptedFrameException("the frame ends within its header");
+    }
   }
 }

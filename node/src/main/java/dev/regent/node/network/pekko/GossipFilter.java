@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
+import dev.regent.node.settings.syntax.ValueLimits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,6 +78,8 @@ final class GossipFilter {
   /** Accepts only JSON, which has no {@code include} directive. Throws for any other syntax. */
   private static boolean isJson(String configuration) {
     ConfigParseOptions json = ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON);
-    return configuration.isEmpty() || ConfigFactory.parseString(configuration, json).isResolved();
+    return configuration.isEmpty()
+        || (!ValueLimits.isTooDeep(configuration)
+            && ConfigFactory.parseString(configuration, json).isResolved());
   }
 }

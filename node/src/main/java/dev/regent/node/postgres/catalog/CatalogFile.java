@@ -92,6 +92,8 @@ final class CatalogFile {
       while (in.readNBytes(bytes, 0, PAGE_SIZE) == PAGE_SIZE) {
         read(page, rows);
       }
+    } catch (IndexOutOfBoundsException e) {
+      throw new PostgresException(file + " has a damaged page: a row is incomplete", e);
     }
   }
 
@@ -115,9 +117,7 @@ final class CatalogFile {
       at = isShort || row.get(at) != 0 ? at : (at + 3) / 4 * 4;
       int length = isShort ? (row.get(at) & 0xff) >>> 1 : row.getInt(at) >>> 2;
       int begin = isShort ? 1 : 4;
-      byte[] bytes = new byte[length - begin];
-      row.get(at + begin, bytes);
-      texts.add(new String(bytes, StandardCharsets.UTF_8));
+      texts.add(StandardCharsets.UTF_8.decode(row.slice(at + begin, length - begin)).toString());
       at += length;
     }
     return texts;
@@ -131,8 +131,8 @@ final class CatalogFile {
     ByteBuffer map =
         ByteBuffer.wrap(Files.readAllBytes(folder.resolve("pg_filenode.map")))
             .order(ByteOrder.nativeOrder());
-    int count = map.getInt(4);
-    for (int at = 8; at < 8 + 8 * count; at += 8) {
+    // The entries of 8 bytes follow a magic number and their count.
+    for (int at = 8; at + 8 <= map.limit() && at / 8 <= map.getInt(4); at += 8) {
       if (map.getInt(at) == catalog) {
         return Integer.toUnsignedString(map.getInt(at + 4));
       }

@@ -53,6 +53,7 @@ public final class LastStart {
     Map<String, String> own = new HashMap<>();
     values(text, SETTING)
         .map(line -> line.split("=", 2))
+        .filter(parts -> parts.length == 2)
         .forEach(parts -> own.put(parts[0], parts[1]));
     return Optional.of(
         PostgresSettingsBuilder.from(next)

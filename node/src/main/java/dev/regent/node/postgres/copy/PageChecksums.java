@@ -33,7 +33,7 @@ final class PageChecksums {
   };
 
   private static final Pattern TABLE =
-      Pattern.compile("(?:base|global)/(?:\\d+/)?\\d+(?:_[a-z]+)?(?:\\.(\\d+))?");
+      Pattern.compile("(?:base|global)/(?:\\d+/)?\\d+(?:_[a-z]+)?(?:\\.(\\d{1,9}))?");
 
   private static final long PAGES_IN_A_FILE = (1L << 30) / PAGE;
 

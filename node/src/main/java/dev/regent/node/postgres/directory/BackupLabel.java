@@ -25,10 +25,10 @@ public record BackupLabel(Position start, Lsn checkpoint, boolean ofStandby) {
   /** The name of a segment begins with its timeline. */
   private static final Pattern START =
       Pattern.compile(
-          "START WAL LOCATION: ([0-9A-F]+/[0-9A-F]+) \\(file ([0-9A-F]{8})[0-9A-F]{16}\\)");
+          "START WAL LOCATION: ([0-9A-F]{1,8}/[0-9A-F]{1,8}) \\(file ([0-9A-F]{8})[0-9A-F]{16}\\)");
 
   private static final Pattern CHECKPOINT =
-      Pattern.compile("(?m)^CHECKPOINT LOCATION: ([0-9A-F]+/[0-9A-F]+)$");
+      Pattern.compile("(?m)^CHECKPOINT LOCATION: ([0-9A-F]{1,8}/[0-9A-F]{1,8})$");
   private static final Pattern OF_STANDBY = Pattern.compile("(?m)^BACKUP FROM: standby$");
 
   public static boolean isIn(Path directory) {

@@ -144,19 +144,32 @@ public record ControlFile(
 
   private static ControlFile parse(ByteBuffer bytes, Layout layout) {
     int minimum = layout.minimum();
+    int state = bytes.getInt(16);
+    if (state < 0 || state >= State.values().length) {
+      throw new PostgresException("pg_control is damaged: it has the unknown state " + state);
+    }
     return new ControlFile(
         Long.toUnsignedString(bytes.getLong(0)),
-        State.values()[bytes.getInt(16)],
+        State.values()[state],
         new Position(bytes.getInt(48), new Lsn(bytes.getLong(32))),
         new Position(bytes.getInt(minimum + 8), new Lsn(bytes.getLong(minimum))),
-        bytes.getInt(layout.sizes()),
-        bytes.getInt(layout.sizes() + 4),
+        size("WAL block", bytes.getInt(layout.sizes()), 1 << 10, 1 << 16),
+        size("WAL segment", bytes.getInt(layout.sizes() + 4), 1 << 20, 1 << 30),
         Map.of(
             "max_connections", bytes.getInt(minimum + 44),
             "max_worker_processes", bytes.getInt(minimum + 48),
             "max_wal_senders", bytes.getInt(minimum + 52),
             "max_prepared_transactions", bytes.getInt(minimum + 56),
             "max_locks_per_transaction", bytes.getInt(minimum + 60)));
+  }
+
+  /** Checks a size as PostgreSQL does: it must be a power of two within these limits. */
+  private static int size(String name, int bytes, int min, int max) {
+    if (Integer.bitCount(bytes) != 1 || bytes < min || bytes > max) {
+      throw new PostgresException(
+          "pg_control is damaged: it has the invalid %s size %d".formatted(name, bytes));
+    }
+    return bytes;
   }
 
   /**

@@ -61,7 +61,7 @@ public final class Inspection {
           new PromotionMark(data).read(),
           new Timelines(data).startLsns(control.timeline()));
     } catch (PostgresException | IllegalArgumentException e) {
-      return new DataDirectory.Alien(data + " has no readable pg_control: " + e.getMessage());
+      return new DataDirectory.Alien(data + " is not a readable data directory: " + e.getMessage());
     }
   }
 

@@ -2,15 +2,20 @@ package dev.regent.node.postgres.inspection;
 
 import dev.regent.node.core.values.BegunPromotion;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.protocol.values.Epoch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The file that records the epoch of a promotion before it begins (S8). */
 public final class PromotionMark {
   public static final String NAME = "regent.promoting";
+
+  private static final Pattern LINE = Pattern.compile("(\\d{1,18})(?: (\\d{1,9}))?");
 
   private final Path file;
 
@@ -23,11 +28,14 @@ public final class PromotionMark {
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
     }
-    String[] words = Files.readString(file).strip().split(" ", 2);
+    Matcher line = LINE.matcher(Files.readString(file).strip());
+    if (!line.matches()) {
+      throw new PostgresException(file + " is damaged: it does not contain an epoch");
+    }
     return Optional.of(
         new BegunPromotion(
-            new Epoch(Long.parseLong(words[0])),
-            words.length > 1 ? Integer.parseInt(words[1]) : 0));
+            new Epoch(Long.parseLong(line.group(1))),
+            line.group(2) == null ? 0 : Integer.parseInt(line.group(2))));
   }
 
   /** Marks the directory, with the timeline that the promotion is to create. */

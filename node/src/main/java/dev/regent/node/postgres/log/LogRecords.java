@@ -68,6 +68,9 @@ public final class LogRecords {
         tell(fields[PROCESS], fields[BACKEND], fields[SEVERITY], fields[MESSAGE]);
       }
     } else if (json) {
+      if (!whole.startsWith("{") || !whole.endsWith("}")) {
+        return; // An exception for each such line would be expensive.
+      }
       try {
         JsonNode fields = JSON.readTree(whole);
         tell(

@@ -110,7 +110,7 @@ public final class Timelines {
     NavigableMap<Integer, Path> files = histories();
     for (Map.Entry<Integer, Path> newest : files.descendingMap().entrySet()) {
       String history = Files.readString(newest.getValue());
-      List<String> lines = history.lines().filter(line -> !lines(line).isEmpty()).toList();
+      List<TimelineSwitch> lines = TimelineSwitch.parse(newest.getKey(), history);
       if (lines.isEmpty()) {
         continue; // The number is only reserved.
       }
@@ -132,7 +132,7 @@ public final class Timelines {
    * @param history the content of the history file of {@code newest}
    */
   void add(int timeline, int newest, String history) throws IOException {
-    List<String> lines = history.lines().filter(line -> !lines(line).isEmpty()).toList();
+    List<TimelineSwitch> lines = TimelineSwitch.parse(newest, history);
     Durable.write(
         wal.resolve(nameOf(timeline)), timeline == newest ? history : until(timeline, lines));
     complete();
@@ -161,14 +161,13 @@ public final class Timelines {
   }
 
   /** The history up to this timeline; empty if the number was only reserved. */
-  private static String until(int timeline, List<String> lines) {
+  private static String until(int timeline, List<TimelineSwitch> lines) {
     StringBuilder text = new StringBuilder();
-    for (String line : lines) {
-      int number = Integer.parseInt(lines(line).getFirst()[0]);
-      if (number >= timeline) {
-        return number == timeline ? text.toString() : "";
+    for (TimelineSwitch line : lines) {
+      if (line.timeline() >= timeline) {
+        return line.timeline() == timeline ? text.toString() : "";
       }
-      text.append(line).append('\n');
+      text.append(line.text()).append('\n');
     }
     return "";
   }
@@ -240,9 +239,9 @@ public final class Timelines {
    * start.
    */
   static NavigableMap<Integer, Lsn> startLsns(int timeline, String history) {
-    List<String[]> lines = lines(history);
+    List<TimelineSwitch> lines = TimelineSwitch.parse(timeline, history);
     NavigableMap<Integer, Lsn> began = new TreeMap<>(beginnings(timeline, history));
-    began.put(lines.isEmpty() ? timeline : Integer.parseInt(lines.getFirst()[0]), Lsn.ZERO);
+    began.put(lines.isEmpty() ? timeline : lines.getFirst().timeline(), Lsn.ZERO);
     return began;
   }
 
@@ -251,22 +250,13 @@ public final class Timelines {
    * gives a timeline and the LSN at which it ended, which is where the next timeline began.
    */
   static Map<Integer, Lsn> beginnings(int timeline, String history) {
-    List<String[]> lines = lines(history);
+    List<TimelineSwitch> lines = TimelineSwitch.parse(timeline, history);
     Map<Integer, Lsn> began = new HashMap<>();
     for (int i = 0; i < lines.size(); i++) {
-      int next = i + 1 < lines.size() ? Integer.parseInt(lines.get(i + 1)[0]) : timeline;
-      began.put(next, Lsn.parse(lines.get(i)[1]));
+      int next = i + 1 < lines.size() ? lines.get(i + 1).timeline() : timeline;
+      began.put(next, lines.get(i).end());
     }
     return began;
-  }
-
-  private static List<String[]> lines(String history) {
-    return history
-        .lines()
-        .map(String::strip)
-        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-        .map(line -> line.split("\\s+", 3))
-        .toList();
   }
 
   private NavigableMap<Integer, Path> histories() throws IOException {

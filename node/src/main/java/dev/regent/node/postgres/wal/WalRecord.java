@@ -108,6 +108,14 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
    * true for a commit, the end of a prepared transaction, and a client's logical message.
    */
   public boolean isDecodedIn(int database) {
+    try {
+      return isForDatabase(database);
+    } catch (IndexOutOfBoundsException e) {
+      return true; // The record is too short to rule out this database.
+    }
+  }
+
+  private boolean isForDatabase(int database) {
     if (manager == MESSAGE) {
       return !isOwnMessage() && data.getInt(mainData()) == database;
     }

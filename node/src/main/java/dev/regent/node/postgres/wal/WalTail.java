@@ -153,6 +153,9 @@ public final class WalTail {
    * position, because later bytes may be old WAL in a recycled segment.
    */
   private long startBefore(long known) throws IOException {
+    if (checkpoint < 0) {
+      return checkpoint; // An LSN with the highest bit set lies after every known position.
+    }
     for (long at = known - 1 - (known - 1) % blockSize; at > checkpoint; at -= blockSize) {
       if (read(at)) {
         boolean continues = (page.getShort(INFO) & CONTINUES) != 0;

@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.StoredFormat;
 import dev.regent.node.settings.SettingsException;
+import dev.regent.node.settings.syntax.ValueLimits;
 import dev.regent.protocol.messages.ClusterSetting;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
@@ -46,9 +47,13 @@ public record ClusterSettingsFile(Path path) {
     }
     try {
       StoredFormat.verify(List.of(path));
+      String text = Files.readString(path);
+      if (ValueLimits.isTooDeep(text)) {
+        throw new IOException(ValueLimits.TOO_DEEP);
+      }
       Config file =
           ConfigFactory.parseString(
-              Files.readString(path), ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON));
+              text, ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON));
       return new ClusterSettings(
           file.getConfigList(SETTINGS).stream().map(ClusterSettingsFile::change).toList());
     } catch (IllegalStateException | UncheckedIOException e) {

@@ -54,7 +54,10 @@ final class SegmentReader {
     ByteBuffer header = ByteBuffer.allocate(LONG_PAGE_HEADER).order(ByteOrder.nativeOrder());
     file.read(header, 0);
     int pageSize = header.getInt(36);
-    if (header.getInt(32) != segment.size() || pageSize < 1024 || pageSize > 65_536) {
+    if (header.getInt(32) != segment.size()
+        || Integer.bitCount(pageSize) != 1
+        || pageSize < 1024
+        || pageSize > 65_536) {
       throw new BackupException("the archived WAL segment %s is damaged".formatted(name(segment)));
     }
     page = ByteBuffer.allocate(pageSize).order(ByteOrder.nativeOrder());

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.repository;
 
+import dev.regent.node.postgres.wal.TimelineSwitch;
 import dev.regent.protocol.values.Lsn;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -21,12 +22,9 @@ public record TimelineHistory(NavigableMap<Integer, Lsn> starts) {
   public static TimelineHistory parse(int timeline, String text) {
     NavigableMap<Integer, Lsn> starts = new TreeMap<>();
     Lsn start = Lsn.ZERO;
-    for (String line : text.lines().map(String::strip).toList()) {
-      if (!line.isEmpty() && !line.startsWith("#")) {
-        String[] fields = line.split("\\s+", 3);
-        starts.put(Integer.parseInt(fields[0]), start);
-        start = Lsn.parse(fields[1]);
-      }
+    for (TimelineSwitch line : TimelineSwitch.parse(timeline, text)) {
+      starts.put(line.timeline(), start);
+      start = line.end();
     }
     Lsn ownStart = start;
     starts.values().removeIf(it -> !it.equals(Lsn.ZERO) && !ownStart.isAfter(it));

@@ -85,7 +85,7 @@ public record Bundle(Map<String, byte[]> files) {
 
   private static long size(byte[] header) throws IOException {
     try {
-      return Long.parseLong(text(header, SIZE_AT, SIZE_LENGTH).strip(), OCTAL);
+      return Long.parseUnsignedLong(text(header, SIZE_AT, SIZE_LENGTH).strip(), OCTAL);
     } catch (NumberFormatException e) {
       throw new IOException("not a bundle from regent setup", e);
     }

@@ -1,8 +1,5 @@
 package dev.regent.node.addon.pooler.filter;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -18,7 +15,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.regex.Pattern;
 
 /**
  * The filter's process. It accepts PgBouncer's server connections on a Unix socket and forwards
@@ -29,16 +25,8 @@ public final class FilterMain {
   /** The filter exits when it receives this value in place of a startup packet's length. */
   public static final int EXIT = 0;
 
-  private static final int MAX_STARTUP_LENGTH = 10_000;
   private static final int BACKLOG = 1024;
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
-
-  /**
-   * Matches the startup packet of a replication connection. Such a connection is not filtered,
-   * because PgBouncer gives it a server connection of its own for the whole session.
-   */
-  private static final Pattern REPLICATION =
-      Pattern.compile("(?s).{4}([^\0]+\0[^\0]*\0)*replication\0(?!(0|off|false|no)\0).*");
 
   private final Path folder;
   private String lastError = "";
@@ -90,12 +78,7 @@ public final class FilterMain {
       if (length == EXIT) {
         Runtime.getRuntime().halt(0);
       }
-      if (length < Long.BYTES || length > MAX_STARTUP_LENGTH) {
-        return;
-      }
-      byte[] startup = new byte[length - Integer.BYTES];
-      requests.readFully(startup);
-      forward(pooler, requests, startup);
+      forward(pooler, requests, StartupPacket.read(length, requests));
     } catch (EOFException e) {
       // regent pooler connects without sending anything to see whether the filter runs.
     } catch (IOException e) {
@@ -119,8 +102,8 @@ public final class FilterMain {
               server.stream().getInputStream(), Channels.newOutputStream(pooler), session);
       Thread.ofPlatform().daemon().start(() -> runThenClose(responses::copyResponses, pooler));
       boolean hasOwnSession =
-          REPLICATION.matcher(new String(startup, ISO_8859_1)).matches()
-              || settings.sessionUsers().contains(user(startup));
+          StartupPacket.isReplication(startup)
+              || settings.sessionUsers().contains(StartupPacket.user(startup));
       runThenClose(
           hasOwnSession
               ? () -> requests.transferTo(toServer)
@@ -128,18 +111,6 @@ public final class FilterMain {
                   new MessageRelay(requests, toServer, session).copyRequests(settings.allowed()),
           server);
     }
-  }
-
-  /** Returns the user in a startup packet; empty for a cancel request. */
-  private static String user(byte[] startup) {
-    String[] fields =
-        new String(startup, Integer.BYTES, startup.length - Integer.BYTES, UTF_8).split("\0", -1);
-    for (int i = 0; i + 1 < fields.length; i += 2) {
-      if (fields[i].equals("user")) {
-        return fields[i + 1];
-      }
-    }
-    return "";
   }
 
   private interface Copy {

@@ -7,6 +7,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 final class Console implements Closeable {
   private static final int PROTOCOL = 3 << 16;
   private static final int MAX_MESSAGE_SIZE = 1 << 20;
+  private static final String INVALID = "PgBouncer's console sent an invalid message";
 
   private final SocketChannel channel;
   private final DataInputStream input;
@@ -133,6 +135,19 @@ final class Console implements Closeable {
   }
 
   private List<List<String>> readResult() throws IOException {
+    return readResult(input);
+  }
+
+  /** Reads the messages up to the end of a result. */
+  static List<List<String>> readResult(DataInputStream input) throws IOException {
+    try {
+      return readRows(input);
+    } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+      throw new IOException(INVALID, e);
+    }
+  }
+
+  private static List<List<String>> readRows(DataInputStream input) throws IOException {
     List<List<String>> rows = new ArrayList<>();
     String error = "";
     while (true) {
@@ -142,7 +157,7 @@ final class Console implements Closeable {
       }
       int length = input.readInt() - Integer.BYTES;
       if (length < 0 || length > MAX_MESSAGE_SIZE) {
-        throw new IOException("PgBouncer's console sent an invalid message");
+        throw new IOException(INVALID);
       }
       ByteBuffer content = ByteBuffer.wrap(input.readNBytes(length));
       switch (kind) {
@@ -176,7 +191,7 @@ final class Console implements Closeable {
     List<String> names = new ArrayList<>();
     for (int left = message.getShort(); left > 0; left--) {
       names.add(untilZero(message));
-      message.position(message.position() + described);
+      message.get(new byte[described]);
     }
     return names;
   }
@@ -184,9 +199,10 @@ final class Console implements Closeable {
   private static List<String> values(ByteBuffer message) {
     List<String> values = new ArrayList<>();
     for (int left = message.getShort(); left > 0; left--) {
-      byte[] value = new byte[Math.max(0, message.getInt())];
-      message.get(value);
-      values.add(new String(value, StandardCharsets.UTF_8));
+      int length = Math.max(0, message.getInt());
+      values.add(
+          StandardCharsets.UTF_8.decode(message.slice(message.position(), length)).toString());
+      message.position(message.position() + length);
     }
     return values;
   }
@@ -195,7 +211,7 @@ final class Console implements Closeable {
     String reason = "the command was rejected";
     for (byte field = message.get(); field != 0; field = message.get()) {
       String value = untilZero(message);
-      reason = field == 'M' ? value : reason;
+      reason = field == 'M' && !value.isBlank() ? value : reason;
     }
     return reason;
   }
