@@ -7,8 +7,10 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
 
@@ -40,6 +42,12 @@ public final class KnownSecrets {
   private static final Set<String> TEXTS =
       new ConcurrentSkipListSet<>(
           Comparator.comparingInt(String::length).reversed().thenComparing(text -> text));
+
+  /** This is shorter than the time in which a program can start, read a file and print it. */
+  private static final Duration REREAD_INTERVAL = Duration.ofMillis(10);
+
+  private static final Set<Path> FOLDERS = ConcurrentHashMap.newKeySet();
+  private static volatile long lastReread = System.nanoTime() - REREAD_INTERVAL.toNanos();
 
   static {
     Pattern variable = Pattern.compile("(PG|POSTGRES|AWS|AZURE|WAL).*" + NAME);
@@ -78,6 +86,7 @@ public final class KnownSecrets {
    * commands may read files that Regent does not use. Blocks.
    */
   public static void addFiles(Path folder) {
+    FOLDERS.add(folder);
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, Files::isRegularFile)) {
       for (Path file : files) {
         if (Files.isReadable(file) && Files.size(file) <= MAX_FILE_BYTES) {
@@ -87,6 +96,18 @@ public final class KnownSecrets {
     } catch (IOException | DirectoryIteratorException e) {
       // The code that needs one of these files reports the failure.
     }
+  }
+
+  /**
+   * Like {@link #hide}, for the output of a program that may have read a secret's file since it was
+   * last changed. Blocks.
+   */
+  public static String hideInOutput(String text) {
+    if (System.nanoTime() - lastReread >= REREAD_INTERVAL.toNanos()) {
+      FOLDERS.forEach(KnownSecrets::addFiles);
+      lastReread = System.nanoTime();
+    }
+    return hide(text);
   }
 
   /** Returns the text with {@link #HIDDEN} in place of every known secret. */

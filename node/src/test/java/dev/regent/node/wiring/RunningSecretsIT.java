@@ -82,6 +82,13 @@ class RunningSecretsIT {
     await("doctor", "the URL of a hook");
     assertThat(search("hook's arguments", read("hook"))).contains("/bin/sh");
 
+    // The archive command prints this file too, although no reload has read it.
+    Files.writeString(folder.resolve("secrets/added"), secrets.plant("SECRET\n"));
+    long failures = archiveFailures();
+    assertThat(
+            Polling.until(TIMEOUT, Duration.ofSeconds(1), () -> archiveFailures() > failures + 1))
+        .isTrue();
+
     configure(secrets.plant(SETTINGS + ARCHIVE));
     assertThat(command("reload")).contains("repo1-s3-key-secret = (hidden) is in force");
     for (int round = 0; round < Integer.getInteger("secrets.rounds", 30); round++) {
@@ -109,6 +116,13 @@ class RunningSecretsIT {
     assertThat(search("log", read("a.log"))).contains("denied: (hidden)", "refused, nothing has");
     assertThat(search("log", read("b.log") + read("c.log"))).contains("starting member c");
     assertThat(search("history", read("a/witness/history.jsonl"))).contains("hook");
+  }
+
+  private long archiveFailures() throws IOException {
+    return search("log", read("a.log"))
+        .lines()
+        .filter(it -> it.contains("archive command failed"))
+        .count();
   }
 
   private void start(String settings) throws Exception {

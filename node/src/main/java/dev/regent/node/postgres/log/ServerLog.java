@@ -83,7 +83,7 @@ public final class ServerLog {
     try (BoundedLines lines = new BoundedLines(server.getInputStream(), MAX_LINE_BYTES)) {
       for (String line = lines.next(); line != null; line = lines.next()) {
         if (!retries.isRepeated(line, System.nanoTime())) {
-          SERVER_LOG.info("{}", KnownSecrets.hide(line));
+          SERVER_LOG.info("{}", KnownSecrets.hideInOutput(line));
         }
         add(lines.last(BoundedLines.MAX_LINE_LENGTH));
         if (line.contains(COLLECTED)) {
@@ -100,7 +100,7 @@ public final class ServerLog {
   }
 
   private synchronized void add(String written) {
-    String line = KnownSecrets.hide(written);
+    String line = KnownSecrets.hideInOutput(written);
     lastLines.add(line);
     if (!isDetached) {
       LogLine.parse(line).ifPresent(this::report);

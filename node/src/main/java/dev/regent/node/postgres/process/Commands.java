@@ -102,7 +102,8 @@ public final class Commands {
       if (process.exitValue() != 0) {
         throw new PostgresException(
             "%s exited with status %d: %s"
-                .formatted(command.getFirst(), process.exitValue(), KnownSecrets.hide(text)));
+                .formatted(
+                    command.getFirst(), process.exitValue(), KnownSecrets.hideInOutput(text)));
       }
       return text;
     } finally {

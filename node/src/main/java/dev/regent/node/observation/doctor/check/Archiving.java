@@ -54,7 +54,7 @@ public record Archiving(
     String output;
     try (InputStream in = Files.newInputStream(dataDirectory.resolve(WalUsage.ARCHIVE_ERROR))) {
       // The output is shortened last, so that the beginning of a secret cannot remain.
-      output = KnownSecrets.hide(new String(in.readNBytes(MAX_READ_BYTES), UTF_8));
+      output = KnownSecrets.hideInOutput(new String(in.readNBytes(MAX_READ_BYTES), UTF_8));
     } catch (IOException e) {
       // No output was saved. That happens if archiving uses an archive_library, or the
       // archive_command that an adopted database already had.
