@@ -105,13 +105,15 @@ services:
       args: [POSTGRES_VERSION, POSTGRES_FORMER_VERSION, POSTGRES_REPOSITORY]
       network: host
       secrets: [extra_ca]
+    # The writer gets a copy of the one password that it needs.
+    entrypoint: [tini, --, sh, -c, 'regent-entrypoint "$$@" && install -m 600 /run/regent/secrets/app /var/lib/regent/', sh]
     command: [secrets]
     environment: [POSTGRES_USER, POSTGRES_USER_FILE, POSTGRES_PASSWORD]
     restart: "no"
     network_mode: none
     cap_drop: [ALL]
     read_only: true
-    volumes: ["secrets:/run/regent/secrets"]
+    volumes: ["secrets:/run/regent/secrets", "writer-password:/var/lib/regent"]
     # The service `quorum` exists only with the profile `quorum`.
     depends_on:
       quorum: {condition: service_completed_successfully, required: false}
@@ -220,7 +222,7 @@ services:
     networks: [regent]
     # The writer leaves the ledger of each run in this folder.
     working_dir: /var/lib/regent
-    volumes: ["writer:/var/lib/regent", *passwords]
+    volumes: ["writer:/var/lib/regent", "writer-password:/run/regent/secrets:ro"]
 
   # Run backups here: docker compose exec backup pgbackrest … It backs up from the standby, and reaches the databases
   # through the two pgBackRest servers below, one for each data member.
@@ -376,6 +378,7 @@ volumes:
   arbiter:
   arbiter-new:
   writer:
+  writer-password:
   prometheus:
   authority:
   tls-pg-master:
