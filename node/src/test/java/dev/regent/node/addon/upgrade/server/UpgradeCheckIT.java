@@ -45,9 +45,10 @@ class UpgradeCheckIT {
   @Test
   void aStandbyFindsNothingAndIsLeftAsItWas() throws Exception {
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
+      // On a slow machine, autovacuum would add a visibility map to the standby's files meanwhile.
       one.app(
           """
-          create table t (a serial primary key, b text);
+          create table t (a serial primary key, b text) with (autovacuum_enabled = false);
           insert into t select n, md5(n::text) from generate_series(2, 5000) n""");
       try (Session session = one.sessions().open("app", Upgrades.TIMEOUT)) {
         session.run("vacuum full pg_proc"); // The catalog gets a file number like a user's table.
