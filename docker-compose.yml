@@ -105,15 +105,26 @@ services:
       args: [POSTGRES_VERSION, POSTGRES_FORMER_VERSION, POSTGRES_REPOSITORY]
       network: host
       secrets: [extra_ca]
-    # The writer gets a copy of the one password that it needs.
-    entrypoint: [tini, --, sh, -c, 'regent-entrypoint "$$@" && install -m 600 /run/regent/secrets/app /var/lib/regent/', sh]
+    # The writer and the pooler get a copy of the password of app, so that they also work when started with --no-deps.
+    entrypoint:
+      - tini
+      - --
+      - sh
+      - -ec
+      - |
+        regent-entrypoint "$$@"
+        for copy in /var/lib/regent /run/regent/members; do
+          cmp -s /run/regent/secrets/app $$copy/app || { cp /run/regent/secrets/app $$copy/.app; mv $$copy/.app $$copy/app; }
+        done
+      - sh
     command: [secrets]
     environment: [POSTGRES_USER, POSTGRES_USER_FILE, POSTGRES_PASSWORD]
     restart: "no"
     network_mode: none
     cap_drop: [ALL]
     read_only: true
-    volumes: ["secrets:/run/regent/secrets", "writer-password:/var/lib/regent"]
+    # A new volume gets its owner from the image's directory, so the copies go to directories that belong to postgres.
+    volumes: ["secrets:/run/regent/secrets", "writer-password:/var/lib/regent", "pooler-passwords:/run/regent/members"]
     # The service `quorum` exists only with the profile `quorum`.
     depends_on:
       quorum: {condition: service_completed_successfully, required: false}
@@ -291,7 +302,6 @@ services:
     tmpfs: ["/tmp:mode=1777"]
     depends_on: *after-secrets
     healthcheck: {test: [CMD, test, -e, /tmp/copied], interval: 2s, start_period: 1m}
-    # A new volume gets its owner from the image's directory, so the copies go to the directory that belongs to postgres.
     volumes: ["secrets:/etc/regent-pooler/passwords:ro", "pooler-passwords:/run/regent/secrets"]
 
   # PgBouncer, which hides a switchover from applications: docs/applications/pgbouncer.md
