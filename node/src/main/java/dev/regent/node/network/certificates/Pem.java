@@ -19,8 +19,11 @@ import java.util.regex.Pattern;
 
 /** Reads and writes certificates and private keys in PEM format (RFC 7468). Reading blocks. */
 public final class Pem {
+  /** Only the first header is tried, because trying each one would take quadratic time. */
   private static final Pattern KEY =
-      Pattern.compile("-----BEGIN PRIVATE KEY-----(.*?)-----END PRIVATE KEY-----", Pattern.DOTALL);
+      Pattern.compile(
+          "\\A(?>.*?-----BEGIN PRIVATE KEY-----)(.*?)-----END PRIVATE KEY-----", Pattern.DOTALL);
+
   private static final int LINE = 64;
 
   private Pem() {}
