@@ -16,6 +16,7 @@ install_packages() {
 }
 
 # Downloads packages of Debian 13 or their sources, also on Debian 12, and unpacks the files into a directory.
+# SUITE selects another release.
 unpack() ( # unpack deb|deb-src DIRECTORY PACKAGE…
   command -v apt-get >/dev/null || { echo "regent: these tests need apt-get to download Debian's ${*:3}." >&2 && exit 3; }
   kind=$1 target=$2 work=$(mktemp -d)
@@ -23,7 +24,7 @@ unpack() ( # unpack deb|deb-src DIRECTORY PACKAGE…
   trap 'rm -r "$work"' EXIT
   mkdir -p "$target" "$work/lists" "$work/cache/archives/partial"
   cd "$work" || exit
-  echo "$kind [signed-by=$keyring] $(mirror) trixie main" >trixie.list
+  echo "$kind [signed-by=$keyring] $(mirror) ${SUITE:-trixie} main" >trixie.list
   apt=(apt-get -qq -o "Dir::Etc::sourcelist=$work/trixie.list" -o Dir::Etc::sourceparts=- -o "Dir::State::Lists=$work/lists"
     -o "Dir::Cache=$work/cache" -o Dir::State::status=/dev/null -o APT::Sandbox::User=root)
   "${apt[@]}" update || exit

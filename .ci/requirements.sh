@@ -92,6 +92,20 @@ require_pgbackrest() {
   $program version >/dev/null 2>&1 || debian_packages libpq5 libssh2-1 libxml2
 }
 
+# The newest pgBackRest is in Debian unstable. It starts its workers by its own name, so the wrapper passes that on.
+require_newest_pgbackrest() {
+  local root=$PWD/target/tools/newest-pgbackrest loader
+  if ! [ -x "$root/bin/pgbackrest" ]; then
+    require_pgbackrest && debian_packages libsystemd0 && SUITE=sid unpack deb "$root" pgbackrest libxml2-16 libc6 || return
+    loader=$(echo "$root"/usr/lib/*-linux-gnu/ld-linux*.so.*)
+    mkdir -p "$root/bin"
+    printf '#!/bin/sh\nexec "%s" --library-path "%s" --argv0 "%s" "%s" "$@"\n' \
+      "$loader" "${loader%/*}" "$root/bin/pgbackrest" "$root/usr/bin/pgbackrest" >"$root/bin/pgbackrest"
+    chmod +x "$root/bin/pgbackrest"
+  fi
+  PATH=$root/bin:$PATH
+}
+
 # Only the areas that ask for the image's nft get it, so that the other tests still cover the machine's own version.
 require_nft() {
   trixie_program target/tools/nft/nft nftables libnftables1 libnftnl11 libmnl0 libxtables12 libjansson4 libgmp10 libedit2 \

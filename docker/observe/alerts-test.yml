@@ -82,30 +82,31 @@ tests:
             exp_annotations:
               summary: "The certificate of pg-1 expires in 10d 0h 0m 0s."
 
-  - name: a backup of ten days ago
+  - name: an overdue backup that two members report
     interval: 1m
     input_series:
-      - {series: 'regent_backup_last_end_timestamp_seconds{member="pg-1"}', values: "-863940x2"}
+      - {series: 'regent_problems{member="pg-1", code="BACKUP_OVERDUE", tone="warning"}', values: "1x2"}
+      - {series: 'regent_problems{member="pg-2", code="BACKUP_OVERDUE", tone="warning"}', values: "1x2"}
     alert_rule_test:
       - eval_time: 1m
         alertname: RegentBackupOverdue
         exp_alerts:
-          - exp_labels: {severity: warning, code: BACKUP_OVERDUE, member: pg-1}
+          - exp_labels: {severity: warning, code: BACKUP_OVERDUE}
             exp_annotations:
-              summary: "The last backup ended 10d 0h 0m 0s ago."
+              summary: There is no recent backup.
 
   - name: a repository without a restorable time and without a recent restore test
     interval: 1m
     input_series:
-      - {series: 'regent_backup_verified_timestamp_seconds{member="pg-1"}', values: "-1400000x1500"}
+      - {series: 'regent_problems{member="pg-1", code="BACKUP_NOT_VERIFIED", tone="warning"}', values: "1x1500"}
       - {series: 'regent_backup_gaps{member="pg-1"}', values: "0x1500"}
     alert_rule_test:
       - eval_time: 1445m
         alertname: RegentRestoreNotVerified
         exp_alerts:
-          - exp_labels: {severity: warning, code: BACKUP_VERIFICATION_FAILED, member: pg-1}
+          - exp_labels: {severity: warning, code: BACKUP_NOT_VERIFIED}
             exp_annotations:
-              summary: "No restore test has passed for 15 days, according to pg-1."
+              summary: The last restore test failed, could not run or is overdue.
       - eval_time: 1445m
         alertname: RegentNothingRestorable
         exp_alerts:

@@ -61,19 +61,18 @@ groups:
         annotations:
           summary: "{{ $labels.member }} cannot archive its WAL."
 
+      # Regent derives the limits of the next two rules from the backup schedule.
       - alert: RegentBackupOverdue
-        expr: time() - regent_backup_last_end_timestamp_seconds > 8 * 86400
+        expr: max without (instance, member, tone) (regent_problems{code="BACKUP_OVERDUE"}) > 0
         labels: {severity: warning, code: BACKUP_OVERDUE}
         annotations:
-          summary: "The last backup ended {{ $value | humanizeDuration }} ago."
+          summary: There is no recent backup.
 
-      # The metric is 0 before the first test, which gets a day to finish.
       - alert: RegentRestoreNotVerified
-        expr: time() - regent_backup_verified_timestamp_seconds > 15 * 86400
-        for: 1d
-        labels: {severity: warning, code: BACKUP_VERIFICATION_FAILED}
+        expr: max without (instance, member, tone) (regent_problems{code=~"BACKUP_NOT_VERIFIED|BACKUP_VERIFICATION_FAILED"}) > 0
+        labels: {severity: warning}
         annotations:
-          summary: "No restore test has passed for 15 days, according to {{ $labels.member }}."
+          summary: The last restore test failed, could not run or is overdue.
 
       - alert: RegentNothingRestorable
         expr: regent_backup_gaps unless regent_backup_restorable_from_timestamp_seconds

@@ -274,6 +274,7 @@ public final class SettingsReader {
     Problems problems = new Problems();
     var unused = new SettingsDraft(config, problems);
     problems.warnings().addAll(MisreadLines.in(config));
+    problems.warnings().addAll(AddOnSettings.warnings(config));
     return List.copyOf(problems.warnings());
   }
 

@@ -83,7 +83,7 @@ record SettingCheck(
     NodeSettings settings = SettingsReader.read(config);
     List<String> warnings = new ArrayList<>(SettingsReader.warnings(config));
     if (!warnings.isEmpty()) {
-      warnings.removeAll(SettingsReader.warnings(files));
+      warnings.removeAll(SettingsReader.warnings(sources.combine(files, Map.of())));
     }
     if (!warnings.isEmpty()) {
       throw new SettingsException(String.join("; ", warnings));

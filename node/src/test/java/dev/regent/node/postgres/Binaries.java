@@ -97,7 +97,7 @@ public final class Binaries {
    * Unpacks the newest supported version into the directory. It is available only from Maven, with
    * a minimal set of programs.
    */
-  static Path newest(Path folder) throws IOException {
+  public static Path newest(Path folder) throws IOException {
     assumeTrue(
         System.getProperty("os.name", "").equals("Linux"),
         "SKIPPED: Maven has PostgreSQL for Linux only");

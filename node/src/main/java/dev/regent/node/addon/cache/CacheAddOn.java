@@ -4,13 +4,13 @@ import com.typesafe.config.Config;
 import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.api.MemberExtension;
+import dev.regent.node.settings.AddOnSettings;
 
 /** Adds cache warming to Regent. */
 public final class CacheAddOn implements AddOn {
   @Override
   public Config configure(Config configuration) {
-    var unused = CacheSettings.read(configuration);
-    return configuration;
+    return AddOnSettings.check(configuration, "cache", CacheSettings::from);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.regent.node.addon.cache;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.settings.AddOnSettings;
+import dev.regent.node.settings.Section;
 import dev.regent.node.settings.WrittenSettings;
 import java.util.Map;
 
@@ -15,13 +16,13 @@ record CacheSettings(boolean isWarming, long readRate) {
   private static final long MIN_READ_RATE = 1_000_000;
 
   static CacheSettings read(Config configuration) {
-    return AddOnSettings.read(
-        configuration,
-        "cache",
-        section ->
-            new CacheSettings(
-                section.flag("warming"),
-                section.bytes("read-rate", MIN_READ_RATE, "must be at least 1MB, such as 50MB")));
+    return AddOnSettings.read(configuration, "cache", CacheSettings::from);
+  }
+
+  static CacheSettings from(Section section) {
+    return new CacheSettings(
+        section.flag("warming"),
+        section.bytes("read-rate", MIN_READ_RATE, "must be at least 1MB, such as 50MB"));
   }
 
   static boolean contains(String key) {

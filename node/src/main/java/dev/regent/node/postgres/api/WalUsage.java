@@ -4,6 +4,7 @@ import dev.regent.protocol.messages.MemberStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.time.Duration;
 
 /**
  * The state of the replication slots, the archiver and vacuum. Both the slots and the archiver
@@ -61,6 +62,8 @@ public record WalUsage(
    * @param gapless whether a new primary archives the WAL that the old primary had not archived yet
    * @param awaitsBackup whether a missing backup is not a problem yet, for example because the
    *     first one is still running
+   * @param overdue the maximum age of the last backup, if a backup schedule determines it
+   * @param discards whether WAL that cannot be archived is discarded before the disk is full
    */
   public record Archive(
       double lastSeconds,
@@ -70,7 +73,9 @@ public record WalUsage(
       long waiting,
       long backupSeconds,
       boolean gapless,
-      boolean awaitsBackup) {
+      boolean awaitsBackup,
+      Optional<Duration> overdue,
+      boolean discards) {
     /** Creates the state that PostgreSQL itself reports. */
     public Archive(
         double lastSeconds,
@@ -80,7 +85,7 @@ public record WalUsage(
         long waiting,
         long backupSeconds,
         boolean gapless) {
-      this(lastSeconds, archived, failed, failing, waiting, backupSeconds, gapless, false);
+      this(lastSeconds, archived, failed, failing, waiting, backupSeconds, gapless, false, Optional.empty(), false);
     }
 
     /** When the last backup ended. */

@@ -30,6 +30,12 @@ public final class ArchiveCommand {
   public static final String COMPARE_FIRST = "pg_wal/regent.compare-first";
 
   /**
+   * The file that the wrapper touches when pgBackRest reports a segment as archived although it has
+   * discarded it. The path is relative to the data directory.
+   */
+  public static final String DISCARDED = "pg_wal/regent.dropped";
+
+  /**
    * The temporary file into which the wrapper restores an archived file to compare it. The path is
    * relative to the data directory, where PostgreSQL runs the command.
    */
@@ -139,7 +145,7 @@ public final class ArchiveCommand {
         Optional.of(archive(own))
             .filter(command -> !command.isEmpty() && !COMMENT.matcher(command).find())
             .map(ArchiveCommand::capturing);
-    return Stream.of(idempotent(own, ArchiveCommand::capturing), of(own), capturingOnly)
+    return Stream.of(idempotent(own, ArchiveCommand::notingDiscards), idempotent(own, ArchiveCommand::capturing), of(own), capturingOnly)
         .flatMap(Optional::stream)
         .filter(command -> fits(command, majorVersion))
         .findFirst();
@@ -162,12 +168,25 @@ public final class ArchiveCommand {
   /**
    * Wraps a command so that its output goes to PostgreSQL's log and, if the command fails, also to
    * a file. The wrapper collects the output in a shell variable, so that a full disk cannot stop
-   * archiving.
+   * archiving. The variables have short names because of {@link #LONGEST_ON_15}.
    */
   private static String capturing(String command) {
-    return ("( out=$( ( %s ) 2>&1 ); status=$?; test -z \"$out\" || echo \"$out\" >&2;"
-            + " test $status = 0 || echo \"exit status $status: $out\" >%s; exit $status )")
-        .formatted(command, WalUsage.ARCHIVE_ERROR);
+    return capturing(command, "");
+  }
+
+  private static String capturing(String command, String afterwards) {
+    return ("( o=$( ( %s ) 2>&1 ); s=$?; test -z \"$o\" || echo \"$o\" >&2;%s"
+            + " test $s = 0 || echo \"exit status $s: $o\" >%s; exit $s )")
+        .formatted(command, afterwards, WalUsage.ARCHIVE_ERROR);
+  }
+
+  /** Like {@link #capturing(String)}, but also looks for pgBackRest's warning about discarded WAL. */
+  private static String notingDiscards(String command) {
+    return capturing(
+        command,
+        command.contains("archive-push")
+            ? " case $o in *dropped*) touch %s;; esac;".formatted(DISCARDED)
+            : "");
   }
 
   /** The operator's {@code restore_command}; empty if there is none. */

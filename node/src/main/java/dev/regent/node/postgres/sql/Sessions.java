@@ -39,12 +39,15 @@ public final class Sessions {
   public static final String MAINTENANCE_NAME = "regent_maintenance";
 
   /** Overrides the server, database and role settings that could make a login or a query fail. */
-  private static final String OPTIONS =
-      "-c synchronous_commit=local -c search_path=pg_catalog -c role=none"
+  private static final String OVERRIDES =
+      "-c synchronous_commit=local -c role=none"
           + " -c default_transaction_read_only=off -c default_transaction_deferrable=off"
           + " -c default_transaction_isolation=read\\ committed -c statement_timeout=0"
           + " -c lock_timeout=0 -c idle_session_timeout=0"
           + " -c idle_in_transaction_session_timeout=0";
+
+  private static final String SEARCH_PATH = " -c search_path=pg_catalog";
+  private static final String OPTIONS = OVERRIDES + SEARCH_PATH;
 
   /**
    * Resets the per-role and per-database settings that the session options do not already override.
@@ -59,7 +62,7 @@ public final class Sessions {
    * from failing every login.
    */
   private static final String SUPERUSERS_OPTIONS =
-      OPTIONS
+      OVERRIDES
           + " -c session_preload_libraries= -c local_preload_libraries= -c update_process_title=on"
           // Regent's own queries are too frequent to log.
           + " -c log_statement=none -c log_min_duration_statement=-1";
@@ -239,19 +242,24 @@ public final class Sessions {
     return asSupervisor(properties);
   }
 
-  /**
-   * Returns the options for this server version, because older versions reject unknown settings.
-   */
   private String superusersOptions() {
-    return majorVersion() < LOGIN_TRIGGERS_SINCE
+    return overrides(settings.dataDirectory()) + SEARCH_PATH;
+  }
+
+  /**
+   * Returns the options that protect a superuser's session from the settings for applications,
+   * except for {@code search_path}. They depend on the data directory's version, because older
+   * versions reject unknown settings.
+   */
+  public static String overrides(Path dataDirectory) {
+    return majorVersion(dataDirectory) < LOGIN_TRIGGERS_SINCE
         ? SUPERUSERS_OPTIONS
         : SUPERUSERS_OPTIONS + NEWER_OPTIONS;
   }
 
-  private int majorVersion() {
+  private static int majorVersion(Path dataDirectory) {
     try {
-      return Integer.parseInt(
-          Files.readString(settings.dataDirectory().resolve("PG_VERSION")).strip());
+      return Integer.parseInt(Files.readString(dataDirectory.resolve("PG_VERSION")).strip());
     } catch (IOException | NumberFormatException e) {
       return 0; // Without a readable PG_VERSION, no server is running.
     }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
-import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
@@ -23,6 +23,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.io.ByteArrayOutputStream;
+import dev.regent.node.addon.backup.restore.Dump;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
+import java.nio.charset.StandardCharsets;
 
 /** A member with a real PostgreSQL that archives to a repository, but without a node. */
 public final class BackedUp implements AutoCloseable {
@@ -36,13 +40,18 @@ public final class BackedUp implements AutoCloseable {
 
   /** Creates a member with these lines in its block {@code regent}. */
   public BackedUp(String name, Path folder, String lines) throws Exception {
+    this(name, folder, lines, 0);
+  }
+
+  /** Creates a member of this major version, or of the default version if that is 0. */
+  public BackedUp(String name, Path folder, String lines, int major) throws Exception {
     assumeTrue(
         ArchiveCommand.missingProgram("pgbackrest").isEmpty(),
         "SKIPPED: pgbackrest is not installed");
     Config draft = configuration(name, folder, 5432, lines);
     Map<String, String> own =
         SettingsReader.read(BackupSection.withArchiving(draft)).postgres().own();
-    member = TestMember.member(name, folder, own);
+    member = major == 0 ? TestMember.member(name, folder, own) : TestMember.ofVersion(major, name, folder, own);
     String binaries = "\npostgres.binaries = \"%s\"".formatted(member.settings.binaries());
     repository =
         Repository.ofNode(
@@ -57,6 +66,7 @@ public final class BackedUp implements AutoCloseable {
             """
             regent {
               member = %1$s
+              backup.pgbackrest = "%5$s"
               members = [
                 {name = %1$s, role = data, host = 127.0.0.1, postgres-port = %2$d}
                 {name = other, role = data, host = 127.0.0.2}
@@ -66,10 +76,15 @@ public final class BackedUp implements AutoCloseable {
               %4$s
             }
             """
-                .formatted(name, port, home, lines))
+                .formatted(name, port, home, lines, System.getProperty("pgbackrest", "pgbackrest")))
         .withFallback(
             ConfigFactory.parseFile(Path.of("src/main/resources/reference.conf").toFile()))
         .resolve(ConfigResolveOptions.noSystem());
+  }
+
+  /** Returns the lines for a repository in the folder, followed by further settings. */
+  public static String repositoryAnd(Path folder, String lines) {
+    return "backup.repository = \"%s\"\n%s".formatted(folder.resolve("repository"), lines);
   }
 
   /** Creates the database and the stanza. */
@@ -94,7 +109,9 @@ public final class BackedUp implements AutoCloseable {
   }
 
   public Backup backUp() throws Exception {
-    return LiveCluster.onPrimary(repository).backUp("full", true, line -> {});
+    Backup backup = LiveCluster.onPrimary(repository).backUp("full", line -> {});
+    RepositoryWriter.onPrimary(repository).expire(line -> {});
+    return backup;
   }
 
   public void archiveNow() throws Exception {
@@ -103,11 +120,29 @@ public final class BackedUp implements AutoCloseable {
 
   /** Runs SQL as a superuser in the database {@code app}, and returns a time after its commit. */
   public Instant commit(String sql) throws Exception {
-    try (Session session = member.sessions().open("app", Duration.ofHours(1))) {
+    return commit("app", sql);
+  }
+
+  /** Runs SQL as a superuser, and returns a time after its commit. */
+  public Instant commit(String database, String sql) throws Exception {
+    try (Session session = member.sessions().open(database, Duration.ofHours(1))) {
       session.run("set search_path = public");
       session.run(sql);
     }
     return Instant.now().truncatedTo(ChronoUnit.MICROS);
+  }
+
+  /** Restores a database as of this time, and returns the lines of its dump. */
+  public List<String> dump(Instant time, String database, String... tables) throws Exception {
+    ByteArrayOutputStream dump = new ByteArrayOutputStream();
+    new Dump(database, List.of(tables))
+        .write(repository, repository.catalog().plan(time), dump, line -> {});
+    return dump.toString(StandardCharsets.UTF_8).lines().toList();
+  }
+
+  /** Restores a database as of this time, and returns the rows that consist of one number. */
+  public List<String> numbers(Instant time, String database) throws Exception {
+    return dump(time, database).stream().filter(line -> line.matches("\\d+")).toList();
   }
 
   @Override

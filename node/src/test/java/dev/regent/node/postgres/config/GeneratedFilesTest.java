@@ -330,8 +330,8 @@ class GeneratedFilesTest {
             """
             archive_command = 'trap "rm -f pg_wal/regent.archived" 0; \
             regent_fetch() { rm -f pg_wal/regent.archived; ( get %f "pg_wal/regent.archived" 000000000000000000000000 ); }; \
-            { test ! -s %p && regent_fetch; } || ( out=$( ( push %p ) 2>&1 ); status=$?; test -z "$out" || echo "$out" >&2; \
-            test $status = 0 || echo "exit status $status: $out" >pg_wal/regent.archive-error; exit $status ) || \
+            { test ! -s %p && regent_fetch; } || ( o=$( ( push %p ) 2>&1 ); s=$?; test -z "$o" || echo "$o" >&2; \
+            test $s = 0 || echo "exit status $s: $o" >pg_wal/regent.archive-error; exit $s ) || \
             { test -s pg_wal/archive_status/%f.ready && regent_fetch && cmp -s %p pg_wal/regent.archived; }'
             restore_command = ''
             """);

@@ -1,9 +1,9 @@
 package dev.regent.node.addon.backup.command;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.BackupException;
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
@@ -59,20 +59,17 @@ public final class BackupCommand extends RepositoryCommand {
     return new CommandLine(new BackupCommand(configuration))
         .addSubcommand(new ListCommand(configuration))
         .addSubcommand(new VerifyCommand(configuration))
+        .addSubcommand(new InitCommand(configuration))
         .setCaseInsensitiveEnumValuesAllowed(true);
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     Repository repository = repository();
-    if (repository.settings().repository().isEmpty()) {
-      return notDone(
-          "pgBackRest is configured by hand: take backups with pgbackrest, or set"
-              + " regent.backup.repository (docs/backup/backups.md)");
-    }
+    requireOwn(repository);
     if (!repository.stanza().exists()) {
       return notDone(
-          ("the repository %s has no stanza yet: run regent reload if you have just set it, and"
+          ("the repository %s has no stanza: run regent reload if you have just set it, and"
                   + " see regent status")
               .formatted(repository));
     }
@@ -90,6 +87,11 @@ public final class BackupCommand extends RepositoryCommand {
     if (backup.hasPageErrors()) {
       progress("Some pages have wrong checksums: see regent explain BACKUP_VERIFICATION_FAILED.");
     }
+    try {
+      writer(repository).expire(this::progress);
+    } catch (BackupException e) {
+      return notDone("the backup is complete, but older backups cannot be deleted: " + e.getMessage());
+    }
     return ExitStatus.OK;
   }
 
@@ -99,14 +101,7 @@ public final class BackupCommand extends RepositoryCommand {
     progress("Backing up %s to %s.".formatted(cluster.source(), repository));
     for (boolean waits = false; ; waits = true) {
       try {
-        boolean expires = repository.stanza().unresolvedFailure().isEmpty();
-        Backup backup = cluster.backUp(kind, expires, this::progress);
-        if (!expires) {
-          progress(
-              "No older backup was deleted, because the last restore test failed. Run regent backup"
-                  + " verify to test the new backup.");
-        }
-        return backup;
+        return cluster.backUp(kind, this::progress);
       } catch (BackupException e) {
         if (!PgBackRest.isLocked(e)) {
           throw e;

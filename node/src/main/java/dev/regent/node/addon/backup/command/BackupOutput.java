@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.command;
 
-import dev.regent.node.addon.backup.repository.Backup;
+import dev.regent.node.addon.backup.catalog.Backup;
 import java.util.Optional;
 
 /** A backup in the output of {@code --json}. */

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.backup.command;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.Catalog;
-import dev.regent.node.addon.backup.repository.Catalog.Range;
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.Catalog;
+import dev.regent.node.addon.backup.catalog.Catalog.Range;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
@@ -45,7 +45,7 @@ final class ListCommand extends RepositoryCommand {
     } else {
       print(
           ROW.formatted("BACKUP", "TYPE", "FINISHED", "POSTGRESQL", "SIZE", "STORED", "VERIFIED"));
-      catalog.backups().forEach(backup -> print(row(backup)));
+      catalog.backups().forEach(backup -> print(row(backup, catalog)));
       print("");
       printRanges(catalog.ranges());
     }
@@ -70,7 +70,7 @@ final class ListCommand extends RepositoryCommand {
     return "%-10s  from %s to %s".formatted(kind, Formats.time(start), Formats.time(end));
   }
 
-  private static String row(Backup backup) {
+  private static String row(Backup backup, Catalog catalog) {
     String verified =
         backup
             .verification()
@@ -88,7 +88,8 @@ final class ListCommand extends RepositoryCommand {
         backup.system().major(),
         Formats.bytes(backup.bytes()),
         Formats.bytes(backup.storedBytes()),
-        verified + (backup.hasPageErrors() ? ", has pages with wrong checksums" : ""));
+        verified + (backup.hasPageErrors() ? ", has pages with wrong checksums" : "")
+            + (catalog.canRestore(backup.stop()) ? "" : ", lacks the WAL up to its end"));
   }
 
   /** The output of {@code --json}. */

@@ -1,14 +1,14 @@
 package dev.regent.node.addon.backup.command;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
-import dev.regent.node.addon.backup.repository.Catalog;
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Catalog;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.disk.Ownership;
 import dev.regent.protocol.values.Member;
@@ -17,6 +17,8 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.Optional;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
 
 /** A command that uses the backup repository from a data member. */
 abstract class RepositoryCommand extends ResultCommand {
@@ -51,31 +53,81 @@ abstract class RepositoryCommand extends ResultCommand {
     err.flush();
   }
 
+  /** Returns a writer that finds the primary through the local node, if that is running. */
+  static RepositoryWriter writer(Repository repository) {
+    return new RepositoryWriter(
+        repository,
+        () -> {
+          try {
+            return Optional.of(LiveCluster.status(repository));
+          } catch (BackupException e) {
+            return Optional.empty();
+          }
+        });
+  }
+
+  /** Fails unless Regent takes this cluster's backups. */
+  static void requireOwn(Repository repository) throws BackupException {
+    if (repository.settings().isReadOnly()) {
+      throw new BackupException(
+          "this cluster only reads the repository, because regent.backup.read-only is set: run the"
+              + " command on the cluster that owns the repository");
+    } else if (!repository.settings().takesBackups()) {
+      throw new BackupException(
+          "pgBackRest is configured by hand: take backups with pgbackrest, or set"
+              + " regent.backup.repository (docs/backup/backups.md)");
+    }
+  }
+
   /**
    * Plans a restore. If the archive does not reach the target time yet, this method first makes the
    * primary archive its newest WAL.
+   *
+   * @param time empty for the latest possible time
    */
-  RestorePlan plan(Repository repository, Instant time) throws IOException, InterruptedException {
-    Instant now = Instant.now();
-    if (time.isAfter(now)) {
-      throw new BackupException(
-          "%s is in the future: the time is now %s"
-              .formatted(Formats.time(time), Formats.time(now)));
-    }
+  RestorePlan plan(Repository repository, Optional<Instant> time)
+      throws IOException, InterruptedException {
     Catalog catalog = repository.catalog();
-    List<Catalog.Range> ranges = catalog.ranges();
-    if (!catalog.backups().isEmpty()
-        && (ranges.isEmpty() || time.isAfter(ranges.getLast().until()))
+    boolean isLater =
+        time.isEmpty()
+            || (!time.get().isAfter(Instant.now())
+                && catalog.ranges().stream().allMatch(it -> time.get().isAfter(it.until())));
+    if (isLater
+        && !catalog.backups().isEmpty()
+        && !repository.settings().isReadOnly()
         && archiveNow(repository)) {
       catalog = repository.catalog();
     }
-    return catalog.plan(time);
+    return plan(catalog, time);
+  }
+
+  /** Plans a restore from the WAL that is already archived. */
+  RestorePlan plan(Catalog catalog, Optional<Instant> time)
+      throws IOException, InterruptedException {
+    if (time.isEmpty()) {
+      RestorePlan plan = catalog.planLatest();
+      progress("The latest time that can be restored is %s.".formatted(Formats.time(plan.time())));
+      if (!catalog.reachesEnd()) {
+        progress(
+            "Warning: the archive has later WAL, but no backup can be replayed to it. The commits in"
+                + " that WAL are not restored.");
+      }
+      return plan;
+    }
+    Instant now = Instant.now();
+    // The primary's clock may be ahead of this member's clock.
+    if (time.get().isAfter(now) && !catalog.canRestore(time.get())) {
+      throw new BackupException(
+          "%s is in the future: the time is now %s"
+              .formatted(Formats.time(time.get()), Formats.time(now)));
+    }
+    return catalog.plan(time.get());
   }
 
   /**
    * Makes the primary archive its newest WAL. If that fails, prints the reason and returns false.
    */
-  boolean archiveNow(Repository repository) throws IOException, InterruptedException {
+  private boolean archiveNow(Repository repository) throws IOException, InterruptedException {
     try {
       LiveCluster cluster = LiveCluster.of(repository);
       progress("Archiving the primary's newest WAL.");

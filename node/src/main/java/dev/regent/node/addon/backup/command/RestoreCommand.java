@@ -2,7 +2,7 @@ package dev.regent.node.addon.backup.command;
 
 import com.typesafe.config.Config;
 import dev.regent.node.addon.backup.repository.BackupSettings;
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.restore.Dump;
 import dev.regent.node.addon.backup.restore.KeptCopies;
@@ -22,13 +22,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
+import java.util.HashSet;
+import java.util.Optional;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
+import java.util.Set;
 
 /** Restores data as of an earlier time. */
 @Command(
     name = "restore",
     description = {
       "Restores data as of an earlier time (point-in-time recovery).",
-      "With only --time, it restores the whole cluster: it restores a backup next to the live data, shows the last commit, and switches to the restored data after you confirm.",
+      "With only --time or --latest, it restores the whole cluster: it restores a backup next to the live data, shows the last commit, and switches to the restored data after you confirm.",
       "Regent chooses the backup, the timeline and the PostgreSQL version. The restore reaches the"
           + " time or fails, and it never deletes a backup. regent backup list shows the times that"
           + " can be restored."
@@ -48,6 +52,17 @@ public final class RestoreCommand extends RepositoryCommand {
           "Restore every commit up to this time. It needs a time zone, as in '2026-12-20"
               + " 15:04:05+01'.")
   private @Nullable String time;
+
+  @Option(names = "--latest", description = "Restore as far as the WAL archive reaches.")
+  private boolean latest;
+
+  @Option(
+      names = "--ignore-database",
+      paramLabel = "DATABASE",
+      description =
+          "Switch the cluster even if this database does not accept connections in the restored"
+              + " data. The option can be repeated.")
+  private Set<String> ignoredDatabases = new HashSet<>();
 
   @Option(
       names = "--database",
@@ -100,12 +115,18 @@ public final class RestoreCommand extends RepositoryCommand {
   @Override
   public Integer call() throws Exception {
     require(tables.isEmpty() || database != null, "--table requires --database");
-    require(
+    long modes =
         Stream.of(database != null, keep, remove, undo, finish, cancel)
-                .filter(given -> given)
-                .count()
-            <= 1,
-        "use only one of --database, --keep, --remove, --undo, --finish and --cancel");
+            .filter(given -> given)
+            .count();
+    require(modes <= 1, "use only one of --database, --keep, --remove, --undo, --finish and --cancel");
+    require(time == null || !latest, "use only one of --time and --latest");
+    require(
+        ignoredDatabases.isEmpty() || modes == 0,
+        "--ignore-database applies only to a restore of the whole cluster");
+    require(
+        !latest || !(remove || undo || finish || cancel),
+        "--remove, --undo, --finish and --cancel cannot be used with --latest");
     if (undo || finish || cancel) {
       require(time == null, "--undo, --finish and --cancel cannot be used with --time");
       WholeCluster cluster = new WholeCluster(this, spec, json, yes);
@@ -114,28 +135,26 @@ public final class RestoreCommand extends RepositoryCommand {
     if (remove) {
       return remove();
     }
+    require(time != null || latest, "--time or --latest is required");
     if (database != null) {
       return dump(target(), new Dump(database, tables));
     }
     if (keep) {
       return keep(target());
     }
-    require(time != null, "--time is required");
-    return new WholeCluster(this, spec, json, yes).restore(this::target);
+    return new WholeCluster(this, spec, json, yes).restore(this::target, ignoredDatabases);
   }
 
-  private Instant target() {
-    if (time == null) {
-      throw new ParameterException(spec.commandLine(), "--time is required");
-    }
+  /** Parses {@code --time}. Returns empty without that option. */
+  private Optional<Instant> target() {
     try {
-      return new TargetTime().convert(time);
+      return Optional.ofNullable(time).map(new TargetTime()::convert);
     } catch (TypeConversionException e) {
       throw new ParameterException(spec.commandLine(), "--time: " + e.getMessage(), e);
     }
   }
 
-  private int dump(Instant target, Dump dump) throws Exception {
+  private int dump(Optional<Instant> target, Dump dump) throws Exception {
     require(!json, "--json cannot be used with --database, because the output is the dump");
     Repository repository = repository();
     // System.out would hide a write error, such as a full disk.
@@ -145,11 +164,17 @@ public final class RestoreCommand extends RepositoryCommand {
     return ExitStatus.OK;
   }
 
-  private int keep(Instant target) throws Exception {
+  private int keep(Optional<Instant> wanted) throws Exception {
     Repository repository = repository();
     KeptCopies copies = new KeptCopies(repository.settings());
+    RestorePlan ofLatest = wanted.isPresent() ? null : plan(repository, wanted);
+    Instant target = ofLatest == null ? wanted.orElseThrow() : ofLatest.time();
     KeptCopies.Connection copy =
-        copies.keep(repository, target, () -> plan(repository, target), this::progress);
+        copies.keep(
+            repository,
+            target,
+            () -> ofLatest == null ? plan(repository, wanted) : ofLatest,
+            this::progress);
     if (json) {
       print(
           Json.line(
@@ -176,9 +201,7 @@ public final class RestoreCommand extends RepositoryCommand {
   private int remove() throws Exception {
     KeptCopies copies = new KeptCopies(backupSettings());
     List<Path> chosen = new ArrayList<>(copies.all());
-    if (time != null) {
-      chosen.retainAll(List.of(copies.directory(target())));
-    }
+    target().ifPresent(it -> chosen.retainAll(List.of(copies.directory(it))));
 
     for (Path copy : chosen) {
       copies.remove(copy);

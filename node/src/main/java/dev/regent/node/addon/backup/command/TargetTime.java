@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.command;
 
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Formats;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;

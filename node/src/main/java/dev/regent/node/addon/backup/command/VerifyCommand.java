@@ -1,8 +1,8 @@
 package dev.regent.node.addon.backup.command;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.restore.Verifier;
 import dev.regent.node.cli.command.ExitStatus;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "This member needs disk space for a copy of the database.",
+      "This member needs disk space for a copy of the database. regent restore cancels the test.",
       "Exit status: 0 the test passed, 1 it failed or could not run."
     })
 final class VerifyCommand extends RepositoryCommand {
@@ -36,7 +36,7 @@ final class VerifyCommand extends RepositoryCommand {
   public Integer call() throws IOException, InterruptedException {
     long start = System.nanoTime();
     Repository repository = repository();
-    Verifier.Result result = new Verifier(repository, this::progress).verify(repository.catalog());
+    Verifier.Result result = new Verifier(writer(repository), this::progress).verify(() -> {});
     Backup backup = result.plan().backup();
     Backup.Verification test = result.verification();
     if (json) {

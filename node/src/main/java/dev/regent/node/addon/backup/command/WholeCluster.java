@@ -17,6 +17,8 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
+import dev.regent.node.addon.backup.rollback.RestoreRequest;
+import java.util.Set;
 
 /** Runs the forms of {@code regent restore} that change the cluster, and prints their results. */
 final class WholeCluster implements Dialog {
@@ -51,24 +53,24 @@ final class WholeCluster implements Dialog {
    * and parses the time only afterwards. Otherwise a mistyped time would leave the node free to
    * create an empty cluster.
    */
-  int restore(Supplier<Instant> parsedTime) throws IOException, InterruptedException {
+  int restore(Supplier<Optional<Instant>> parsedTime, Set<String> ignoredDatabases) throws IOException, InterruptedException {
     BackupSettings settings = command.backupSettings();
     NewClusterRestore newCluster = new NewClusterRestore(settings, this);
     if (newCluster.applies()) {
       newCluster.begin();
-      Instant time = parsedTime.get();
+      Optional<Instant> time = parsedTime.get();
       Repository repository = Repository.of(settings);
       StagedRestore staged =
-          newCluster.run(repository, target -> repository.catalog().plan(target), time);
+          newCluster.run(repository, new RestoreRequest(time, () -> command.plan(repository.catalog(), time), ignoredDatabases));
       return done(
           new Staged(staged, false),
           "Start all members. They create the cluster with the data as of %s."
               .formatted(staged.formattedTime()));
     }
-    Instant time = parsedTime.get();
+    Optional<Instant> time = parsedTime.get();
     Repository repository = Repository.of(settings);
     ClusterRestore.Result result =
-        new ClusterRestore(repository, target -> command.plan(repository, target), this).run(time);
+        new ClusterRestore(repository, this).run(new RestoreRequest(time, () -> command.plan(repository, time), ignoredDatabases));
     int status =
         done(
             new Switched(

@@ -7,10 +7,10 @@ import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.addon.backup.member.Problems.Activity;
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
-import dev.regent.node.addon.backup.repository.Capacity;
+import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRestOptions;
@@ -41,16 +41,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.http.javadsl.server.Route;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.repository.PgBackRest;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
 
 /** Connects the backup work to a running member. */
 public final class BackupExtension implements MemberExtension {
   private static final String PREFIX = "backup.";
   private static final Duration TICK = Duration.ofSeconds(1);
 
+  /** The first version 2.x of pgBackRest that accepts a bucket name with a dot. */
+  private static final int DOTTED_BUCKETS_SINCE = 58;
+
   private final MemberContext member;
   private final Problems problems = new Problems();
   private final PgBackRestServer server = new PgBackRestServer(problems);
-  private final RepositoryWatch watch = new RepositoryWatch(problems);
+  private final RepositoryWatch watch;
   private final ScheduledWork work;
   private final BackupReport report;
 
@@ -62,11 +68,13 @@ public final class BackupExtension implements MemberExtension {
 
   private volatile BackupSettings settings;
 
-  /** Empty on an arbiter, and if no repository is set. */
+  /** Empty on an arbiter, and unless Regent takes backups. */
   private volatile Optional<Repository> repository = Optional.empty();
 
   private BackupExtension(MemberContext member) {
     this.member = member;
+    this.watch =
+ new RepositoryWatch(problems, member.settings().postgres().dataDirectory(), member::server);
     this.work = new ScheduledWork(member, watch, problems);
     this.report = new BackupReport(watch, problems);
     this.written = member.inForce().now();
@@ -121,9 +129,25 @@ public final class BackupExtension implements MemberExtension {
     if (next.repository().isPresent() && member.server().isPresent()) {
       try {
         var unused = new PgBackRestOptions(next).ofClient(next.repository().get());
+        requireUsableBucketName(next);
       } catch (IOException e) {
         throw new SettingsException(Failures.describe(e));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
       }
+    }
+  }
+
+  static void requireUsableBucketName(BackupSettings settings)
+      throws IOException, InterruptedException {
+    if (settings.repository().orElse(null) instanceof BackupSettings.Location.Bucket bucket
+        && bucket.name().contains(".")
+        && settings.option("repo1-storage-verify-tls").isEmpty()
+        && settings.option("repo1-s3-verify-tls").isEmpty()
+        && !new PgBackRest(List.of(settings.program())).isAtLeast(DOTTED_BUCKETS_SINCE)) {
+      throw new BackupException(
+          "regent.backup.repository: this version of pgBackRest cannot use a bucket name with a dot:"
+              + " install pgBackRest 2.58 or later on every member, or use another bucket");
     }
   }
 
@@ -165,8 +189,8 @@ public final class BackupExtension implements MemberExtension {
   private void openRepository() {
     try {
       repository =
-          settings.repository().isPresent() && member.server().isPresent()
-              ? Optional.of(Repository.ofNode(settings))
+          settings.takesBackups() && member.server().isPresent()
+ ? Optional.of(Repository.ofNode(settings))
               : Optional.empty();
     } catch (IOException e) {
       repository = Optional.empty();
@@ -201,7 +225,7 @@ public final class BackupExtension implements MemberExtension {
     return List.of(
         BackupRoutes.of(
             () -> DatabaseHost.of(postgres, server.port()),
-            () -> Capacity.of(postgres.dataDirectory(), installed)),
+            () -> Capacity.of(settings, installed)),
         new PrimaryTaskRoutes(this::runForStandby).routes());
   }
 
@@ -213,17 +237,27 @@ public final class BackupExtension implements MemberExtension {
           "this member does not accept clients, or has no backup repository: see regent status");
     }
     LiveCluster cluster = LiveCluster.onPrimary(current.get());
-    if (task.kind().equals(PrimaryTask.ARCHIVE)) {
-      cluster.archiveNow();
-      return Optional.empty();
+    RepositoryWriter writer = RepositoryWriter.onPrimary(current.get());
+    switch (task.kind()) {
+      case PrimaryTask.ARCHIVE -> cluster.archiveNow();
+      case PrimaryTask.EXPIRE -> writer.expire(progress);
+      case PrimaryTask.ANNOTATE -> writer.annotate(task.argument(), progress);
+      case PrimaryTask.INIT -> watch.startAgain(current.get(), member.state().observe().status());
+      default -> {
+        Backup backup = cluster.backUp(task.kind(), progress);
+        if (task.expires()) {
+          writer.expire(progress);
+        }
+        return Optional.of(backup.label());
+      }
     }
-    boolean expires = task.expires() && current.get().stanza().unresolvedFailure().isEmpty();
-    return Optional.of(cluster.backUp(task.kind(), expires, progress).label());
+    return Optional.empty();
   }
 
   @Override
   public MemberStatus describe(MemberStatus status) {
-    return settings.repository().isEmpty() ? status : report.describe(status);
+    BackupSettings now = settings;
+    return now.repository().isEmpty() ? status : report.describe(status, now);
   }
 
   @Override
@@ -232,10 +266,9 @@ public final class BackupExtension implements MemberExtension {
       @Override
       public WalUsage.Archive describe(WalUsage.Archive archive) {
         BackupSettings now = settings;
-        return now.repository().isEmpty()
-            ? archive
-            : report.describe(
-                archive, member.state().observe().status(), now.schedule().interval().isPresent());
+        return now.takesBackups()
+ ? report.describe(archive, member.state().observe().status(), now)
+ : archive;
       }
     };
   }

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.backup.member.RepositoryWatch.View;
-import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.Catalog;
-import dev.regent.node.addon.backup.repository.DatabaseSystem;
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.Catalog;
+import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.postgres.api.WalUsage.Archive;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
@@ -22,13 +22,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import dev.regent.node.addon.backup.repository.BackupSettings;
 
 /**
  * Adds the repository's state, as {@link RepositoryWatch} last read it, to the member's status and
  * metrics. No method blocks.
  */
 final class BackupReport {
-  /** How long the schedule may take for the first backup of a new database system. */
+  /** The most time that the schedule gets for the first backup of a new database system. */
   private static final Duration FIRST_BACKUP_GRACE = Duration.ofHours(1);
 
   private final RepositoryWatch watch;
@@ -43,14 +44,11 @@ final class BackupReport {
    * Adds this member's backup problems to its status. Only the primary also adds problems with the
    * stored backups, such as a failed restore test.
    */
-  MemberStatus describe(MemberStatus status) {
+  MemberStatus describe(MemberStatus status, BackupSettings settings) {
     List<Finding> findings = new ArrayList<>(problems.all());
     boolean isPrimary = status.role().equals("primary");
     if (isPrimary) {
-      watch
-          .view()
-          .filter(View::isOwn)
-          .ifPresent(view -> findings.addAll(findings(view.catalog(), status)));
+      findings.addAll(BackupFindings.of(watch, status, settings.schedule(), Instant.now()));
     }
     return MemberStatusBuilder.from(status.withFindings(findings))
         .backups(watch.view().map(view -> status(view.catalog())))
@@ -62,15 +60,17 @@ final class BackupReport {
    * Replaces PostgreSQL's last backup, which any tool may have taken, by the last backup in the
    * repository. Also hides the archiving failures and the missing backup that are normal for a new
    * database system.
-   *
-   * @param isScheduled whether the schedule takes backups
    */
-  Archive describe(Archive archive, MemberStatus status, boolean isScheduled) {
+  Archive describe(Archive archive, MemberStatus status, BackupSettings settings) {
     Optional<Instant> last = lastBackup(status);
+    boolean isScheduled = settings.schedule().interval().isPresent();
+    Optional<Duration> overdue = settings.overdueAfter();
+    Duration grace =
+        overdue.filter(it -> it.compareTo(FIRST_BACKUP_GRACE) < 0).orElse(FIRST_BACKUP_GRACE);
     boolean isPreparing = watch.isPreparingStanza();
     boolean isNew =
         systemId(status)
-            .map(id -> DatabaseSystem.createdAt(id).plus(FIRST_BACKUP_GRACE))
+            .map(id -> DatabaseSystem.createdAt(id).plus(grace))
             .filter(Instant.now()::isBefore)
             .isPresent();
     boolean awaitsFirst =
@@ -85,7 +85,9 @@ final class BackupReport {
         archive.waiting(),
         last.map(Instant::getEpochSecond).orElse(0L),
         archive.gapless(),
-        awaitsFirst || isUnknown);
+        awaitsFirst || isUnknown,
+        overdue,
+        settings.discardsWal());
   }
 
   /** Returns when the last backup of the cluster's current database system ended. */
@@ -99,41 +101,6 @@ final class BackupReport {
 
   private static Optional<String> systemId(MemberStatus status) {
     return status.clusterState().flatMap(ClusterState::systemId);
-  }
-
-  private static List<Finding> findings(Catalog catalog, MemberStatus status) {
-    if (catalog.backups().isEmpty()) {
-      return List.of(); // The finding BACKUP_OVERDUE reports that there is no backup.
-    }
-    List<Finding> findings = new ArrayList<>();
-    Backup newest = catalog.backups().getLast();
-    if (!catalog.newestBackupReachesPresent(status.clusterState())
-        || !catalog.stanza().current().equals(Optional.of(newest.system()))) {
-      findings.add(
-          Finding.warning(
-                  ProblemCode.BACKUP_NOT_RESTORABLE,
-                  "the newest backup, %s, cannot be replayed to the present"
-                      .formatted(newest.label()),
-                  "take a new backup, unless a scheduled backup is already running")
-              .withCommand("regent backup"));
-    }
-    catalog
-        .stanza()
-        .lastVerification()
-        .flatMap(Backup.Verification::failure)
-        .map("the last restore test failed: "::concat)
-        .or(
-            () ->
-                Optional.of("backup %s has pages with wrong checksums".formatted(newest.label()))
-                    .filter(problem -> newest.hasPageErrors()))
-        .ifPresent(
-            problem ->
-                findings.add(
-                    Finding.warning(
-                        ProblemCode.BACKUP_VERIFICATION_FAILED,
-                        problem,
-                        "fix the cause, then run regent backup and regent backup verify")));
-    return findings;
   }
 
   static BackupStatus status(Catalog catalog) {

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.observation.doctor.Check;
 import dev.regent.protocol.status.Finding;

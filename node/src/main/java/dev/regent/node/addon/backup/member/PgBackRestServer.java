@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import dev.regent.node.postgres.sql.Sessions;
 
 /**
  * Runs {@code pgbackrest server}, to which the data members connect. To take a backup, a standby
@@ -70,7 +71,8 @@ final class PgBackRestServer implements AutoCloseable {
     List<Object> wanted =
         List.of(
             settings.program(),
-            new PgBackRestOptions(settings).ofServer(settings.port(), clients),
+ sessionOptions(settings),
+ new PgBackRestOptions(settings).ofServer(settings.port(), clients),
             Stream.of(Credentials.AUTHORITY, Credentials.CERTIFICATE, Credentials.KEY)
                 .map(name -> tls.resolve(name).toFile().lastModified())
                 .toList());
@@ -90,7 +92,7 @@ final class PgBackRestServer implements AutoCloseable {
                 location ->
                     location instanceof Location.OnMember remote
                         ? remote.member().equals(me.name())
-                        : me.role() == Member.Role.DATA)
+                        : me.role() == Member.Role.DATA && !settings.isReadOnly())
             .isPresent();
   }
 
@@ -103,7 +105,7 @@ final class PgBackRestServer implements AutoCloseable {
     Output output = Output.lines(line -> lastOutput = line.isBlank() ? lastOutput : line);
     // The server's child processes read the configuration again. The file is therefore named in an
     // environment variable, because a command-line option is not enough.
-    Map<String, String> environment = Map.of("PGBACKREST_CONFIG", file.toString());
+    Map<String, String> environment = Map.of("PGBACKREST_CONFIG", file.toString(), "PGOPTIONS", sessionOptions(settings));
     ChildProcess started =
         new ChildProcess(
             new Program(List.of(settings.program(), "server"), "TERM", environment),
@@ -124,6 +126,11 @@ final class PgBackRestServer implements AutoCloseable {
       problems.clear(Activity.SERVER);
       port = chosen;
     }
+  }
+
+  /** Keeps the settings for applications from affecting the sessions of a standby's backup. */
+  private static String sessionOptions(BackupSettings settings) {
+    return Sessions.overrides(settings.node().postgres().dataDirectory());
   }
 
   private static int freePort() throws IOException {

@@ -23,8 +23,6 @@ import org.apache.pekko.http.javadsl.server.Route;
  * and every request returns its state.
  */
 final class PrimaryTaskRoutes {
-  private static final Set<String> KINDS = Set.of("full", "diff", "incr", PrimaryTask.ARCHIVE);
-
   /** How many tasks are remembered, and how many may run at once. */
   private static final int MAX_TASKS = 64;
 
@@ -57,11 +55,12 @@ final class PrimaryTaskRoutes {
         new PrimaryTask(
             query.getOrDefault("id", ""),
             query.getOrDefault("kind", ""),
-            Boolean.parseBoolean(query.get("expires")));
-    if (task.id().isEmpty() || !KINDS.contains(task.kind())) {
+            Boolean.parseBoolean(query.get("expires")),
+ query.getOrDefault("argument", ""));
+    if (task.id().isEmpty() || !PrimaryTask.KINDS.contains(task.kind())) {
       return JsonResponse.declined(
           StatusCodes.BAD_REQUEST,
-          "the request needs an id, and the kind full, diff, incr or archive",
+          "the request needs an id, and one of the kinds " + String.join(", ", PrimaryTask.KINDS),
           false);
     }
     return find(task)

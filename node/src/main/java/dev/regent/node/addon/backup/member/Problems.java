@@ -4,6 +4,7 @@ import dev.regent.protocol.status.Finding;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.Optional;
 
 /** The current problem of each backup activity on this member. Thread-safe. */
 final class Problems {
@@ -12,6 +13,7 @@ final class Problems {
     READING,
     STANZA,
     BACKUP,
+    EXPIRY,
     VERIFICATION
   }
 
@@ -31,6 +33,10 @@ final class Problems {
 
   boolean has(Activity activity) {
     return current.containsKey(activity);
+  }
+
+  Optional<Finding> get(Activity activity) {
+    return Optional.ofNullable(current.get(activity));
   }
 
   List<Finding> all() {

@@ -1,35 +1,35 @@
 package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.backup.member.Problems.Activity;
-import dev.regent.node.addon.backup.repository.Catalog;
-import dev.regent.node.addon.backup.repository.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Catalog;
+import java.time.temporal.ChronoUnit;
+import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import java.time.Duration;
+import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.status.Finding;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.regent.protocol.values.Lsn;
+import java.util.Map;
+import dev.regent.protocol.messages.MemberStatus;
+import java.util.Optional;
+import java.nio.file.Path;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
-import dev.regent.node.addon.backup.repository.Stanza;
-import dev.regent.node.addon.backup.repository.TakeoverMark;
-import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.ArchiveCommand;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.runtime.Failures;
-import dev.regent.protocol.messages.MemberStatus;
-import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.status.ProblemCode;
-import dev.regent.protocol.values.ClusterState;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import dev.regent.node.addon.api.ServerContext;
+import java.util.Set;
+import dev.regent.node.addon.backup.catalog.Stanza;
+import java.util.function.Supplier;
 
 /**
  * Reads the backup repository regularly on a data member, and caches the result. On the primary, it
- * also runs {@code stanza-create}, and runs {@code stanza-upgrade} when the cluster has changed to
- * another database system.
+ * also compares the repository with the live data directory.
  */
 final class RepositoryWatch {
   private static final Logger LOG = LoggerFactory.getLogger(RepositoryWatch.class);
@@ -42,13 +42,9 @@ final class RepositoryWatch {
    */
   private static final Duration ARCHIVE_INTERVAL = Duration.ofMinutes(5);
 
-  /**
-   * How long the creation or upgrade of the stanza may take to have an effect. This includes the
-   * minute that PostgreSQL waits before it retries a failed {@code archive_command}.
-   */
-  private static final Duration STANZA_GRACE = Duration.ofMinutes(2);
-
   private final Problems problems;
+  private final StanzaKeeper keeper;
+  private final LiveFiles live;
 
   /**
    * Schedules the reads of the repository. The interval is short after a change on this member,
@@ -56,22 +52,40 @@ final class RepositoryWatch {
    */
   private final Backoff polling = new Backoff(Duration.ofSeconds(2), BACKUPS_INTERVAL);
 
+  private final Backoff listing = new Backoff(ARCHIVE_INTERVAL, ARCHIVE_INTERVAL);
+
+  /** The OIDs of the tablespaces in the newest backup, by the backup's label. */
+  private Map<String, Set<String>> tablespaces = Map.of();
+
   private List<Object> situation = List.of();
-  private long listedAt;
-  private long stanzaSeenAt = System.nanoTime();
+
+  /** The position from which WAL was last archived again. Each position gets one attempt. */
+  private Optional<Lsn> repeatedFrom = Optional.empty();
+
   private volatile long situationChangedAt = System.nanoTime();
-  private volatile long stanzaChangedAt = System.nanoTime() - STANZA_GRACE.toNanos();
+  private volatile long examinedDiscard;
+  private volatile boolean hasUnexaminedDiscard;
+  private volatile Optional<Waiting> waiting = Optional.empty();
   private volatile Optional<View> view = Optional.empty();
 
   /**
    * The repository's content at the time of the last read.
    *
    * @param isOwn whether the stanza's current database system is the one that this member runs
+   * @param archivedUntil how far this member had archived its WAL before the archive was listed;
+   *     empty on a standby
+   * @param lacksTablespace whether the primary has a tablespace that the newest backup lacks
    */
-  record View(Catalog catalog, boolean isOwn) {}
+  record View(Catalog catalog, boolean isOwn, Optional<Lsn> archivedUntil, boolean lacksTablespace) {}
 
-  RepositoryWatch(Problems problems) {
+  /** The segment that {@code archive_command} must archive next, and when it was first seen. */
+  record Waiting(String segment, Instant since) {}
+
+  /** Creates the watch. The server is needed only to read, which an arbiter never does. */
+  RepositoryWatch(Problems problems, Path data, Supplier<Optional<ServerContext>> server) {
     this.problems = problems;
+    this.keeper = new StanzaKeeper(problems, new RepositoryRecord(() -> server.get().orElseThrow()));
+    this.live = new LiveFiles(data);
   }
 
   /** Returns the last view; empty if the repository has not been read. */
@@ -79,17 +93,26 @@ final class RepositoryWatch {
     return view;
   }
 
+  Optional<Waiting> waiting() {
+    return waiting;
+  }
+
+  /** Whether pgBackRest has discarded WAL, and the archive could not be listed since. */
+  boolean hasUnexaminedDiscard() {
+    return hasUnexaminedDiscard;
+  }
+
   /**
    * Whether this member is about to create or upgrade the stanza, or has just done so. {@code
    * archive_command} is expected to fail during that time.
    */
   boolean isPreparingStanza() {
-    long now = System.nanoTime();
     boolean isAhead =
-        view.filter(View::isOwn).isEmpty() && now - situationChangedAt < STANZA_GRACE.toNanos();
+        view.filter(View::isOwn).isEmpty()
+            && System.nanoTime() - situationChangedAt < StanzaKeeper.GRACE.toNanos();
     return !problems.has(Activity.READING)
         && !problems.has(Activity.STANZA)
-        && (isAhead || now - stanzaChangedAt < STANZA_GRACE.toNanos());
+        && (isAhead || keeper.isPreparing());
   }
 
   /** Forgets the view, because the repository has changed or is no longer configured. */
@@ -99,11 +122,17 @@ final class RepositoryWatch {
 
   /**
    * Reads the repository if the polling interval has passed, or if the member's role, readiness,
-   * data directory or timeline has changed.
+   * data directory, timeline or tablespaces have changed.
    */
   synchronized void poll(Repository repository, MemberStatus status) throws InterruptedException {
     List<Object> now =
-        List.of(repository, status.role(), status.ready(), status.copy(), status.timeline());
+        List.of(
+            repository,
+            status.role(),
+            status.ready(),
+            status.copy(),
+            status.timeline(),
+            live.tablespaces());
     if (!now.equals(situation)) {
       situation = now;
       situationChangedAt = System.nanoTime();
@@ -111,126 +140,111 @@ final class RepositoryWatch {
     }
     if (polling.mayTry()) {
       polling.failed();
-      read(repository, status, System.nanoTime() - listedAt >= ARCHIVE_INTERVAL.toNanos());
+      read(repository, status, listing.mayTry());
     }
   }
 
   /** Reads the repository now. Returns empty if that fails. */
   synchronized Optional<View> read(Repository repository, MemberStatus status, boolean listsArchive)
       throws InterruptedException {
+    boolean isPrimary = status.role().equals("primary");
+    waiting =
+        live.oldestWaiting()
+            .filter(name -> isPrimary)
+            .map(
+                name ->
+                    waiting
+                        .filter(it -> it.segment().equals(name))
+                        .orElse(new Waiting(name, Instant.now().truncatedTo(ChronoUnit.SECONDS))));
+    long discard = live.lastDiscard();
     try {
       Scratch.deleteAbandoned(repository.settings().folder());
-      Path data = repository.settings().node().postgres().dataDirectory();
-      Optional<DatabaseSystem> own = status.ready() ? system(data) : Optional.empty();
+      Optional<DatabaseSystem> own = keeper.ownSystem(repository, status);
       Stanza stanza = repository.stanza();
-      problems.clear(Activity.READING);
-      if (own.isPresent()) {
-        preventSecondCopies(data, stanza.rejectsSecondCopies(own.get()));
-        if (prepare(repository, stanza, own.get(), status)) {
-          stanza = repository.stanza();
-        }
+      Optional<Finding> substitute = keeper.rejectSubstitute(repository, stanza);
+      if (substitute.isEmpty()) {
+        stanza = own.isEmpty() ? stanza : keeper.use(repository, stanza, own.get(), status);
+        // WAL may have been lost while the repository was unavailable.
+        boolean mustList = listsArchive || discard != examinedDiscard || problems.has(Activity.READING);
+        boolean isOwn = own.isPresent() && stanza.current().equals(own);
+        view = Optional.of(examine(repository, stanza, isOwn, status, mustList));
+        examinedDiscard = discard;
+        problems.clear(Activity.READING);
+        return view;
       }
-      Optional<Catalog> known = view.map(View::catalog);
-      if (listsArchive
-          || known.isEmpty()
-          || !known.get().stanza().equals(stanza)
-          || known.get().ranges().isEmpty()) {
-        known = Optional.of(repository.catalog());
-        listedAt = System.nanoTime();
-      }
-      view = Optional.of(new View(known.get(), own.isPresent() && stanza.current().equals(own)));
-      return view;
-    } catch (IOException e) {
-      problems.report(Activity.READING, unavailable(Failures.describe(e)));
-      return Optional.empty();
-    }
-  }
-
-  /** A standby needs the file too, because it archives its older segments after a promotion. */
-  private static void preventSecondCopies(Path data, boolean isNeeded) throws IOException {
-    Path file = data.resolve(ArchiveCommand.COMPARE_FIRST);
-    if (!isNeeded) {
-      Files.deleteIfExists(file);
-    } else if (!Files.exists(file)) {
-      Durable.write(file, "");
-    }
-  }
-
-  /**
-   * Creates or upgrades the stanza so that it accepts this member's database system, if that is
-   * allowed. Returns whether the stanza was changed.
-   */
-  private boolean prepare(
-      Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status)
-      throws IOException, InterruptedException {
-    if (stanza.current().equals(Optional.of(own))) {
-      stanzaSeenAt = System.nanoTime();
-      problems.clear(Activity.STANZA);
-      return false;
-    }
-    if (!status.role().equals("primary")) {
-      if (!stanza.exists() && System.nanoTime() - stanzaSeenAt > STANZA_GRACE.toNanos()) {
-        problems.report(
-            Activity.STANZA,
-            unavailable("this member finds no stanza in the backup repository " + repository));
-      } else {
-        problems.clear(Activity.STANZA);
-      }
-      return false;
-    }
-    if (stanza.exists() && !succession(repository, own, status).mayUpgrade(stanza)) {
-      problems.report(Activity.STANZA, foreign(repository));
-      return false;
-    }
-    String command = stanza.exists() ? "stanza-upgrade" : "stanza-create";
-    try {
-      repository.pgBackRest().run(List.of(command));
-      stanzaChangedAt = System.nanoTime();
-      LOG.info("{}: the backup repository {} accepts this database", command, repository);
-      problems.clear(Activity.STANZA);
-      return true;
+      problems.report(Activity.READING, substitute.get());
     } catch (IOException e) {
       if (PgBackRest.isLocked(e)) {
         polling.reset(); // Retry soon, because archive_command holds the lock only for a moment.
       } else {
-        problems.report(Activity.STANZA, unavailable(Failures.describe(e)));
+        problems.report(Activity.READING, StanzaKeeper.unavailable(Failures.describe(e)));
       }
+    } finally {
+      hasUnexaminedDiscard = discard != examinedDiscard && view.isPresent();
+    }
+    return Optional.empty();
+  }
+
+  /** Makes the cluster use whichever repository is at the location now. For the primary only. */
+  synchronized void startAgain(Repository repository, MemberStatus status)
+      throws IOException, InterruptedException {
+    DatabaseSystem own =
+        keeper
+            .ownSystem(repository, status)
+            .orElseThrow(() -> new BackupException("PostgreSQL is not ready: see regent status"));
+    var unused = keeper.use(repository, repository.stanza(), own, status);
+    if (read(repository, status, true).filter(View::isOwn).isEmpty()) {
+      throw new BackupException(
+          problems
+              .get(Activity.STANZA)
+              .or(() -> problems.get(Activity.READING))
+              .map(Finding::problem)
+              .orElse("the repository is busy: run the command again"));
+    }
+  }
+
+  private View examine(
+      Repository repository, Stanza stanza, boolean isOwn, MemberStatus status, boolean mustList)
+      throws IOException, InterruptedException {
+    boolean isSource = isOwn && status.role().equals("primary");
+    boolean lacksTablespace = isSource && lacksTablespace(repository, stanza);
+    Optional<View> known =
+        view.filter(it -> !mustList && it.catalog().stanza().equals(stanza))
+            .filter(it -> !it.catalog().ranges().isEmpty())
+            // A listing from before a promotion cannot tell lost segments from uploads in progress.
+            .filter(it -> !isSource || it.archivedUntil().isPresent() || it.catalog().reachesEnd());
+    if (known.isPresent()) {
+      return new View(known.get().catalog(), isOwn, known.get().archivedUntil(), lacksTablespace);
+    }
+    int size = stanza.segmentSize();
+    Optional<Lsn> archivedUntil =
+        isSource ? live.archivedUntil(status.timeline(), size) : Optional.empty();
+    Catalog catalog = repository.catalog(stanza);
+    listing.failed();
+    Optional<Lsn> reach = catalog.reach();
+    // With a limit on the waiting WAL, repeated segments could make pgBackRest discard new ones.
+    if (archivedUntil.flatMap(until -> reach.filter(until::isAfter)).isPresent()
+        && !reach.equals(repeatedFrom)
+        && !repository.settings().discardsWal()
+        && stanza.current().equals(Optional.of(stanza.backups().getLast().system()))
+        && live.archiveAgain(status.timeline(), reach.orElseThrow(), size)) {
+      LOG.warn("the archive lacks WAL from {} on, so that WAL is archived again", reach.get());
+      repeatedFrom = reach;
+      archivedUntil = reach;
+    }
+    return new View(catalog, isOwn, archivedUntil, lacksTablespace);
+  }
+
+  private boolean lacksTablespace(Repository repository, Stanza stanza)
+      throws IOException, InterruptedException {
+    Set<String> needed = live.tablespaces();
+    if (needed.isEmpty() || stanza.backups().isEmpty()) {
       return false;
     }
-  }
-
-  private static Succession succession(
-      Repository repository, DatabaseSystem own, MemberStatus status) throws IOException {
-    return new Succession(
-        own,
-        new TakeoverMark(repository.settings().node().postgres().dataDirectory()).read(),
-        system -> status.clusterState().filter(state -> state.hasHad(system)).isPresent(),
-        status.clusterState().flatMap(ClusterState::formerSystem).map(it -> it.id()));
-  }
-
-  private static Optional<DatabaseSystem> system(Path data) throws InterruptedException {
-    try {
-      int major = Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip());
-      return Optional.of(new DatabaseSystem(ControlFile.of(data).systemId(), major));
-    } catch (IOException | PostgresException | NumberFormatException e) {
-      return Optional.empty(); // The data directory is being replaced.
+    Backup newest = stanza.backups().getLast();
+    if (!tablespaces.containsKey(newest.label())) {
+      tablespaces = Map.of(newest.label(), repository.tablespaces(newest).keySet());
     }
-  }
-
-  private static Finding unavailable(String problem) {
-    return Finding.warning(
-        ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE,
-        problem,
-        "make the same repository readable and writable on every data member; until then, this"
-            + " member cannot archive WAL or restore");
-  }
-
-  private static Finding foreign(Repository repository) {
-    return Finding.warning(
-        ProblemCode.BACKUP_REPOSITORY_FOREIGN,
-        "the backup repository %s belongs to another cluster, so this one is not backed up"
-            .formatted(repository),
-        "to recover the other cluster's data, use regent restore; to back up this cluster, set"
-            + " regent.backup.stanza to another name");
+    return !tablespaces.getOrDefault(newest.label(), Set.of()).containsAll(needed);
   }
 }

@@ -4,9 +4,9 @@ import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.backup.member.Problems.Activity;
 import dev.regent.node.addon.backup.member.RepositoryWatch.View;
 import dev.regent.node.addon.backup.member.Schedule.DueBackup;
-import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.Catalog;
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.Catalog;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
@@ -28,6 +28,11 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import dev.regent.node.addon.backup.repository.BackupSettings;
+import java.time.temporal.ChronoUnit;
+import dev.regent.protocol.status.PhaseCode;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
+import dev.regent.node.addon.backup.restore.TestPostponedException;
 
 /**
  * Takes the backups and runs the restore tests that the {@link Schedule} assigns to this member.
@@ -37,6 +42,9 @@ final class ScheduledWork {
 
   /** How long the operator has to restart PostgreSQL after enabling backups. */
   private static final Duration RESTART_GRACE = Duration.ofMinutes(5);
+
+  /** After this time, the primary has certainly examined a new backup. */
+  private static final Duration EXAMINED_AFTER = Duration.ofMinutes(5);
 
   private final MemberContext member;
   private final RepositoryWatch watch;
@@ -52,10 +60,16 @@ final class ScheduledWork {
    * the end of the archive. If a new backup did not fix that, backups would otherwise run
    * continuously.
    */
-  private final Backoff newBases = new Backoff(Duration.ofMinutes(15), Duration.ofDays(1));
+  private final Backoff newBases = new Backoff(Duration.ofMinutes(1), Duration.ofDays(1));
 
-  /** The OIDs of the tablespaces in the newest backup, by the backup's label. */
-  private Map<String, Set<String>> tablespaces = Map.of();
+  /** Limits how often a standby asks whether the primary needs an extra backup. */
+  private final Backoff asking = new Backoff(Duration.ofSeconds(20), Duration.ofSeconds(20));
+
+  /** The label of the backup that cannot be replayed to the present, according to the primary. */
+  private Optional<String> toReplace = Optional.empty();
+
+  /** The backup after which the expiry failed. */
+  private Optional<String> notExpired = Optional.empty();
 
   private Optional<Instant> dueSince = Optional.empty();
 
@@ -72,10 +86,19 @@ final class ScheduledWork {
       return;
     }
     Catalog catalog = view.get().catalog();
-    if (!needsNewBase(repository, catalog)) {
+    if (!status().role().equals("primary") && asking.mayTry()) {
+      asking.failed();
+      toReplace = clusterStatus().flatMap(BackupFindings::backupToReplace);
+    }
+    Optional<Backup> newest = catalog.backups().reversed().stream().findFirst();
+    if (!needsNewBase(view.get())
+        && newest.filter(it -> it.stop().plus(EXAMINED_AFTER).isAfter(Instant.now())).isEmpty()) {
       newBases.reset();
     }
-    if (dueBackup(repository, catalog).isPresent()) {
+    if (!notExpired.equals(newest.map(Backup::label))) {
+      problems.clear(Activity.EXPIRY);
+    }
+    if (dueBackup(repository, view.get()).isPresent()) {
       dueSince = dueSince.or(() -> Optional.of(Instant.now()));
       if (backups.mayTry() && waiting.mayTry()) {
         backUpIfChosen(repository);
@@ -102,9 +125,8 @@ final class ScheduledWork {
     boolean standbysCan = member.settings().tls().enabled() && !repository.settings().isOnArbiter();
     boolean isChosen =
         Schedule.takesBackup(member.settings().me().name().name(), cluster, standbysCan, dueFor());
-    Optional<Catalog> catalog = isChosen ? current(repository) : Optional.empty();
-    Optional<DueBackup> due =
-        catalog.isEmpty() ? Optional.empty() : dueBackup(repository, catalog.get());
+    Optional<View> view = isChosen ? current(repository) : Optional.empty();
+    Optional<DueBackup> due = view.flatMap(it -> dueBackup(repository, it));
     if (due.isEmpty()) {
       return;
     }
@@ -112,17 +134,40 @@ final class ScheduledWork {
       LOG.info("starting a backup, because {}", due.get().reason());
       Backup backup =
           LiveCluster.of(repository, cluster)
-              .backUp(due.get().type(), due.get().expires(), LOG::debug);
+              .backUp(due.get().type(), LOG::debug);
       LOG.info("backup {} is complete ({})", backup.label(), Formats.bytes(backup.bytes()));
-      newBases.failed();
+      if (needsNewBase(view.orElseThrow())) {
+        newBases.failed();
+      }
       waiting.reset();
+      if (due.get().expires()) {
+        expireAfter(repository, backup);
+      }
       var unused = current(repository);
     } catch (IOException e) {
       backups.failed();
-      problem(e, dueFor())
+      problem(e, dueSince.orElseThrow(), Instant.now(), repository.settings().schedule())
           .ifPresentOrElse(
-              finding -> problems.report(Activity.BACKUP, finding),
+              finding -> {
+ LOG.warn("{}", finding.problem());
+ problems.report(Activity.BACKUP, finding);
+},
               () -> LOG.info("the backup is postponed: {}", Failures.describe(e)));
+    }
+  }
+
+  private void expireAfter(Repository repository, Backup backup) throws InterruptedException {
+    try {
+      new RepositoryWriter(repository, this::clusterStatus).expire(LOG::info);
+    } catch (IOException e) {
+      notExpired = Optional.of(backup.label());
+      problems.report(
+          Activity.EXPIRY,
+          Finding.warning(
+              ProblemCode.BACKUP_FAILED,
+              "backup %s is complete, but older backups cannot be deleted: %s"
+                  .formatted(backup.label(), Failures.describe(e)),
+              "fix the cause before the repository is full, then run regent backup"));
     }
   }
 
@@ -131,12 +176,26 @@ final class ScheduledWork {
   }
 
   /**
-   * Describes why a backup failed. Returns empty if the backup only has to wait, either for another
+   * Describes why a backup failed. Returns empty if the backup may still wait, either for another
    * backup or for the restart that turns on {@code archive_mode}.
    */
-  static Optional<Finding> problem(IOException failure, Duration dueFor) {
+  static Optional<Finding> problem(
+      IOException failure, Instant dueSince, Instant now, BackupSettings.Schedule schedule) {
+    Duration dueFor = Duration.between(dueSince, now);
+    if (PgBackRest.isLocked(failure)) {
+      return schedule
+          .allowedDelay()
+          .filter(allowed -> dueFor.compareTo(allowed) > 0)
+          .map(
+              allowed ->
+                  Finding.warning(
+                      ProblemCode.BACKUP_FAILED,
+                      "the backup that has been due since %s waits for another pgBackRest command, which holds the lock"
+                          .formatted(Formats.time(dueSince.truncatedTo(ChronoUnit.SECONDS))),
+                      "look for pgbackrest processes on all members, and kill the one that hangs"));
+    }
     boolean needsRestart = PgBackRest.isArchivingOff(failure);
-    if (PgBackRest.isLocked(failure) || (needsRestart && dueFor.compareTo(RESTART_GRACE) < 0)) {
+    if (needsRestart && dueFor.compareTo(RESTART_GRACE) < 0) {
       return Optional.empty();
     }
     return Optional.of(
@@ -154,8 +213,7 @@ final class ScheduledWork {
     if (!isWorker(member.clusterStatus().get().toCompletableFuture().get())) {
       return;
     }
-    Optional<Catalog> catalog = current(repository).filter(it -> isVerificationDue(repository, it));
-    if (catalog.isEmpty()) {
+    if (current(repository).filter(it -> isVerificationDue(repository, it.catalog())).isEmpty()) {
       return;
     }
     // Start the backoff before the test, so that a test whose result cannot be stored is not
@@ -164,7 +222,8 @@ final class ScheduledWork {
     try {
       LOG.info("starting a restore test of the newest backup");
       Backup.Verification result =
-          new Verifier(repository, LOG::debug).verify(catalog.get()).verification();
+          new Verifier(new RepositoryWriter(repository, this::clusterStatus), LOG::debug)
+.verify(this::requireNoClone).verification();
       LOG.info(
           "the restore test {}",
           result
@@ -172,28 +231,33 @@ final class ScheduledWork {
               .map("failed: "::concat)
               .orElse("passed; the restore took " + Formats.duration(result.took())));
       var unused = current(repository);
+    } catch (TestPostponedException e) {
+      LOG.info("{}; it will be repeated", e.getMessage());
     } catch (IOException e) {
       problems.report(
           Activity.VERIFICATION,
           Finding.warning(
-              ProblemCode.BACKUP_VERIFICATION_FAILED,
+              ProblemCode.BACKUP_NOT_VERIFIED,
               "the scheduled restore test cannot run: " + Failures.describe(e),
               "fix the cause, and run regent backup verify"));
     }
   }
 
-  /** Reads the repository again, because another member may have done the work in the meantime. */
-  private Optional<Catalog> current(Repository repository) throws InterruptedException {
-    return watch.read(repository, status(), true).filter(View::isOwn).map(View::catalog);
+  /** Cancels a test while this member clones the primary, which needs the disk space. */
+  private void requireNoClone() throws TestPostponedException {
+    if (status().phaseCode() == PhaseCode.CLONING) {
+      throw new TestPostponedException("this member is cloning the primary");
+    }
   }
 
-  private Optional<DueBackup> dueBackup(Repository repository, Catalog catalog)
-      throws InterruptedException {
+  /** Reads the repository again, because another member may have done the work in the meantime. */
+  private Optional<View> current(Repository repository) throws InterruptedException {
+    return watch.read(repository, status(), true).filter(View::isOwn);
+  }
+
+  private Optional<DueBackup> dueBackup(Repository repository, View view) {
     return new Schedule(repository.settings().schedule())
-        .backup(
-            catalog.stanza(),
-            newBases.mayTry() && needsNewBase(repository, catalog),
-            Instant.now());
+        .backup(view.catalog().stanza(), newBases.mayTry() && needsNewBase(view), Instant.now());
   }
 
   private static boolean isVerificationDue(Repository repository, Catalog catalog) {
@@ -201,32 +265,21 @@ final class ScheduledWork {
         .isVerificationDue(catalog.stanza(), Instant.now());
   }
 
-  private boolean needsNewBase(Repository repository, Catalog catalog) throws InterruptedException {
-    return !catalog.newestBackupReachesPresent(status().clusterState())
-        || lacksTablespace(repository, catalog.backups().getLast());
+  private boolean needsNewBase(View view) {
+    MemberStatus status = status();
+    List<Backup> all = view.catalog().backups();
+    return status.role().equals("primary")
+        ? BackupFindings.needForNewBackup(view, status).isPresent()
+        : !all.isEmpty() && toReplace.equals(Optional.of(all.getLast().label()));
   }
 
-  /**
-   * Whether the database has a tablespace that the backup lacks. Such a backup is of little use,
-   * because a restore cannot replay {@code CREATE TABLESPACE}.
-   */
-  private boolean lacksTablespace(Repository repository, Backup backup)
-      throws InterruptedException {
-    File folder = member.settings().postgres().dataDirectory().resolve("pg_tblspc").toFile();
-    String[] links =
-        folder.list((parent, name) -> Files.isSymbolicLink(parent.toPath().resolve(name)));
-    if (links == null || links.length == 0) {
-      return false;
-    }
-    if (!tablespaces.containsKey(backup.label())) {
-      try {
-        tablespaces = Map.of(backup.label(), repository.tablespaces(backup).keySet());
-      } catch (IOException e) {
-        // Assume that no tablespace is missing. RepositoryWatch reports an unreadable repository.
-        tablespaces = Map.of(backup.label(), Set.of(links));
-      }
-    }
-    return !tablespaces.getOrDefault(backup.label(), Set.of()).containsAll(List.of(links));
+  private Optional<ClusterStatus> clusterStatus() {
+    return member
+        .clusterStatus()
+        .get()
+        .handle((status, failure) -> Optional.ofNullable(status))
+        .toCompletableFuture()
+        .join();
   }
 
   private boolean isWorker(ClusterStatus cluster) {

@@ -1,7 +1,7 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.addon.backup.repository.DatabaseSystem;
-import dev.regent.node.addon.backup.repository.Stanza;
+import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -58,11 +58,13 @@ public final class BackupSection {
     NodeSettings node = SettingsReader.read(config);
     Map<String, String> parameters =
         AddOnSettings.read(config, "backup", section -> new BackupSection(section).archiving(node));
+    Config checked =
+        AddOnSettings.check(config, "backup", section -> new BackupSection(section).read(node));
     return parameters.isEmpty()
-        ? config
+        ? checked
         : ConfigValueFactory.fromMap(parameters, "derived from regent.backup.repository")
             .atPath("regent.postgres.settings")
-            .withFallback(config);
+            .withFallback(checked);
   }
 
   private BackupSettings read(NodeSettings node) {
@@ -75,6 +77,7 @@ public final class BackupSection {
         new BackupSettings(
             node,
             location(section.text(REPOSITORY).strip()),
+            section.flag("read-only"),
             stanza.isEmpty() ? node.cluster() : stanza,
             retentionDays(),
             schedule(),
@@ -91,7 +94,7 @@ public final class BackupSection {
   /** Returns the PostgreSQL parameters that the repository needs and the operator has not set. */
   private Map<String, String> archiving(NodeSettings node) {
     BackupSettings settings = read(node);
-    if (settings.repository().isEmpty()) {
+    if (!settings.takesBackups()) {
       return Map.of();
     }
     Map<String, String> own = node.postgres().own();
@@ -116,7 +119,10 @@ public final class BackupSection {
             .replace("%", "%%");
     Map<String, String> parameters = new HashMap<>();
     parameters.put("archive_mode", "on");
-    parameters.put("archive_command", command + " archive-push %p");
+    // An asynchronous upload includes every waiting file, and would replace a history file in the
+    // archive by an empty one. PostgreSQL archives history files first, so none is left by then.
+    String emptyFiles = settings.archivesInParallel() ? " $(test -s %p || echo --no-archive-async)" : "";
+    parameters.put("archive_command", command + " archive-push %p" + emptyFiles);
     parameters.put("restore_command", command + " archive-get %f \"%p\"");
     // An adopted database may have archive_library set, and PostgreSQL would then use that library
     // instead of archive_command.

@@ -7,12 +7,16 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
 
 /**
  * Settings of the backups that Regent takes with pgBackRest.
  *
  * @param node the member's other settings
  * @param repository empty if Regent does not manage backups
+ * @param isReadOnly whether the repository belongs to another cluster, and is used only for restores
  * @param stanza the cluster's name in the repository
  * @param program the path or name of the {@code pgbackrest} program
  * @param port the port of this member's pgBackRest server; 0 for any free port
@@ -21,12 +25,16 @@ import java.util.Optional;
 public record BackupSettings(
     NodeSettings node,
     Optional<Location> repository,
+    boolean isReadOnly,
     String stanza,
     int retentionDays,
     Schedule schedule,
     String program,
     int port,
     Map<String, String> options) {
+
+  /** The default of {@code regent.postgres.backup-overdue-after}. */
+  private static final Duration DEFAULT_OVERDUE = Duration.ofDays(8);
 
   public BackupSettings {
     options = Map.copyOf(options);
@@ -38,6 +46,39 @@ public record BackupSettings(
    */
   public boolean isOnArbiter() {
     return repository.filter(Location.OnMember.class::isInstance).isPresent();
+  }
+
+  /** Whether Regent archives this cluster's WAL and takes its backups. */
+  public boolean takesBackups() {
+    return repository.isPresent() && !isReadOnly;
+  }
+
+  /** Returns the operator's value of a pgBackRest option. The environment takes precedence. */
+  public Optional<String> option(String name) {
+    String variable = "PGBACKREST_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+    return Optional.ofNullable(System.getenv().getOrDefault(variable, options.get(name)));
+  }
+
+  /** Whether pgBackRest uploads several WAL segments at a time. */
+  boolean archivesInParallel() {
+    return option("archive-async").equals(Optional.of("y"));
+  }
+
+  /** Whether pgBackRest discards WAL that it cannot archive, before the disk is full. */
+  public boolean discardsWal() {
+    return option("archive-push-queue-max").isPresent();
+  }
+
+  /**
+   * Returns the age at which the last backup is overdue. Returns empty if {@code
+   * regent.postgres.backup-overdue-after} applies, because the operator has changed that setting or
+   * has turned off the schedule.
+   */
+  public Optional<Duration> overdueAfter() {
+    return schedule
+        .allowedDelay()
+        .flatMap(delay -> schedule.interval().map(delay::plus))
+        .filter(limit -> node.postgres().backupOverdue().equals(DEFAULT_OVERDUE));
   }
 
   /** Where the repository is. */
@@ -83,12 +124,35 @@ public record BackupSettings(
       LocalTime startTime,
       Optional<Duration> interval,
       Duration fullInterval,
-      Optional<Duration> verifyInterval) {}
+      Optional<Duration> verifyInterval) {
+    private static final Duration MIN_OVERDUE = Duration.ofMinutes(5);
+    private static final Duration MAX_DELAY = Duration.ofDays(1);
+    private static final Duration MAX_STALL = Duration.ofHours(1);
+
+    /** Returns how late a scheduled backup may be before that is reported. */
+    public Optional<Duration> allowedDelay() {
+      return interval.map(
+          it -> Collections.min(List.of(MAX_DELAY, Collections.max(List.of(it, MIN_OVERDUE.minus(it))))));
+    }
+
+    /** Returns how long a backup may go without copying a file before it is canceled. */
+    Duration stallLimit() {
+      return interval
+          .map(it -> it.multipliedBy(5))
+          .filter(limit -> limit.compareTo(MAX_STALL) < 0)
+          .orElse(MAX_STALL);
+    }
+  }
 
   /** Returns the directory for pgBackRest's configuration and locks, and for restored copies. */
   public Path folder() {
     Path data = node.postgres().dataDirectory();
     return data.resolveSibling(data.getFileName() + ".backup");
+  }
+
+  /** Returns the file that makes pgBackRest refuse to write to the stanza, while it exists. */
+  public Path stopFile() {
+    return folder().resolve("locks").resolve(stanza + ".stop");
   }
 
   /** Returns the pgBackRest configuration file that the node generates. */

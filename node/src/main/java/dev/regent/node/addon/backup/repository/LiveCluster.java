@@ -11,6 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import java.time.temporal.ChronoUnit;
+import dev.regent.node.addon.backup.catalog.Formats;
 
 /**
  * Runs the pgBackRest commands that need the cluster's primary. On a standby, pgBackRest reaches
@@ -51,9 +55,14 @@ public final class LiveCluster {
    * another member that runs no pgBackRest server.
    */
   public static LiveCluster of(Repository repository) throws BackupException {
+    return of(repository, status(repository));
+  }
+
+  /** Asks the local node for the cluster's status. */
+  public static ClusterStatus status(Repository repository) throws BackupException {
     MemberHttp http = MemberHttp.of(repository.settings().node());
     return switch (http.status(DEADLINE).ask(http.own()).join()) {
-      case Answer.Received<ClusterStatus> answer -> of(repository, answer.document());
+      case Answer.Received<ClusterStatus> answer -> answer.document();
       case Answer.Missing<ClusterStatus> missing ->
           throw new BackupException(
               missing.isSlow()
@@ -111,22 +120,22 @@ public final class LiveCluster {
    */
   public void archiveNow() throws IOException, InterruptedException {
     if (delegate.isPresent()) {
-      var unused = askPrimary(new PrimaryTask(PrimaryTask.ARCHIVE, false), line -> {});
+      var unused = askPrimary(new PrimaryTask(PrimaryTask.ARCHIVE, ""), line -> {});
     } else {
       repository.pgBackRest().run(withPrimary("check", "--archive-timeout=60"));
     }
   }
 
   /**
-   * Takes a backup from the files of {@link #source}.
+   * Takes a backup from the files of {@link #source}, without expiring others. Cancels the backup if
+   * it hangs.
    *
    * @param type {@code full}, {@code diff} or {@code incr}
-   * @param expires whether backups outside the recovery window are deleted afterwards
    */
-  public Backup backUp(String type, boolean expires, Consumer<String> progress)
+  public Backup backUp(String type, Consumer<String> progress)
       throws IOException, InterruptedException {
     if (delegate.isPresent()) {
-      Optional<String> label = askPrimary(new PrimaryTask(type, expires), progress).backup();
+      Optional<String> label = askPrimary(new PrimaryTask(type, ""), progress).backup();
       return repository.stanza().backups().stream()
           .filter(it -> label.equals(Optional.of(it.label())))
           .findFirst()
@@ -140,22 +149,23 @@ public final class LiveCluster {
             "backup",
             "--type=" + type,
             "--backup-standby=" + (isPrimary ? "n" : "y"),
-            expires ? "--expire-auto" : "--no-expire-auto");
+            "--no-expire-auto");
     try {
-      copy(arguments, progress);
+      copy(arguments, "UTC", progress);
     } catch (BackupException e) {
-      if (!PgBackRest.isTimelineMismatch(e)) {
-        throw e;
-      }
+      Optional<String> zone = LabelZone.after(e, Instant.now());
       // After a promotion, pg_control names the old timeline until the next checkpoint. The failed
       // attempt has performed that checkpoint.
-      copy(arguments, progress);
+      if (zone.isEmpty() && !PgBackRest.isTimelineMismatch(e)) {
+        throw e;
+      }
+      copy(arguments, zone.orElse("UTC"), progress);
     }
     Backup backup = repository.stanza().backups().getLast();
     // A time counts as restorable only if the archive has a WAL record with that time or a later
     // one. Wait until the backup's first restorable time has passed, and then archive a restore
     // point.
-    Duration untilRestorable = Duration.between(Instant.now(), backup.restorableFrom());
+    Duration untilRestorable = Duration.between(Instant.now(), backup.stop());
     if (untilRestorable.isPositive() && untilRestorable.toSeconds() <= 1) {
       Thread.sleep(untilRestorable);
     }
@@ -173,15 +183,24 @@ public final class LiveCluster {
         delegate.orElseThrow(), MemberHttp.ofOperator(repository.settings().node()), progress);
   }
 
-  private void copy(List<String> arguments, Consumer<String> progress)
+  private void copy(List<String> arguments, String zone, Consumer<String> progress)
       throws IOException, InterruptedException {
     Progress files = new Progress(progress);
+    Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    Duration limit = repository.settings().schedule().stallLimit();
     repository
         .pgBackRest()
+        .with("TZ", zone)
         .copy(
             arguments,
             percent -> files.report("Copied %d %% of the files.".formatted(percent)),
-            () -> {});
+            () -> {
+              if (files.silence().compareTo(limit) > 0) {
+                throw new BackupException(
+                    "the backup that started on %s at %s was canceled, because it copied no file for %s"
+                        .formatted(source(), Formats.time(start), Formats.duration(limit)));
+              }
+            });
   }
 
   private List<String> withPrimary(String... arguments) {

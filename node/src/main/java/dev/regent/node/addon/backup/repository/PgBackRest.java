@@ -18,13 +18,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Runs pgBackRest's commands.
  *
  * @param words the program, and the options that select its configuration and the stanza
+ * @param environment additional environment variables
  */
-public record PgBackRest(List<String> words) {
+public record PgBackRest(List<String> words, Map<String, String> environment) {
   /** The timeout of a command that copies no data. */
   private static final Duration SHORT = Duration.ofMinutes(10);
 
@@ -47,6 +51,30 @@ public record PgBackRest(List<String> words) {
 
   public PgBackRest {
     words = List.copyOf(words);
+    environment = Map.copyOf(environment);
+  }
+
+  public PgBackRest(List<String> words) {
+    this(words, Map.of());
+  }
+
+  /** Returns an instance whose commands also have this environment variable. */
+  PgBackRest with(String variable, String value) {
+    Map<String, String> more = new HashMap<>(environment);
+    more.put(variable, value);
+    return new PgBackRest(words, more);
+  }
+
+  /** Whether the program's version is 2.{@code minor} or later. */
+  public boolean isAtLeast(int minor) throws IOException, InterruptedException {
+    BoundedText text = new BoundedText();
+    Output output = in -> in.transferTo(text);
+    Program version = new Program(List.of(words.getFirst(), "version")); // It accepts no options.
+    try (ChildProcess child = new ChildProcess(version, output, output)) {
+      await(child, List.of("version"), text);
+    }
+    Matcher old = Pattern.compile(" 2\\.(\\d{1,3})").matcher(text.toString());
+    return !old.find() || Integer.parseInt(old.group(1)) >= minor;
   }
 
   /** Checks during a long command whether it may continue. */
@@ -75,13 +103,18 @@ public record PgBackRest(List<String> words) {
       throws IOException, InterruptedException {
     List<String> quiet = List.of("--log-level-console=off", "--log-level-stderr=warn");
     try (ChildProcess child = start(quiet, arguments, output, errors)) {
-      if (!child.await(SHORT)) {
-        throw new BackupException(
-            "pgbackrest %s did not finish within %d minutes"
-                .formatted(arguments.getFirst(), SHORT.toMinutes()));
-      }
-      requireSuccess(child, arguments, errors);
+      await(child, arguments, errors);
     }
+  }
+
+  private void await(ChildProcess child, List<String> arguments, BoundedText errors)
+      throws BackupException, InterruptedException {
+    if (!child.await(SHORT)) {
+      throw new BackupException(
+          "pgbackrest %s did not finish within %d minutes"
+              .formatted(arguments.getFirst(), SHORT.toMinutes()));
+    }
+    requireSuccess(child, arguments, errors);
   }
 
   /** Runs a command that copies no data and has no output. */
@@ -89,7 +122,7 @@ public record PgBackRest(List<String> words) {
     run(arguments, Output.lines(line -> {}));
   }
 
-  /** Runs a backup or a restore, without a timeout, and reports its progress in percent. */
+  /** Runs a backup, a restore or an expiry, without a timeout, and reports its progress in percent. */
   public void copy(List<String> arguments, IntConsumer percent, Watchdog watchdog)
       throws IOException, InterruptedException {
     BoundedText errors = new BoundedText();
@@ -152,7 +185,7 @@ public record PgBackRest(List<String> words) {
     all.addAll(logging);
     all.addAll(arguments);
     return new ChildProcess(
-        new Program(all),
+        new Program(all, "TERM", environment),
         in -> output.read(afterEarlyMessages(in, errors)),
         in -> in.transferTo(errors));
   }
@@ -186,6 +219,9 @@ public record PgBackRest(List<String> words) {
     }
     if (child.status() != 0) {
       String output = oneLine(errors.toString());
+      if (output.contains("stop file exists")) {
+        output += " (see regent status; if it reports no problem, run pgbackrest start)";
+      }
       throw new BackupException(
           "pgbackrest %s failed: %s"
               .formatted(

@@ -9,6 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import java.time.Instant;
+import dev.regent.node.addon.backup.catalog.SegmentReader;
+import dev.regent.node.addon.backup.catalog.SegmentSummary;
+import dev.regent.node.addon.backup.catalog.WalArchive;
 
 /** Reads WAL with {@code pgbackrest archive-get}. Results are cached, because WAL never changes. */
 final class PgBackRestWalArchive implements WalArchive {
@@ -40,15 +45,15 @@ final class PgBackRestWalArchive implements WalArchive {
   }
 
   @Override
-  public SegmentSummary summary(DatabaseSystem system, WalSegment segment, Lsn before)
+  public SegmentSummary summary(DatabaseSystem system, WalSegment segment, Lsn before, Instant target)
       throws IOException, InterruptedException {
     long end = Math.min(before.value(), segment.start().value() + segment.size());
-    List<Object> key = List.of(system, segment, end);
+    List<Object> key = List.of(system, segment, end, target);
     SegmentSummary summary = summaries.get(key);
     if (summary == null) {
       try (Scratch scratch = new Scratch(folder)) {
         Path file = fetch(system, SegmentReader.name(segment), scratch);
-        summary = SegmentReader.read(file, segment, before);
+        summary = SegmentReader.read(file, segment, before, target);
       }
       remember(summaries, key, summary);
     }

@@ -9,19 +9,38 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import java.util.List;
+import java.nio.charset.StandardCharsets;
+import java.net.URLEncoder;
 
 /**
- * A pgBackRest command that the primary's node runs for a standby. A standby needs this if the
- * repository is on an arbiter, because pgBackRest cannot use a remote primary and a remote
- * repository together.
+ * A pgBackRest command that the primary's node runs for another process. A standby needs this for
+ * the commands that must hold the primary's lock. If the repository is on an arbiter, it also needs
+ * this for backups, because pgBackRest cannot use a remote primary and a remote repository together.
  *
  * @param id identifies the task, so that a repeated request does not start it again
- * @param kind {@code full}, {@code diff} or {@code incr} for a backup, or {@link #ARCHIVE}
+ * @param kind one of {@link #KINDS}
  * @param expires whether backups outside the recovery window are deleted after a backup
+ * @param argument the test result that {@link #ANNOTATE} stores
  */
-public record PrimaryTask(String id, String kind, boolean expires) {
+public record PrimaryTask(String id, String kind, boolean expires, String argument) {
   /** The kind of task that archives the primary's newest WAL. */
   public static final String ARCHIVE = "archive";
+
+  /** The kind of task that deletes the backups outside the recovery window. */
+  public static final String EXPIRE = "expire";
+
+  /** The kind of task that stores the result of a restore test. */
+  public static final String ANNOTATE = "annotate";
+
+  /** The kind of task that makes the cluster accept a new repository. */
+  public static final String INIT = "init";
+
+  public static final List<String> KINDS =
+      List.of("full", "diff", "incr", ARCHIVE, EXPIRE, ANNOTATE, INIT);
+
+  private static final String UNANSWERED = "the request to the primary ";
 
   private static final Duration DEADLINE = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -38,8 +57,13 @@ public record PrimaryTask(String id, String kind, boolean expires) {
   public record State(
       boolean done, String progress, Optional<String> backup, Optional<String> error) {}
 
-  public PrimaryTask(String kind, boolean expires) {
-    this(UUID.randomUUID().toString(), kind, expires);
+  public PrimaryTask(String kind, String argument) {
+    this(UUID.randomUUID().toString(), kind, false, argument);
+  }
+
+  /** Whether the primary did not answer, or runs a version that does not know the task. */
+  static boolean isUnanswered(BackupException failure) {
+    return String.valueOf(failure.getMessage()).startsWith(UNANSWERED);
   }
 
   /** Starts the task on the primary, and waits until it has succeeded. */
@@ -52,7 +76,8 @@ public record PrimaryTask(String id, String kind, boolean expires) {
                   (HttpURLConnection)
                       http.open(
                           address,
-                          "pgbackrest?id=%s&kind=%s&expires=%s".formatted(id, kind, expires));
+                          "pgbackrest?id=%s&kind=%s&expires=%s&argument=%s"
+                              .formatted(id, kind, expires, URLEncoder.encode(argument, StandardCharsets.UTF_8)));
               request.setRequestMethod("POST");
               return request;
             },
@@ -78,7 +103,7 @@ public record PrimaryTask(String id, String kind, boolean expires) {
         case Answer.Missing<State> missing -> {
           if (!missing.isSlow() || System.nanoTime() - answeredAt > SILENCE.toNanos()) {
             throw new BackupException(
-                "the request to the primary %s failed (%s): see regent status, or run this command on the primary"
+                UNANSWERED + "%s failed (%s): see regent status, or run this command on the primary"
                     .formatted(primary.member(), missing.reason()));
           }
         }

@@ -18,11 +18,20 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Catalog;
+import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import java.time.Duration;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.addon.backup.catalog.Stanza;
+import dev.regent.node.addon.backup.catalog.WalFiles;
 
 /** The cluster's pgBackRest repository. Using it requires neither a node nor a data directory. */
 public final class Repository {
   private static final int MAX_INFO_BYTES = 8 << 20;
-  private static final int MAX_ANNOTATION = 500;
+  private static final int UPLOAD_CHECKS = 10;
+  private static final Duration UPLOAD_CHECK_INTERVAL = Duration.ofSeconds(2);
 
   /** The status code of {@code pgbackrest info} for a repository that it cannot read. */
   private static final int UNREADABLE = 99;
@@ -115,8 +124,15 @@ public final class Repository {
     return new Repository("of stanza " + stanza, words, stanza, settings);
   }
 
+  /**
+   * Returns the program. Its sessions ignore the settings for applications, unless the operator's
+   * own configuration chooses the role, which may not be allowed to override them.
+   */
   public PgBackRest pgBackRest() {
-    return pgBackRest;
+    return settings.repository().isEmpty()
+        ? pgBackRest
+        : pgBackRest.with(
+            "PGOPTIONS", Sessions.overrides(settings.node().postgres().dataDirectory()));
   }
 
   public BackupSettings settings() {
@@ -152,16 +168,50 @@ public final class Repository {
             .formatted(description, PgBackRest.oneLine(reason)));
   }
 
-  /** Lists the backups and the archive, and reads the first and last WAL of the timelines. */
+  /**
+   * Lists the backups and the archive, and reads the first and last WAL of the timelines. If the
+   * archive may lack a segment only because its upload is in progress, waits for that upload.
+   */
   public Catalog catalog() throws IOException, InterruptedException {
     Stanza info = stanza();
+    Map<DatabaseSystem, WalFiles> first = list(info);
+    Catalog catalog = new Catalog(info, first, wal);
+    if (!settings.archivesInParallel() || catalog.reach().isEmpty()) {
+      return catalog;
+    }
+    for (int i = 0; i < UPLOAD_CHECKS && !catalog.reachesEnd(); i++) {
+      Thread.sleep(UPLOAD_CHECK_INTERVAL);
+      Map<DatabaseSystem, WalFiles> files = list(info);
+      // Under load, every listing may end with new uploads in progress.
+      files.forEach((system, it) -> it.dropRangesAfter(first.getOrDefault(system, new WalFiles())));
+      catalog = new Catalog(info, files, wal);
+    }
+    return catalog;
+  }
+
+  /** Lists the archive of a stanza once. */
+  public Catalog catalog(Stanza info) throws IOException, InterruptedException {
+    return new Catalog(info, list(info), wal);
+  }
+
+  private Map<DatabaseSystem, WalFiles> list(Stanza info) throws IOException, InterruptedException {
     Map<DatabaseSystem, WalFiles> files = new HashMap<>();
     if (info.exists()) {
       pgBackRest.run(
           List.of("repo-ls", "--recurse", "archive/" + stanza),
           Output.lines(line -> add(line, info, files)));
     }
-    return new Catalog(info, files, wal);
+    return files;
+  }
+
+  /** Whether the stanza has ever had this backup. pgBackRest keeps a record of expired backups. */
+  public boolean hasHad(String label) throws IOException, InterruptedException {
+    BoundedText names = new BoundedText();
+    pgBackRest.run(
+        List.of(
+            "repo-ls", "--recurse", "--filter=" + label, "backup/%s/backup.history".formatted(stanza)),
+        in -> in.transferTo(names));
+    return names.toString().contains(label + ".manifest");
   }
 
   private static void add(String line, Stanza info, Map<DatabaseSystem, WalFiles> files) {
@@ -191,20 +241,6 @@ public final class Repository {
       locations.put(each.path("oid").asText(), Path.of(each.path("destination").asText()));
     }
     return locations;
-  }
-
-  /** Stores the result of a restore test with the backup, where every member can read it. */
-  public void record(Backup backup, Backup.Verification result)
-      throws IOException, InterruptedException {
-    String outcome =
-        result.failure().map(it -> PlainText.of(it, MAX_ANNOTATION)).orElse(Stanza.PASSED);
-    pgBackRest.run(
-        List.of(
-            "annotate",
-            "--set=" + backup.label(),
-            "--annotation=%s=%s".formatted(Stanza.VERIFIED_AT, result.time()),
-            "--annotation=%s=%d".formatted(Stanza.VERIFIED_MILLIS, result.took().toMillis()),
-            "--annotation=%s=%s".formatted(Stanza.VERIFY_RESULT, outcome)));
   }
 
   @Override

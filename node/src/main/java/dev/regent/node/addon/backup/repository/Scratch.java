@@ -15,6 +15,9 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.io.File;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A temporary directory on the database's disk. Its owner holds a file lock, so that the leftovers
@@ -35,7 +38,12 @@ public final class Scratch implements AutoCloseable {
 
   /** Creates a directory in the given folder. */
   public Scratch(Path folder) throws IOException {
-    String name = UUID.randomUUID().toString().substring(0, 8);
+    this(folder, "");
+  }
+
+  /** Creates a directory that other processes can {@link #find} by its purpose. */
+  public Scratch(Path folder, String purpose) throws IOException {
+    String name = purpose + UUID.randomUUID().toString().substring(0, 8);
     path = folder.resolve(PREFIX + name);
     OWN.add(path);
     // Lock the directory under a temporary name. Under its final name, another process could
@@ -47,8 +55,14 @@ public final class Scratch implements AutoCloseable {
     Files.move(unlocked, path);
   }
 
+  /** Returns the directories with this purpose, including abandoned ones. */
+  public static List<Path> find(Path folder, String purpose) {
+    File[] found = folder.toFile().listFiles((parent, name) -> name.startsWith(PREFIX + purpose));
+    return found == null ? List.of() : Stream.of(found).map(File::toPath).toList();
+  }
+
   /** Deletes the directories whose owner has exited. */
-  public static void deleteAbandoned(Path folder) throws IOException {
+  public static synchronized void deleteAbandoned(Path folder) throws IOException {
     try (DirectoryStream<Path> all = Files.newDirectoryStream(folder, PREFIX + "*")) {
       for (Path each : all) {
         if (!OWN.contains(each)) {

@@ -1,7 +1,4 @@
-/**
- * Runs pgBackRest and reads its repository. {@link dev.regent.node.addon.backup.repository.Catalog}
- * determines which times can be restored, and how.
- */
+/** Configures and runs pgBackRest, and reads its repository. */
 @NullMarked
 package dev.regent.node.addon.backup.repository;
 

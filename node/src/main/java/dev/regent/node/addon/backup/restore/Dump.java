@@ -1,9 +1,9 @@
 package dev.regent.node.addon.backup.restore;
 
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
 import java.io.IOException;
@@ -35,9 +35,13 @@ public record Dump(String database, List<String> tables) {
     Restore restore = new Restore(repository, progress);
     try (Scratch scratch = new Scratch(repository.settings().folder())) {
       Restored restored = restore.run(plan, Destination.in(scratch.path));
+      for (UnusableDatabase unusable : restored.unusableDatabases()) {
+        if (unusable.name().equals(database)) {
+          throw new BackupException(unusable.describe());
+        }
+      }
       try (SideServer server =
-          new SideServer(
-              restore.binaries(plan.backup()), restored.directory(), Map.of(), line -> {})) {
+          SideServer.forReading(restore.binaries(plan.backup()), restored.directory())) {
         server.awaitReady(() -> {});
         copy(server.client(), plan.backup().system().major(), out);
       }

@@ -1,9 +1,9 @@
 package dev.regent.node.addon.backup.restore;
 
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
 import dev.regent.node.disk.Durable;
@@ -79,11 +79,12 @@ public final class KeptCopies {
     Restore restore = new Restore(repository, progress);
     if (!Files.exists(home.resolve(COMPLETE))) {
       RestorePlan plan = planner.call();
-      restore.check(plan, destination);
       remove(home);
       OwnerOnly.makeFolder(home);
       try {
-        progress.accept(restore.run(plan, destination).summary());
+        Restored restored = restore.run(plan, destination);
+        progress.accept(restored.summary());
+        restored.unusableDatabases().forEach(it -> progress.accept("Warning: %s.".formatted(it.describe())));
       } catch (IOException e) {
         remove(home);
         throw e;
@@ -97,11 +98,10 @@ public final class KeptCopies {
     if (!Processes.any(data)) {
       start(binaries, data, home.resolve("server.log"));
     }
-    Path sockets = SideServer.sockets(data);
     return new Connection(
-        binaries,
-        sockets,
-        SideClient.connect(binaries, sockets, HostAuthentication.SUPERVISORS).user());
+ binaries,
+ SideServer.sockets(data),
+ SideClient.connect(binaries, data, HostAuthentication.SUPERVISORS).user());
   }
 
   private static void start(Path binaries, Path data, Path log)
@@ -111,6 +111,8 @@ public final class KeptCopies {
     Map<String, String> standby =
         Map.of(
             "hot_standby", "on",
+            // A standby rejects serializable transactions.
+            "default_transaction_isolation", "repeatable read",
             "recovery_target_timeline", "current",
             "wal_retrieve_retry_interval", "1h");
     String options =

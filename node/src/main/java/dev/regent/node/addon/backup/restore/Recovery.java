@@ -2,12 +2,12 @@ package dev.regent.node.addon.backup.restore;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.regent.node.addon.backup.repository.BackupException;
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
-import dev.regent.node.addon.backup.repository.RestorePlan;
-import dev.regent.node.addon.backup.repository.TimelineHistory;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
+import dev.regent.node.addon.backup.catalog.TimelineHistory;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.wal.Timelines;
@@ -25,11 +25,13 @@ import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.node.postgres.wal.WalSegment;
 
 /** Replays archived WAL on restored files, up to exactly the target of a plan. */
 final class Recovery {
-  private static final Pattern LAST_COMMIT =
-      Pattern.compile("LOG:  last completed transaction was at log time (\\S+) (\\S+)\\+00$");
+  private static final Pattern FETCHED =
+      Pattern.compile("LOG:  restored log file \"([0-9A-F]{24})\"");
 
   private static final String AUTOMATIC = "postgresql.auto.conf";
 
@@ -39,8 +41,7 @@ final class Recovery {
   private final RestorePlan plan;
   private final Path directory;
   private final Path tablespaceLinks;
-  private final AtomicLong segments = new AtomicLong();
-  private volatile Optional<Instant> lastCommit = Optional.empty();
+  private List<UnusableDatabase> unusableDatabases = List.of();
   private volatile boolean reachedTarget;
   private volatile boolean createsTablespace;
 
@@ -66,7 +67,7 @@ final class Recovery {
                 + GENERATED
                 + plan.lastRecord()
                     .map("\nrecovery_target_lsn = '%s'\n"::formatted)
-                    .orElse("\nrecovery_target_time = '%s'\n".formatted(Formats.time(plan.time()))))
+                    .orElse("\nrecovery_target = 'immediate'\n"))
             .getBytes(ISO_8859_1));
     if (!Files.exists(directory.resolve("postgresql.conf"))) {
       Files.createFile(directory.resolve("postgresql.conf")); // Debian keeps it in /etc.
@@ -92,6 +93,7 @@ final class Recovery {
     try (SideServer server =
         new SideServer(binaries, directory, settings, line -> read(line, replayedSegments))) {
       server.awaitReady(watchdog);
+      unusableDatabases = UnusableDatabase.find(server.client());
       server.shutDown();
     } catch (BackupException e) {
       throw createsTablespace ? tablespaceError(e) : e;
@@ -117,7 +119,6 @@ final class Recovery {
     // A hot standby would pause the replay if the WAL shows that the primary raised a setting such
     // as max_connections.
     settings.put("hot_standby", "off");
-    settings.put("timezone", "UTC"); // read() expects the logged time of the last commit in UTC.
     settings.put("recovery_target_timeline", Integer.toString(plan.history().timeline()));
     settings.put("recovery_target_inclusive", "on");
     settings.put("recovery_target_action", "promote");
@@ -143,24 +144,21 @@ final class Recovery {
         + " %f \"%p\" || { test $? = 1 && exit 1; exit 255; }";
   }
 
-  /**
-   * Returns the time of the last replayed commit. The plan's value takes precedence over
-   * PostgreSQL's log, because the log omits a commit that is itself the target record.
-   */
-  Optional<Instant> lastCommit() {
-    return plan.lastCommit().or(() -> lastCommit);
+  /** Returns the databases that rejected a connection at the end of {@link #run}. */
+  List<UnusableDatabase> unusableDatabases() {
+    return unusableDatabases;
   }
 
   private void read(String line, LongConsumer replayedSegments) {
-    Matcher commit = LAST_COMMIT.matcher(line);
-    if (line.contains("LOG:  restored log file ")) {
-      replayedSegments.accept(segments.incrementAndGet());
+    Matcher fetched = FETCHED.matcher(line);
+    if (fetched.find()) {
+      // The lines are not counted, because PostgreSQL fetches some segments twice, and reads ahead.
+      Lsn start = WalSegment.named(fetched.group(1), plan.segmentSize()).start();
+      replayedSegments.accept(Math.min(plan.segmentsUpTo(start.value()), plan.segments()));
     } else if (line.contains("LOG:  recovery stopping ")) {
       reachedTarget = true;
     } else if (line.contains("CONTEXT:  WAL redo at ") && line.contains("Tablespace/CREATE")) {
       createsTablespace = true;
-    } else if (commit.find()) {
-      lastCommit = Optional.of(Instant.parse(commit.group(1) + "T" + commit.group(2) + "Z"));
     }
   }
 

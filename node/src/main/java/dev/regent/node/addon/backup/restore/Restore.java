@@ -1,15 +1,14 @@
 package dev.regent.node.addon.backup.restore;
 
-import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.BackupException;
-import dev.regent.node.addon.backup.repository.Disks;
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import dev.regent.node.addon.backup.repository.Progress;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Scratch;
-import dev.regent.node.addon.backup.repository.TimelineHistory;
+import dev.regent.node.addon.backup.catalog.TimelineHistory;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.process.InstalledVersions;
@@ -24,6 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.postgres.config.OfflineSettings;
+import dev.regent.node.postgres.api.PostgresException;
 
 /**
  * Restores a backup into a directory other than the member's data directory, and replays WAL to the
@@ -33,10 +35,11 @@ public final class Restore {
   /** The disk space in bytes that a restore must leave free for the member's own server. */
   private static final long RESERVE = 256L << 20;
 
-  /**
-   * The most WAL that the restored server keeps on disk at a time: twice its {@code max_wal_size}.
-   */
-  private static final long MAX_WAL = 2L << 30;
+  /** The {@code max_wal_size} of the restored server, which is also PostgreSQL's default. */
+  private static final long WAL_SIZE = 1L << 30;
+
+  /** The first version 2.x of pgBackRest that stops a restore at a page with a wrong checksum. */
+  private static final int CHECKS_PAGES_SINCE = 60;
 
   private static final String PREPARED = "max_prepared_transactions";
 
@@ -82,14 +85,45 @@ public final class Restore {
   }
 
   /** Fails if PostgreSQL's programs or disk space are missing. Changes nothing. */
-  public void check(RestorePlan plan, Destination destination) throws IOException {
+  void check(RestorePlan plan, Destination destination) throws IOException, InterruptedException {
     var unused = binaries(plan.backup());
-    long wal = Math.min(MAX_WAL, plan.segments() * plan.segmentSize());
-    destination.disks().require(plan.backup().bytes() + wal + RESERVE);
+    destination.disks().require(plan.backup().bytes() + walSpace(plan) + RESERVE);
   }
 
-  /** Restores the plan. After a failure, the destination's directories are deleted. */
+  /**
+   * Returns the most WAL that the recovery keeps on disk. It can remove WAL only at the primary's
+   * checkpoints, so it keeps up to the primary's {@code max_wal_size} in addition to its own.
+   */
+  long walSpace(RestorePlan plan) throws IOException, InterruptedException {
+    long all = plan.segments() * plan.segmentSize();
+    long ofPrimary = WAL_SIZE;
+    Path data = postgres.dataDirectory();
+    if (all > 2 * WAL_SIZE && Files.exists(data.resolve("PG_VERSION"))) {
+      Commands live = new InstalledVersions(postgres.binaries(), data).commands();
+      try {
+        ofPrimary = Long.parseLong(new OfflineSettings(live, data).value("max_wal_size")) << 20;
+      } catch (PostgresException | NumberFormatException e) {
+        // A damaged data directory must not prevent a restore. The watchdog protects the disk.
+      }
+    }
+    return Math.min(all, WAL_SIZE + ofPrimary);
+  }
+
+  /**
+   * Restores the plan for an operator, and cancels any restore test on this member. After a failure,
+   * the destination's directories are deleted.
+   */
   public Restored run(RestorePlan plan, Destination destination)
+      throws IOException, InterruptedException {
+    RestorePriority priority = new RestorePriority(repository.settings().folder());
+    try (Scratch scratch = priority.beginRestore()) {
+      priority.awaitEndOfTests(progress);
+      return run(plan, destination, scratch, () -> {});
+    }
+  }
+
+  /** Restores the plan, unless the watchdog cancels that. */
+  Restored run(RestorePlan plan, Destination destination, Scratch scratch, Watchdog other)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     Scratch.deleteAbandoned(repository.settings().folder());
@@ -99,16 +133,22 @@ public final class Restore {
     boolean done = false;
     try {
       Watchdog diskSpace = destination.disks().watchdog(RESERVE);
-      restoreFiles(plan.backup(), destination, diskSpace);
+      Watchdog watchdog =
+          () -> {
+            other.check();
+            diskSpace.check();
+          };
+      restoreFiles(plan.backup(), destination, scratch, watchdog);
       Recovery recovery = new Recovery(plan, destination.directory());
-      TimelineHistory history = replay(plan, destination, recovery, diskSpace);
+      TimelineHistory history = replay(plan, destination, recovery, watchdog);
       done = true;
       return new Restored(
           destination.directory(),
           plan.backup(),
           history.timeline(),
           history.start(),
-          recovery.lastCommit(),
+          plan.lastCommit(),
+          recovery.unusableDatabases(),
           Duration.ofNanos(System.nanoTime() - start));
     } finally {
       if (!done) {
@@ -135,7 +175,7 @@ public final class Restore {
                         .formatted(major, major)));
   }
 
-  private void restoreFiles(Backup backup, Destination destination, Watchdog watchdog)
+  private void restoreFiles(Backup backup, Destination destination, Scratch scratch, Watchdog watchdog)
       throws IOException, InterruptedException {
     progress.accept(
         "Restoring backup %s (PostgreSQL %d, %s)."
@@ -150,12 +190,24 @@ public final class Restore {
                 "--pg1-path=" + destination.directory(),
                 "--tablespace-map-all=" + destination.tablespaces(),
                 "--no-link-all",
+                // From 2.56 on, restores with the same lock directory exclude each other.
+                "--lock-path=" + scratch.path.resolve("locks"),
+                // A restore empties the spool directory, which the member's archiver may be using.
+                "--spool-path=" + scratch.path.resolve("spool"),
                 // With any other recovery type, pgBackRest rejects a backup from which the newest
                 // timeline cannot be reached.
                 "--type=immediate"));
     if (!repository.settings().options().containsKey("process-max")) {
       arguments.add(
           "--process-max=" + Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 8));
+    }
+    // A damaged page must not keep the operator from restoring all other data.
+    if (repository.settings().option("checksum-page-error").isEmpty()
+        && repository.pgBackRest().isAtLeast(CHECKS_PAGES_SINCE)) {
+      arguments.add("--no-checksum-page-error");
+    }
+    if (backup.hasPageErrors()) {
+      progress.accept("Some pages have wrong checksums: see regent explain BACKUP_VERIFICATION_FAILED.");
     }
     destination
         .mapped()
@@ -189,7 +241,7 @@ public final class Restore {
         binaries(plan.backup()),
         settings,
         count ->
-            wal.report("Replayed %d of at most %d WAL segments.".formatted(count, plan.segments())),
+            wal.report("Replaying WAL segment %d of %d.".formatted(count, plan.segments())),
         watchdog);
   }
 

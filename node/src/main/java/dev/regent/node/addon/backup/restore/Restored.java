@@ -1,12 +1,13 @@
 package dev.regent.node.addon.backup.restore;
 
-import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.protocol.values.Lsn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.List;
 
 /**
  * A restored data directory that is shut down cleanly.
@@ -14,7 +15,7 @@ import java.util.Optional;
  * @param timeline the new timeline, which has never been archived
  * @param end the position at which recovery ended and the new timeline starts
  * @param lastCommit the time of the last transaction that was replayed; empty if there was none
- *     since the backup started
+ *     since the backup
  */
 public record Restored(
     Path directory,
@@ -22,6 +23,7 @@ public record Restored(
     int timeline,
     Lsn end,
     Optional<Instant> lastCommit,
+    List<UnusableDatabase> unusableDatabases,
     Duration took) {
 
   /** Returns a sentence that says how far the restore got. */

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.restore;
 
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.ChildProcess;
 import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.ChildProcess.Program;
@@ -12,28 +12,33 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import dev.regent.node.postgres.process.ServerSocketFolder;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 
 /**
  * Runs PostgreSQL's client programs against a {@link SideServer}.
  *
+ * @param directory the server's data directory
  * @param user a superuser of the restored database
  */
-record SideClient(Path binaries, Path sockets, String user) {
-  private static final Duration TIMEOUT = Duration.ofDays(7);
+record SideClient(Path binaries, Path directory, String user) {
+  static final int PORT = 5432;
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final int MAX_ERROR_LENGTH = 1000;
 
-  /** Overrides role and database settings that would cancel a long dump or check. */
-  private static final String OPTIONS =
-      "-c statement_timeout=0 -c idle_session_timeout=0 -c default_transaction_read_only=off";
+  /** A prepared transaction that has locked a system catalog blocks every login. */
+  private static final String CONNECT_TIMEOUT_SECONDS = "120";
 
   /**
    * Returns a client with the first of these roles that exists. Several roles are tried, because a
    * backup from before Regent adopted the database lacks Regent's own role.
    */
-  static SideClient connect(Path binaries, Path sockets, List<String> users)
+  static SideClient connect(Path binaries, Path directory, List<String> users)
       throws IOException, InterruptedException {
     for (String user : users.subList(0, users.size() - 1)) {
-      SideClient client = new SideClient(binaries, sockets, user);
+      SideClient client = new SideClient(binaries, directory, user);
       try {
         client.run("psql", List.of("--no-psqlrc", "--list"), Output.lines(line -> {}));
         return client;
@@ -43,29 +48,40 @@ record SideClient(Path binaries, Path sockets, String user) {
         }
       }
     }
-    return new SideClient(binaries, sockets, users.getLast());
+    return new SideClient(binaries, directory, users.getLast());
   }
 
   /** Runs a program, and fails with its error output. */
   void run(String program, List<String> arguments, Output output)
+      throws IOException, InterruptedException {
+    run(program, arguments, output, () -> {});
+  }
+
+  /** Runs a program until it ends or the watchdog cancels it. */
+  void run(String program, List<String> arguments, Output output, Watchdog watchdog)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(binaries.resolve(program).toString()));
     command.addAll(arguments);
     Map<String, String> environment =
         Map.of(
             "PGHOST",
-            sockets.toString(),
+            new ServerSocketFolder(directory, PORT).folder.toString(),
             "PGPORT",
-            Integer.toString(SideServer.PORT),
+            Integer.toString(PORT),
             "PGUSER",
             user,
-            "PGOPTIONS",
-            OPTIONS);
+            "PGCONNECT_TIMEOUT",
+ CONNECT_TIMEOUT_SECONDS,
+ "PGOPTIONS",
+ Sessions.overrides(directory));
     BoundedText errors = new BoundedText();
     try (ChildProcess child =
         new ChildProcess(
             new Program(command, "TERM", environment), output, in -> in.transferTo(errors))) {
-      if (!child.await(TIMEOUT) || child.status() != 0) {
+      while (!child.await(POLL_INTERVAL)) {
+        watchdog.check();
+      }
+      if (child.status() != 0) {
         String reason = errors.toString().strip().replaceAll("\\s+", " ");
         throw new BackupException(
             "%s failed on the restored copy: %s"

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.restore;
 
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.ChildProcess;
 import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.ChildProcess.Program;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * Unix-domain socket, archives nothing, and runs no subscriptions or scheduled jobs.
  */
 final class SideServer implements AutoCloseable {
-  static final int PORT = 5432;
+  private static final int PORT = SideClient.PORT;
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final int KEPT_LOG_LINES = 20;
@@ -87,6 +87,19 @@ final class SideServer implements AutoCloseable {
     process = new ChildProcess(new Program(command, "INT", Map.of()), output, output);
   }
 
+  /**
+   * Starts a server on a temporary copy that was shut down cleanly. The copy's prepared transactions
+   * are discarded first, because a reader would wait for their locks forever. PostgreSQL treats a
+   * transaction without its state file as aborted.
+   */
+  static SideServer forReading(Path binaries, Path directory)
+      throws IOException, InterruptedException {
+    for (Path file : Durable.contents(directory.resolve("pg_twophase"))) {
+      Files.delete(file);
+    }
+    return new SideServer(binaries, directory, Map.of(), line -> {});
+  }
+
   /** Returns the directory of the socket, which only this operating system user can enter. */
   static Path sockets(Path directory) {
     return new ServerSocketFolder(directory, PORT).folder;
@@ -135,7 +148,7 @@ final class SideServer implements AutoCloseable {
 
   /** Returns an object that runs client programs, such as {@code psql}, against this server. */
   SideClient client() throws IOException, InterruptedException {
-    return SideClient.connect(binaries, sockets(directory), HostAuthentication.SUPERVISORS);
+    return SideClient.connect(binaries, directory, HostAuthentication.SUPERVISORS);
   }
 
   /** Shuts the server down, and fails unless that left the directory in a clean state. */

@@ -1,11 +1,11 @@
 package dev.regent.node.addon.backup.restore;
 
-import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.BackupException;
-import dev.regent.node.addon.backup.repository.Catalog;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
 import dev.regent.protocol.text.BoundedText;
@@ -21,12 +21,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
+import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 
 /** Tests the newest backup: restores it, replays all archived WAL and checks the result. */
 public final class Verifier {
   private static final int MAX_REPORT_LENGTH = 400;
 
+  /**
+   * Matches the errors that come from this member or from the network, and say nothing about the
+   * backup. Any other error counts against the backup, because that stops the expiry of older ones.
+   */
+  private static final Pattern CIRCUMSTANCES =
+      Pattern.compile(
+          String.join(
+              "|",
+              "free some space|No space left on device|Disk quota exceeded|Too many open files",
+              "Cannot allocate memory|out of memory|terminated (by|on) signal (9|\\[SIG)|exit status 137",
+              "is not installed|could not (access file|load library)|Permission denied",
+              "Connection (refused|reset|timed out)|Stale file handle|timeout after \\d+ms",
+              // These are pgBackRest's codes for a protocol, connection, lock and service error.
+              "ERROR: \\[(039|049|050|101)]|HostConnectError|ServiceError"));
+
+  private static final String CORRUPTION = "pg_amcheck found corruption: ";
+
   private final Repository repository;
+  private final RepositoryWriter writer;
   private final Consumer<String> progress;
 
   /**
@@ -37,65 +58,102 @@ public final class Verifier {
    */
   public record Result(RestorePlan plan, Backup.Verification verification) {}
 
-  public Verifier(Repository repository, Consumer<String> progress) {
-    this.repository = repository;
+  public Verifier(RepositoryWriter writer, Consumer<String> progress) {
+    this.repository = writer.repository();
+    this.writer = writer;
     this.progress = progress;
   }
 
   /**
-   * Runs the test, and stores its result in the repository.
+   * Runs the test, and stores its result in the repository unless that is read-only.
    *
-   * @throws BackupException if the test cannot start, which says nothing about the backup
+   * @param watchdog may cancel the test with a {@link TestPostponedException}
+   * @throws IOException if the test cannot run to its end, which says nothing about the backup, or
+   *     if its result cannot be stored
    */
-  public Result verify(Catalog catalog) throws IOException, InterruptedException {
+  public Result verify(Watchdog watchdog) throws IOException, InterruptedException {
+    Catalog catalog = repository.catalog();
     RestorePlan plan = catalog.planLatest();
+    if (!catalog.reachesEnd()) {
+      throw new BackupException(
+          "no backup can be replayed to the end of the WAL archive, because WAL is missing or"
+              + " PostgreSQL was upgraded: see regent backup list for the times that can be"
+              + " restored, and take a new backup with regent backup");
+    }
+    Backup.Verification result = test(plan, watchdog);
+    try {
+      if (!repository.settings().isReadOnly()) {
+        writer.record(plan.backup(), result, progress);
+      }
+    } catch (BackupException e) {
+      throw new BackupException(
+          "the test of backup %s %s, but the result cannot be stored: %s"
+              .formatted(
+                  plan.backup().label(),
+                  result.failure().map("failed (%s)"::formatted).orElse("passed"),
+                  e.getMessage()),
+          e);
+    }
+    return new Result(plan, result);
+  }
+
+  private Backup.Verification test(RestorePlan plan, Watchdog other)
+      throws IOException, InterruptedException {
+    RestorePriority priority = new RestorePriority(repository.settings().folder());
+    Watchdog watchdog =
+        () -> {
+          other.check();
+          priority.requireNoRestore();
+        };
     Restore restore = new Restore(repository, progress);
     Optional<String> failure = Optional.empty();
     Duration took = Duration.ZERO;
-    try (Scratch scratch = new Scratch(repository.settings().folder())) {
+    try (Scratch scratch = priority.beginTest()) {
+      watchdog.check();
       Destination destination = Destination.in(scratch.path);
-      restore.check(plan, destination);
-      try {
-        took = restore.run(plan, destination).took();
-        check(restore.binaries(plan.backup()), destination.directory());
-      } catch (BackupException e) {
-        failure = Optional.of(String.valueOf(e.getMessage()));
-      }
-    }
-    Backup.Verification verification =
-        new Backup.Verification(Instant.now().truncatedTo(ChronoUnit.SECONDS), took, failure);
-    try {
-      repository.record(plan.backup(), verification);
+      took = restore.run(plan, destination, scratch, watchdog).took();
+      check(restore.binaries(plan.backup()), destination.directory(), watchdog);
     } catch (BackupException e) {
-      progress.accept("The result cannot be stored in the repository: " + e.getMessage());
+      // A repository that has disappeared, or a backup that has expired, looks like missing files.
+      if (isCausedByCircumstances(e)
+          || repository.stanza().backups().stream()
+              .noneMatch(it -> it.label().equals(plan.backup().label()))) {
+        throw e;
+      }
+      failure = Optional.of(String.valueOf(e.getMessage()));
     }
-    return new Result(plan, verification);
+    return new Backup.Verification(Instant.now().truncatedTo(ChronoUnit.SECONDS), took, failure);
+  }
+
+  static boolean isCausedByCircumstances(BackupException failure) {
+    String message = String.valueOf(failure.getMessage());
+    return !message.startsWith(CORRUPTION) && CIRCUMSTANCES.matcher(message).find();
   }
 
   /**
    * Reads every table and, if amcheck is installed, every B-tree index. Reading them also verifies
    * their page checksums.
    */
-  private void check(Path binaries, Path directory) throws IOException, InterruptedException {
-    try (SideServer server = new SideServer(binaries, directory, Map.of(), line -> {})) {
-      server.awaitReady(() -> {});
+  private void check(Path binaries, Path directory, Watchdog watchdog) throws IOException, InterruptedException {
+    try (SideServer server = SideServer.forReading(binaries, directory)) {
+      server.awaitReady(watchdog);
       SideClient client = server.client();
       if (!Files.isExecutable(binaries.resolve("pg_amcheck")) || !hasAmcheck(client)) {
         progress.accept("Reading all tables with pg_dumpall, because amcheck is not installed.");
-        client.run("pg_dumpall", List.of(), in -> in.transferTo(OutputStream.nullOutputStream()));
+        client.run("pg_dumpall", List.of(), in -> in.transferTo(OutputStream.nullOutputStream()), watchdog);
         return;
       }
       progress.accept("Checking all tables and indexes with pg_amcheck.");
       BoundedText damage = new BoundedText();
       try {
         client.run(
-            "pg_amcheck", List.of("--all", "--install-missing"), in -> in.transferTo(damage));
+            "pg_amcheck", List.of("--all", "--install-missing"), in -> in.transferTo(damage), watchdog);
       } catch (BackupException e) {
         String report = damage.toString().strip().replaceAll("\\s+", " ");
         throw report.isEmpty()
             ? e
             : new BackupException(
-                "pg_amcheck found corruption: " + PlainText.of(report, MAX_REPORT_LENGTH), e);
+                CORRUPTION + PlainText.of(report, MAX_REPORT_LENGTH), e);
       }
     }
   }

@@ -2,10 +2,10 @@ package dev.regent.node.addon.backup.rollback;
 
 import static dev.regent.node.addon.backup.rollback.ClusterWatch.ELECTION_TIMEOUT;
 
-import dev.regent.node.addon.backup.repository.BackupException;
-import dev.regent.node.addon.backup.repository.Disks;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.restore.Disks;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.cli.admin.Cancellation;
 import dev.regent.node.postgres.roles.Passwords;
@@ -52,11 +52,11 @@ public final class ClusterRestore {
       Optional<String> newBackup,
       Optional<String> problem) {}
 
-  public ClusterRestore(Repository repository, Staging.Planner planner, Dialog dialog) {
+  public ClusterRestore(Repository repository, Dialog dialog) {
     this.repository = repository;
     this.settings = repository.settings().node();
     this.dialog = dialog;
-    this.staging = new Staging(repository, time -> checked(planner.plan(time)), dialog);
+    this.staging = new Staging(repository, dialog);
     this.cluster = new ClusterWatch(settings, dialog);
   }
 
@@ -64,10 +64,11 @@ public final class ClusterRestore {
    * Restores the cluster, and then waits for a synchronous standby and for the first backup of the
    * restored database.
    */
-  public Result run(Instant time) throws IOException, InterruptedException {
+  public Result run(RestoreRequest request) throws IOException, InterruptedException {
     ClusterStatus first = cluster.requireStatus();
     try (Workspace workspace = new Workspace(settings)) {
-      Optional<StagedRestore> earlier = workspace.staged().filter(it -> it.isFor(time));
+      Optional<StagedRestore> earlier =
+          workspace.staged().filter(it -> request.time().isEmpty() || request.isMetBy(it));
       // An interrupted command may have started a switch that is still in progress.
       ClusterStatus status =
           earlier.isPresent()
@@ -79,7 +80,7 @@ public final class ClusterRestore {
         dialog.tell("An earlier run of this command has switched the cluster already.");
       } else {
         requireNoObstacle(status);
-        staged = staging.run(workspace, time, new Passwords(settings.postgres()).matching());
+        staged = staging.run(workspace, withCloneCheck(request), new Passwords(settings.postgres()).matching());
         requireCapacity(staged.postgres(), Disks.usedBy(workspace.folder.ready))
             .forEach(dialog::tell);
         confirm(staged, new TakeoverMark(workspace.folder.ready).read());
@@ -106,9 +107,15 @@ public final class ClusterRestore {
   }
 
   /** Checks the other members before the restore, which may take hours. */
-  private RestorePlan checked(RestorePlan plan) throws BackupException, InterruptedException {
-    var unused = requireCapacity(plan.backup().system().major(), plan.backup().bytes());
-    return plan;
+  private RestoreRequest withCloneCheck(RestoreRequest request) {
+    return new RestoreRequest(
+        request.time(),
+        () -> {
+          RestorePlan plan = request.planner().plan();
+          var unused = requireCapacity(plan.backup().system().major(), plan.backup().bytes());
+          return plan;
+        },
+        request.ignoredDatabases());
   }
 
   private List<String> requireCapacity(int major, long bytes)
@@ -138,7 +145,8 @@ public final class ClusterRestore {
           "These logical replication slots are lost, and their consumers must start from scratch: %s."
               .formatted(String.join(", ", slots)));
     }
-    if (!stanzaOwner.equals(Optional.of(ClusterWatch.systemId(status)))) {
+    if (!repository.settings().isReadOnly()
+        && !stanzaOwner.equals(Optional.of(ClusterWatch.systemId(status)))) {
       dialog.tell(Staging.TAKEOVER_WARNING);
     }
     if (!isPrimary(status)) {
@@ -146,9 +154,9 @@ public final class ClusterRestore {
     }
     if (!dialog.confirm("Disconnect all clients and switch to the restored database?")) {
       throw new BackupException(
-          "not confirmed, so the cluster was not changed. The restored database is kept on this"
-              + " member: repeat the command with --yes to switch to it, or run regent restore"
-              + " --cancel to delete it");
+          ("not confirmed, so the cluster was not changed. The restored database is kept on this"
+              + " member: repeat the command with --time '%s' --yes to switch to it, or run regent restore"
+              + " --cancel to delete it").formatted(staged.formattedTime()));
     }
   }
 
@@ -199,9 +207,10 @@ public final class ClusterRestore {
   private Result complete(StagedRestore staged) throws IOException, InterruptedException {
     cluster.reached("The cluster has switched to the restored database");
     dialog.tell(
-        "Clients are served with the data as of %s. Waiting for a standby and a new backup; both"
-                .formatted(staged.formattedTime())
-            + " continue if you interrupt this command.");
+        "Clients are served with the data as of %s. Waiting for a standby%s if you interrupt this command."
+            .formatted(
+                staged.formattedTime(),
+                repository.settings().isReadOnly() ? ", which continues" : " and a new backup; both continue"));
     boolean inSync = cluster.awaitStandbyOrWarn();
     String primary = cluster.requireStatus().recordedPrimary();
     try {

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.rollback;
 
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.Progress;
 import dev.regent.node.cli.admin.CommandClient;
 import dev.regent.node.cli.command.LocalNodeClient;

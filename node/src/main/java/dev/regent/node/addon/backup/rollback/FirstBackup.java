@@ -1,12 +1,12 @@
 package dev.regent.node.addon.backup.rollback;
 
-import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.repository.Stanza;
+import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.status.ClusterStatus;
 import java.io.IOException;
@@ -36,10 +36,12 @@ final class FirstBackup {
 
   /**
    * Takes the backup, or waits for the scheduled one, and returns its label. Returns empty if
-   * Regent does not manage the repository.
+   * Regent does not write to the repository.
    */
   Optional<String> await(String systemId) throws IOException, InterruptedException {
-    if (repository.settings().repository().isEmpty()) {
+    if (repository.settings().isReadOnly()) {
+      return Optional.empty();
+    } else if (repository.settings().repository().isEmpty()) {
       dialog.tell(
           "The database has a new system identifier, so archiving fails until you run pgbackrest"
               + " stanza-upgrade. Then take a full backup with --no-expire-auto.");
@@ -74,7 +76,7 @@ final class FirstBackup {
   static void warnIfMissing(BackupSettings settings, String systemId, Dialog dialog)
       throws InterruptedException {
     try {
-      if (Repository.of(settings).stanza().backups().stream()
+      if (!settings.isReadOnly() && Repository.of(settings).stanza().backups().stream()
           .noneMatch(it -> it.system().id().equals(systemId))) {
         dialog.tell(
             "The restored database has no backup yet, so the commits since the restore cannot be"
@@ -97,7 +99,7 @@ final class FirstBackup {
     try {
       return Optional.of(
           LiveCluster.of(repository, status)
-              .backUp(LiveCluster.FULL_IF_MISSING, false, dialog::tell));
+              .backUp(LiveCluster.FULL_IF_MISSING, dialog::tell));
     } catch (BackupException e) {
       if (PgBackRest.isLocked(e)) {
         return Optional.empty();
@@ -111,7 +113,7 @@ final class FirstBackup {
    * covers every time after the end of this command.
    */
   private static void awaitRestorable(Backup backup) throws InterruptedException {
-    Duration left = Duration.between(Instant.now(), backup.restorableFrom());
+    Duration left = Duration.between(Instant.now(), backup.stop());
     if (left.isPositive() && left.compareTo(POLL_INTERVAL) < 0) {
       Thread.sleep(left);
     }

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.rollback;
 
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.cli.command.MemberAddresses;
@@ -83,13 +83,15 @@ public final class NewClusterRestore {
   }
 
   /** Restores the database, and lets the node create the cluster from it. */
-  public StagedRestore run(Repository repository, Staging.Planner planner, Instant time)
+  public StagedRestore run(Repository repository, RestoreRequest request)
       throws IOException, InterruptedException {
     try (Workspace workspace = new Workspace(settings)) {
       StagedRestore staged =
-          new Staging(repository, planner, dialog).run(workspace, time, Passwords.ROLES);
+          new Staging(repository, dialog).run(workspace, request, Passwords.ROLES);
       staged.describe(dialog);
-      dialog.tell(Staging.TAKEOVER_WARNING);
+      if (!repository.settings().isReadOnly()) {
+        dialog.tell(Staging.TAKEOVER_WARNING);
+      }
       if (!dialog.confirm("Create the cluster from this database?")) {
         throw new BackupException(
             "not confirmed, so the node does not start. Repeat the command with --yes or with"

@@ -2,7 +2,7 @@ package dev.regent.node.addon.backup.rollback;
 
 import static dev.regent.node.addon.backup.rollback.ClusterWatch.ELECTION_TIMEOUT;
 
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.cli.admin.CommandClient;
 import dev.regent.node.cli.admin.RepeatedRequest;

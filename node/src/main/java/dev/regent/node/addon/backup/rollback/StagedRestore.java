@@ -1,9 +1,10 @@
 package dev.regent.node.addon.backup.rollback;
 
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Formats;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import dev.regent.node.addon.backup.restore.UnusableDatabase;
 
 /**
  * Describes a database that was restored beside the live data. It is stored as JSON, so that a
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param systemId the new system identifier
  * @param subscriptions the subscriptions that were enabled at the target time
  * @param preparedTransactions the transactions that were prepared and still open at that time
+ * @param unusableDatabases the databases that do not accept connections
  */
 public record StagedRestore(
     String time,
@@ -24,15 +26,14 @@ public record StagedRestore(
     Optional<String> lastCommit,
     String systemId,
     List<String> subscriptions,
-    List<String> preparedTransactions) {
+    List<String> preparedTransactions,
+    List<UnusableDatabase> unusableDatabases) {
 
   public StagedRestore {
     subscriptions = List.copyOf(subscriptions);
     preparedTransactions = List.copyOf(preparedTransactions);
-  }
-
-  boolean isFor(Instant target) {
-    return time.equals(target.toString());
+    // Version 0.4.0 did not store this list.
+    unusableDatabases = unusableDatabases == null ? List.of() : List.copyOf(unusableDatabases);
   }
 
   /** Returns the target time for a message. */
@@ -49,6 +50,7 @@ public record StagedRestore(
         lastCommit
             .map(at -> "Its last commit is from %s.".formatted(Formats.time(Instant.parse(at))))
             .orElse("No transaction committed between that backup and the target time."));
+    unusableDatabases.forEach(it -> dialog.tell("Warning: %s.".formatted(it.describe())));
     if (!subscriptions.isEmpty()) {
       dialog.tell(
           "These subscriptions are disabled in it, because they would skip changes: %s."

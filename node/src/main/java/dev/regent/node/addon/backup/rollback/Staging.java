@@ -1,9 +1,9 @@
 package dev.regent.node.addon.backup.rollback;
 
-import dev.regent.node.addon.backup.repository.BackupException;
-import dev.regent.node.addon.backup.repository.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.addon.backup.restore.Restore;
 import dev.regent.node.addon.backup.restore.Restored;
@@ -60,42 +60,43 @@ public final class Staging {
       List.of(PromotionMark.NAME, AdoptionMark.NAME, "regent.unwritten", "regent.started");
 
   private final Repository repository;
-  private final Planner planner;
+  
   private final Dialog dialog;
   private final MemberId me;
   private final PostgresSettings postgres;
 
-  /** Chooses the backup and the timeline, and fails if the time cannot be restored. */
-  public interface Planner {
-    RestorePlan plan(Instant time) throws IOException, InterruptedException;
-  }
-
-  Staging(Repository repository, Planner planner, Dialog dialog) {
+  Staging(Repository repository, Dialog dialog) {
     this.repository = repository;
-    this.planner = planner;
     this.dialog = dialog;
     this.me = repository.settings().node().me().name();
     this.postgres = repository.settings().node().postgres();
   }
 
   /**
-   * Restores the database as of this time into {@link RestoreFolder#ready}. Reuses the work of an
+   * Restores the database into {@link RestoreFolder#ready}, and checks it. Reuses the work of an
    * earlier command that had the same target time.
    *
    * @param roles the roles that get their passwords from the secrets directory
    */
-  StagedRestore run(Workspace workspace, Instant time, List<String> roles)
+  StagedRestore run(Workspace workspace, RestoreRequest request, List<String> roles)
+      throws IOException, InterruptedException {
+    StagedRestore staged = stage(workspace, request, roles);
+    request.requireUsable(staged);
+    return staged;
+  }
+
+  private StagedRestore stage(Workspace workspace, RestoreRequest request, List<String> roles)
       throws IOException, InterruptedException {
     RestoreFolder folder = workspace.folder;
     workspace.stopLeftovers();
-    Optional<StagedRestore> earlier = workspace.staged().filter(it -> it.isFor(time));
+    Optional<StagedRestore> earlier = workspace.staged().filter(request::isMetBy);
     if (earlier.isPresent() && Files.isDirectory(folder.ready)) {
       // The passwords may have been rotated since the earlier command.
       setPasswords(folder.ready, new SingleUser(programs(earlier.get().postgres())), roles);
       return earlier.get();
     }
     StagedRestore recovered =
-        earlier.isPresent() && isShutDown(folder.work) ? earlier.get() : recover(workspace, time);
+        earlier.isPresent() && isShutDown(folder.work) ? earlier.get() : recover(workspace, request.planner().plan());
     try {
       StagedRestore staged = adapt(folder, recovered, roles);
       workspace.record(staged);
@@ -115,10 +116,10 @@ public final class Staging {
         && ControlFile.of(directory).shutDown();
   }
 
-  private StagedRestore recover(Workspace workspace, Instant time)
+  private StagedRestore recover(Workspace workspace, RestorePlan plan)
       throws IOException, InterruptedException {
     RestoreFolder folder = workspace.folder;
-    RestorePlan plan = planner.plan(time);
+    
     int major = plan.backup().system().major();
     var unused = programs(major);
     workspace.clear();
@@ -141,13 +142,14 @@ public final class Staging {
     }
     StagedRestore recovered =
         new StagedRestore(
-            time.toString(),
-            plan.backup().label(),
+            plan.time().toString(),
+ plan.backup().label(),
             major,
             restored.lastCommit().map(Instant::toString),
             newSystemId(),
             List.of(),
-            List.of());
+ List.of(),
+ restored.unusableDatabases());
     workspace.record(recovered);
     return recovered;
   }
@@ -189,7 +191,10 @@ public final class Staging {
             DATABASE,
             "update pg_subscription set subenabled = false where subenabled returning subname");
     new RestoreMark(work).set("");
-    new TakeoverMark(work).write(repository.stanza().current().map(DatabaseSystem::id).orElse(""));
+    // Without the stanza's owner, the database cannot take over even if the setting changes later.
+    Optional<DatabaseSystem> owner =
+        repository.settings().isReadOnly() ? Optional.empty() : repository.stanza().current();
+    new TakeoverMark(work).write(owner.map(DatabaseSystem::id).orElse(""));
     new CopyFile(me, work).write(copy);
     return new StagedRestore(
         recovered.time(),
@@ -198,7 +203,8 @@ public final class Staging {
         recovered.lastCommit(),
         recovered.systemId(),
         subscriptions,
-        prepared);
+ prepared,
+ recovered.unusableDatabases());
   }
 
   private void setPasswords(Path directory, SingleUser server, List<String> roles)

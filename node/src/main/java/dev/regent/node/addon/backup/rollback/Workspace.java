@@ -3,7 +3,7 @@ package dev.regent.node.addon.backup.rollback;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.directory.RestoreFolder;
 import dev.regent.node.postgres.process.Processes;

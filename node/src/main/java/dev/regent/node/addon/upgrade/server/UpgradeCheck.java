@@ -139,6 +139,10 @@ public final class UpgradeCheck {
     List<Finding> ofSettings = part("the settings", () -> programs.ofSettings(requested(now)));
     findings.addAll(ofSettings);
     findings.addAll(ofServer(programs, server));
+    if (unfit.isEmpty()) {
+      String archiveCommand = now.own().getOrDefault("archive_command", "");
+      findings.addAll(part("pgBackRest", () -> ArchiverCheck.obstacles(archiveCommand, programs)));
+    }
     if (!rehearse || !unfit.isEmpty() || !server.installUser().equals(INSTALL_USER)) {
       return new Result(version[0], findings, Optional.empty());
     }

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Finds problems that would make a restore incomplete: WAL that is not archived, and a missing or
  * old base backup.
  *
- * @param overdue the maximum age of the last backup
+ * @param overdue the maximum age of the last backup, unless a backup schedule determines it
  */
 public record Archiving(
     Supplier<CompletionStage<WalUsage>> wal, Duration overdue, Path dataDirectory)
@@ -86,7 +86,9 @@ public record Archiving(
       return Optional.of(
           Finding.warning(
               ProblemCode.ARCHIVING_FAILED,
-              "archiving fails: WAL accumulates until the disk is full",
+              archive.discards()
+                  ? "archiving fails: WAL accumulates up to archive-push-queue-max, and is then discarded"
+                  : "archiving fails: WAL accumulates until the disk is full",
               "see regent doctor or PostgreSQL's log for the error of archive_command"));
     }
     return archive.waiting() < MAX_WAITING_SEGMENTS
@@ -112,8 +114,9 @@ public record Archiving(
 
   private static Optional<Finding> backup(Archive archive, Duration overdue) {
     Optional<Instant> last = archive.backup();
+    Duration limit = archive.overdue().orElse(overdue);
     return archive.awaitsBackup()
-            || last.filter(ended -> ended.plus(overdue).isAfter(Instant.now())).isPresent()
+            || last.filter(ended -> ended.plus(limit).isAfter(Instant.now())).isPresent()
         ? Optional.empty()
         : Optional.of(
             Finding.warning(

@@ -3,7 +3,7 @@ package dev.regent.node.addon.backup.command;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.cli.command.StartTime;
 import dev.regent.node.postgres.log.LogLine;
 import dev.regent.node.postgres.log.LogRecords;

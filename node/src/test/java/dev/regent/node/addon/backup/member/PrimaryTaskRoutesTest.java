@@ -3,7 +3,7 @@ package dev.regent.node.addon.backup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.addon.backup.repository.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.PrimaryTask;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.http.Pages;
@@ -38,14 +38,14 @@ class PrimaryTaskRoutesTest {
               .managementPort(pages.port())
               .build();
       MemberHttp http = new MemberHttp("", Optional.empty(), Optional.empty());
-      PrimaryTask full = new PrimaryTask("full", true);
-      PrimaryTask diff = new PrimaryTask("diff", false);
+      PrimaryTask full = new PrimaryTask("1", "full", true, "");
+      PrimaryTask diff = new PrimaryTask("diff", "a & b=c%");
 
       assertThat(full.runOn(primary, http, line -> progressSeen.countDown()).backup())
           .contains("label");
       assertThatThrownBy(() -> diff.runOn(primary, http, line -> {}))
           .hasMessage("on the primary p: the disk is full");
-      assertThatThrownBy(() -> new PrimaryTask("other", false).runOn(primary, http, line -> {}))
+      assertThatThrownBy(() -> new PrimaryTask("other", "").runOn(primary, http, line -> {}))
           .hasMessageContaining("400");
       assertThat(started).containsExactly(full, diff);
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.backup.BackedUp;
-import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.observation.doctor.check.Archiving;
@@ -101,6 +101,26 @@ class RepositoryWatchIT {
     }
   }
 
+  @Test
+  void expiryKeepsTheWalThatABackupNeedsAfterARollback() throws Exception {
+    String options = "backup.options { repo1-retention-full-type = count, repo1-retention-full = 2 }";
+    try (BackedUp one = new BackedUp("one", folder, BackedUp.repositoryAnd(folder, options)).asFirstPrimary()) {
+      Backup first = one.backUp();
+      upgradeStanza(one, "2");
+      assertThat(problems(one, List.of("2"))).isEmpty();
+      Instant afterRollback = one.commit("create table sale as select 7 as id");
+      one.commit("drop table sale");
+      one.backUp();
+      assertThat(one.numbers(afterRollback, "app")).containsExactly("7");
+
+      one.backUp();
+      one.backUp();
+      assertThat(one.repository.stanza().backups()).hasSize(2).doesNotContain(first);
+      assertThat(one.repository.hasHad(first.label())).isTrue();
+      assertThat(folder.resolve("repository/archive/regent")).isDirectoryNotContaining("glob:**-1");
+    }
+  }
+
   /** Gives the stanza to a system that consists only of a control file. */
   private void upgradeStanza(BackedUp on, String systemId) throws Exception {
     int major = on.repository.stanza().current().orElseThrow().major();
@@ -120,38 +140,25 @@ class RepositoryWatchIT {
   /** Reads the repository as the primary of a cluster that has also had the given systems. */
   private static List<ProblemCode> problems(BackedUp on, List<String> earlierSystems)
       throws Exception {
-    Problems problems = new Problems();
-    assertThat(
-            new RepositoryWatch(problems).read(on.repository, primary(on, earlierSystems), false))
-        .isPresent();
-    return problems.all().stream().map(Finding::code).toList();
+    Watched watched = new Watched(on);
+    assertThat(watched.watch.read(on.repository, watched.status(earlierSystems), false)).isPresent();
+    return watched.problems.all().stream().map(Finding::code).toList();
   }
 
   /** Corrects PostgreSQL's report that archiving fails, and that another tool takes backups. */
   private static Archive reported(BackedUp on) throws Exception {
-    Problems problems = new Problems();
-    RepositoryWatch watch = new RepositoryWatch(problems);
-    MemberStatus status = primary(on, List.of());
-    assertThat(watch.read(on.repository, status, false)).isPresent();
+    Watched watched = new Watched(on);
+    MemberStatus status = watched.status(List.of());
+    assertThat(watched.watch.read(on.repository, status, false)).isPresent();
     long later = Instant.now().plusSeconds(60).getEpochSecond();
-    return new BackupReport(watch, problems)
-        .describe(new Archive(0, 0, 3, true, 1, later, true), status, true);
+    return new BackupReport(watched.watch, watched.problems)
+        .describe(new Archive(0, 0, 3, true, 1, later, true), status, on.repository.settings());
   }
 
   private static List<ProblemCode> findings(Archive archive) {
     return Archiving.of(new WalUsage(List.of(), Optional.of(archive)), Duration.ofDays(8)).stream()
         .map(Finding::code)
         .toList();
-  }
-
-  private static MemberStatus primary(BackedUp on, List<String> earlierSystems) throws Exception {
-    ClusterState state = Statuses.CLUSTER_STATE;
-    for (String system : earlierSystems) {
-      state = state.withCurrentSystem(system);
-    }
-    return MemberStatusBuilder.from(Statuses.primary(true))
-        .clusterState(Optional.of(state.withCurrentSystem(systemId(on))))
-        .build();
   }
 
   private static String systemId(BackedUp on) throws Exception {

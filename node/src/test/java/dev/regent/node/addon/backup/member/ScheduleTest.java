@@ -2,12 +2,12 @@ package dev.regent.node.addon.backup.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.addon.backup.repository.Backup;
-import dev.regent.node.addon.backup.repository.Backup.Verification;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.Backup.Verification;
 import dev.regent.node.addon.backup.repository.BackupSettings;
-import dev.regent.node.addon.backup.repository.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.repository.LiveCluster;
-import dev.regent.node.addon.backup.repository.Stanza;
+import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.values.Lsn;
@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 
 class ScheduleTest {
   private static final DatabaseSystem SYSTEM = new DatabaseSystem("1", 17);
@@ -101,10 +103,10 @@ class ScheduleTest {
   void aBackupWaitsFiveMinutesForTheRestartThatTurnsOnArchiving() {
     IOException off = new IOException("ERROR: [087]: archive_mode must be enabled");
 
-    assertThat(ScheduledWork.problem(off, Duration.ofSeconds(299))).isEmpty();
-    assertThat(ScheduledWork.problem(off, Duration.ofMinutes(5)).orElseThrow().toString())
+    assertThat(problem(off, Duration.ofSeconds(299))).isEmpty();
+    assertThat(problem(off, Duration.ofMinutes(5)).orElseThrow().toString())
         .contains("regent restart --pending");
-    assertThat(ScheduledWork.problem(new IOException("disk full"), Duration.ZERO)).isPresent();
+    assertThat(problem(new IOException("disk full"), Duration.ZERO)).isPresent();
   }
 
   @Test
@@ -114,7 +116,25 @@ class ScheduleTest {
             "WARN: unable to check pg2: [LockAcquireError] raised from remote-0 tls protocol"
                 + " ERROR: [056]: unable to find primary cluster - cannot proceed");
 
-    assertThat(ScheduledWork.problem(locked, Duration.ZERO)).isEmpty();
+    assertThat(problem(locked, Duration.ofDays(1))).isEmpty();
+    assertThat(problem(locked, Duration.ofHours(25)).orElseThrow().problem())
+        .contains("due since 2031-01-01 01:00:00+00", "holds the lock");
+  }
+
+  @Test
+  void aRestoreTestIsOverdueAfterTwoIntervals() {
+    Stanza tested = stanza(SYSTEM, backup("full", "01T01:05", ""), backup("full", "02T01:05", "ok"));
+    Stanza untested = stanza(SYSTEM, backup("full", "01T01:05", ""));
+
+    assertThat(BackupFindings.ofOverdueTest(tested, DAILY.settings(), at("16T01:00"))).isEmpty();
+    assertThat(BackupFindings.ofOverdueTest(tested, DAILY.settings(), at("16T01:10")).map(Finding::code))
+        .contains(ProblemCode.BACKUP_NOT_VERIFIED);
+    assertThat(BackupFindings.ofOverdueTest(untested, DAILY.settings(), at("15T01:10"))).isPresent();
+  }
+
+  private static Optional<Finding> problem(IOException failure, Duration dueFor) {
+    Instant due = at("01T01:00");
+    return ScheduledWork.problem(failure, due, due.plus(dueFor), DAILY.settings());
   }
 
   private static List<String> takers(ClusterStatus status, boolean hasTls, int dueSeconds) {
@@ -141,7 +161,7 @@ class ScheduleTest {
                     at(time), Duration.ZERO, Optional.of(result).filter(it -> !it.equals("ok"))))
             .filter(it -> !result.isEmpty());
     return new Backup(
-        time, type, SYSTEM, at(time), at(time), 2, Lsn.ZERO, Lsn.ZERO, 0, 0, false, test);
+        time, type, SYSTEM, 1, at(time), at(time), 2, Lsn.ZERO, Lsn.ZERO, 0, 0, false, test);
   }
 
   private static Instant at(String dayAndTime) {

@@ -2,8 +2,8 @@ package dev.regent.node.addon.backup.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.addon.backup.repository.DatabaseSystem;
-import dev.regent.node.addon.backup.repository.Stanza;
+import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.Stanza;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

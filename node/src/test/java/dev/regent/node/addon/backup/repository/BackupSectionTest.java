@@ -12,6 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 class BackupSectionTest {
   @TempDir Path folder;
@@ -48,6 +51,45 @@ class BackupSectionTest {
     assertThat(new PgBackRestOptions(settings).ofClient(settings.repository().orElseThrow()))
         .contains("repo1-s3-endpoint=s3.eu-west-1.amazonaws.com\n", "repo1-path=/p\n")
         .contains("repo1-retention-full-type=time\n", "repo1-retention-full=14\n");
+  }
+
+  @Test
+  void aBucketWithADotIsAddressedByItsPath() throws Exception {
+    BackupSettings settings = BackupSection.read(config("one", "backup.repository = \"s3://b.example.org/p\""));
+
+    assertThat(new PgBackRestOptions(settings).ofClient(settings.repository().orElseThrow()))
+        .contains("repo1-s3-uri-style=path\n");
+  }
+
+  @Test
+  void aReadOnlyRepositoryDerivesNoArchiving() {
+    Config config = config("one", "backup { repository = \"/b\", read-only = true }");
+
+    assertThat(BackupSection.withArchiving(config)).isSameAs(config);
+  }
+
+  @Test
+  void aDurationWithoutAUnitIsAWarningThatAReloadRejects() {
+    Config config = BackupSection.withArchiving(config("one", "backup.full-interval = 7"));
+
+    assertThat(SettingsReader.warnings(config))
+        .singleElement()
+        .asString()
+        .contains("regent.backup.full-interval = 7", "read as milliseconds");
+    assertThatThrownBy(() -> SettingsReader.readStrictly(config)).hasMessageContaining("full-interval");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "backup.interval = 1m, PT5M",
+    "backup.interval = 1h, PT2H",
+    "backup.interval = 1d, PT48H",
+    "backup.interval = 14d, PT360H",
+    "backup.interval = off,",
+    "postgres.backup-overdue-after = 3d,"
+  })
+  void theLimitForAnOverdueBackupFollowsFromTheIntervalUnlessItIsSet(String line, @Nullable Duration limit) {
+    assertThat(BackupSection.read(config("one", line)).overdueAfter()).isEqualTo(Optional.ofNullable(limit));
   }
 
   @Test

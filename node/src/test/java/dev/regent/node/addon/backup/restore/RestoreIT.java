@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.regent.node.addon.backup.BackedUp;
-import dev.regent.node.addon.backup.repository.Catalog;
+import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.repository.RestorePlan;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.protocol.values.Epoch;
@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
 
 /** Restores with the real pgBackRest and PostgreSQL. */
 @NeedsPostgres
@@ -118,7 +119,7 @@ class RestoreIT {
         KeptCopies.Connection copy =
             copies.keep(
                 one.repository, time, () -> fail("a complete copy needs no plan"), line -> {});
-        SideClient client = new SideClient(copy.binaries(), copy.socketDirectory(), copy.user());
+        SideClient client = new SideClient(copy.binaries(), Destination.in(copies.directory(time)).directory(), copy.user());
         StringBuilder rows = new StringBuilder();
         client.run("psql", List.of("-XAtc", "table sale", "app"), Output.lines(rows::append));
 
@@ -139,8 +140,8 @@ class RestoreIT {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
       one.commit("create table sale as select generate_series(1, 1000) as id");
       one.backUp();
-      Verifier verifier = new Verifier(one.repository, line -> {});
-      assertThat(verifier.verify(one.repository.catalog()).verification().failure()).isEmpty();
+      Verifier verifier = new Verifier(RepositoryWriter.onPrimary(one.repository), line -> {});
+      assertThat(verifier.verify(() -> {}).verification().failure()).isEmpty();
       assertThat(one.repository.stanza().lastPassedVerification()).isPresent();
 
       try (var session = one.member.sessions().open("app", Duration.ofHours(1))) {
@@ -148,12 +149,12 @@ class RestoreIT {
         overwrite(table.resolve(session.text("select pg_relation_filepath('public.sale')")), 30);
       }
       String label = one.backUp().label();
-      assertThat(verifier.verify(one.repository.catalog()).verification().failure())
+      assertThat(verifier.verify(() -> {}).verification().failure())
           .hasValueSatisfying(failure -> assertThat(failure).contains("pg_amcheck"));
 
       overwrite(
           folder.resolve("repository/backup/regent").resolve(label).resolve("bundle/1"), 5000);
-      var unused = verifier.verify(one.repository.catalog());
+      var unused = verifier.verify(() -> {});
       assertThat(one.repository.stanza().lastVerification().orElseThrow().failure())
           .hasValueSatisfying(failure -> assertThat(failure).contains("pgbackrest restore failed"));
     }

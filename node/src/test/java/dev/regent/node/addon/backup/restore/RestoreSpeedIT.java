@@ -3,7 +3,7 @@ package dev.regent.node.addon.backup.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.addon.backup.BackedUp;
-import dev.regent.node.addon.backup.repository.Formats;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
 import dev.regent.node.disk.Durable;

@@ -3,7 +3,7 @@ package dev.regent.node.addon.backup.rollback;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.addon.backup.repository.Capacity;
+import dev.regent.node.addon.backup.restore.Capacity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -21,6 +21,13 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import java.util.concurrent.FutureTask;
+import java.util.Optional;
+import dev.regent.protocol.text.PlainJson;
+import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.process.Processes;
+import java.util.Set;
+import dev.regent.node.addon.backup.restore.UnusableDatabase;
 
 /** Restores a backup as a new database system, and switches a member to it and back. */
 @NeedsPostgres
@@ -86,6 +93,55 @@ class StagingIT {
   }
 
   @Test
+  void aCopyWithAHalfDroppedDatabaseIsRejectedUnlessTheOperatorIgnoresThatDatabase() throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary();
+        Workspace workspace = new Workspace(one.repository.settings().node())) {
+      one.commit("create database shop");
+      one.commit("create database \"a=b \\ ü\"");
+      one.backUp();
+      Instant during;
+      // DROP DATABASE marks the database as invalid, and then waits for a checkpoint.
+      long checkpointer =
+          Long.parseLong(
+              one.member.superuserText("select pid from pg_stat_activity where backend_type = 'checkpointer'"));
+      Processes.signal("STOP", checkpointer);
+      FutureTask<Instant> drop = new FutureTask<>(() -> one.commit("drop database shop"));
+      try {
+        Thread.startVirtualThread(drop);
+        String invalid = "select count(*) from pg_stat_activity where wait_event like 'Checkpoint%t'";
+        assertThat(
+                Polling.until(
+                    Duration.ofMinutes(2),
+                    Duration.ofMillis(20),
+                    () -> one.member.superuserText(invalid).equals("1")))
+            .isTrue();
+        during = one.commit("create table sale as select 1 as id");
+      } finally {
+        Processes.signal("CONT", checkpointer);
+      }
+      drop.get();
+      one.archiveNow();
+
+      assertThatThrownBy(() -> stage(one, workspace, during))
+          .hasMessageContainingAll("database shop", "DROP DATABASE had already begun", "--ignore-database");
+      assertThat(stage(one, workspace, during, Set.of("shop")).unusableDatabases())
+          .extracting(UnusableDatabase::name)
+          .containsExactly("shop");
+      assertThatThrownBy(() -> one.dump(during, "shop")).hasMessageContaining("had already begun");
+    }
+  }
+
+  @Test
+  void aRestoreThatVersion040HasStagedCanBeRead() throws Exception {
+    String stored =
+        """
+        {"time":"2031-01-01T00:00:00Z","backup":"b","postgres":17,"lastCommit":null,"systemId":"1",\
+        "subscriptions":[],"preparedTransactions":[]}""";
+
+    assertThat(PlainJson.mapper().readValue(stored, StagedRestore.class).unusableDatabases()).isEmpty();
+  }
+
+  @Test
   void aNewMemberCreatesItsDatabaseOnlyFromAConfirmedRestore() throws Exception {
     try (BackedUp lost = new BackedUp("one", folder).asFirstPrimary();
         BackedUp fresh = new BackedUp("two", folder)) {
@@ -108,8 +164,14 @@ class StagingIT {
 
   private static StagedRestore stage(BackedUp on, Workspace workspace, Instant time)
       throws Exception {
-    return new Staging(on.repository, target -> on.repository.catalog().plan(target), SILENT)
-        .run(workspace, time, Passwords.ROLES);
+    return stage(on, workspace, time, Set.of());
+  }
+
+  private static StagedRestore stage(BackedUp on, Workspace workspace, Instant time, Set<String> ignored)
+      throws Exception {
+    RestoreRequest request =
+        new RestoreRequest(Optional.of(time), () -> on.repository.catalog().plan(time), ignored);
+    return new Staging(on.repository, SILENT).run(workspace, request, Passwords.ROLES);
   }
 
   private static void promote(TestMember member, int epoch) {

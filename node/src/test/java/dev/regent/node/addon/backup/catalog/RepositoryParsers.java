@@ -1,4 +1,4 @@
-package dev.regent.node.addon.backup.repository;
+package dev.regent.node.addon.backup.catalog;
 
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.wal.WalParsers;
@@ -8,6 +8,7 @@ import dev.regent.testing.fuzz.Parser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.time.Instant;
 
 /** The parsers of archived WAL, for {@code FuzzTest}. */
 public final class RepositoryParsers {
@@ -21,8 +22,8 @@ public final class RepositoryParsers {
             List.of(WalParsers.segment()),
             file,
             () -> {
-              SegmentSummary summary = SegmentReader.read(file, segment, new Lsn(Long.MAX_VALUE));
-              SegmentReader.commitBetween(summary, summary).ifPresent(Formats::time);
+              SegmentSummary summary = SegmentReader.read(file, segment, new Lsn(Long.MAX_VALUE), Instant.MAX);
+              SegmentReader.endBetween(summary, summary).ifPresent(end -> Formats.time(end.time()));
               return summary.lastCommit().map(Formats::time).isPresent();
             })
         .rejectingWith(BackupException.class)

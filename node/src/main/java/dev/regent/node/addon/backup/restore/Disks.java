@@ -1,4 +1,4 @@
-package dev.regent.node.addon.backup.repository;
+package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import java.io.IOException;
@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Formats;
 
 /**
  * The file systems that hold a data directory and its tablespaces.

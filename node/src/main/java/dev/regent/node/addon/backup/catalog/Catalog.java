@@ -1,6 +1,6 @@
-package dev.regent.node.addon.backup.repository;
+package dev.regent.node.addon.backup.catalog;
 
-import dev.regent.node.addon.backup.repository.SystemWal.Period;
+import dev.regent.node.addon.backup.catalog.SystemWal.Period;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Determines which times can be restored, and from which backup. For a given time, a restore uses
@@ -30,7 +31,11 @@ public final class Catalog {
   private final List<Window> windows = new ArrayList<>();
 
   /** A time range that can be restored, including both ends. */
-  public record Range(Instant from, Instant until) {}
+  public record Range(Instant from, Instant until) {
+    public boolean contains(Instant time) {
+      return !time.isBefore(from) && !time.isAfter(until);
+    }
+  }
 
   /**
    * The range of times within one period that can be restored from one backup. The range is empty
@@ -40,11 +45,11 @@ public final class Catalog {
    */
   private record Window(Period period, Backup backup, Lsn reach, Instant from, Instant until) {
     boolean contains(Instant time) {
-      return !time.isBefore(from) && !time.isAfter(until);
+      return new Range(from, until).contains(time);
     }
   }
 
-  Catalog(Stanza stanza, Map<DatabaseSystem, WalFiles> files, WalArchive archive)
+  public Catalog(Stanza stanza, Map<DatabaseSystem, WalFiles> files, WalArchive archive)
       throws IOException, InterruptedException {
     this.stanza = stanza;
     for (Map.Entry<DatabaseSystem, WalFiles> each : files.entrySet()) {
@@ -71,14 +76,13 @@ public final class Catalog {
     Instant until =
         reach.get().equals(period.end()) && period.completeUntil().isPresent()
             ? period.completeUntil().get()
-            : wal.last(SegmentSummary::lastTime, period.path(), backup, reach.get())
-                .orElse(backup.stop());
+            : wal.lastTime(period.path(), backup, reach.get()).orElse(backup.start());
     windows.add(
         new Window(
             period,
             backup,
             reach.get(),
-            Collections.max(List.of(period.start(), backup.restorableFrom())),
+            Collections.max(List.of(period.start(), backup.stop())),
             Collections.min(List.of(until, nextPeriod))));
   }
 
@@ -93,9 +97,13 @@ public final class Catalog {
 
   /** Returns the ranges that can be restored, oldest first. Between two ranges is a gap. */
   public List<Range> ranges() {
+    return ranges(windows.stream());
+  }
+
+  private static List<Range> ranges(Stream<Window> windows) {
     List<Range> ranges = new ArrayList<>();
     List<Window> usable =
-        windows.stream()
+        windows
             .filter(window -> window.contains(window.from()))
             .sorted(Comparator.comparing(Window::from))
             .toList();
@@ -107,6 +115,33 @@ public final class Catalog {
       }
     }
     return ranges;
+  }
+
+  public boolean canRestore(Instant time) {
+    return windows.stream().anyMatch(window -> window.contains(time));
+  }
+
+  /**
+   * Whether a time in the recovery window depends on a backup that pgBackRest would expire. It
+   * keeps only the last full backup from before the window, even if that backup is on an abandoned
+   * timeline, or belongs to a database that was discarded.
+   */
+  public boolean needsExpiringBackup(Instant windowStart) {
+    Instant keptFrom =
+        backups().stream()
+            .filter(it -> it.isFull() && !it.stop().isAfter(windowStart))
+            .map(Backup::stop)
+            .reduce(Instant.MIN, (earlier, later) -> later);
+    List<Range> kept =
+        ranges(windows.stream().filter(it -> !it.backup().stop().isBefore(keptFrom)));
+    for (Range range : ranges()) {
+      Instant from = Collections.max(List.of(range.from(), windowStart));
+      if (range.contains(from)
+          && kept.stream().noneMatch(it -> it.contains(from) && it.contains(range.until()))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the highest timeline number in the archive of a system; 0 if it has no files. */
@@ -124,17 +159,32 @@ public final class Catalog {
    * if the backup ends on an abandoned branch.
    *
    * @param cluster supplies the latest promotions, which this catalog may not show for minutes
+   * @param archivedUntil the position up to which PostgreSQL considered its WAL archived before the
+   *     archive was listed. A later segment is not lost if it is missing, because parallel uploads
+   *     finish in any order. If the position is unknown, every missing segment counts
    */
-  public boolean newestBackupReachesPresent(Optional<ClusterState> cluster) {
-    return !windows.isEmpty()
-        && windows.getLast().backup().equals(backups().getLast())
-        && reachesEnd(windows.getLast())
-        && cluster.filter(backups().getLast()::endsOnAbandonedBranch).isEmpty();
+  public boolean newestBackupReachesPresent(
+      Optional<ClusterState> cluster, Optional<Lsn> archivedUntil) {
+    if (windows.isEmpty()) {
+      return false;
+    }
+    Window last = windows.getLast();
+    return last.backup().equals(backups().getLast())
+        && last.period().equals(periods.getLast())
+        && !archivedUntil.orElse(last.period().end()).isAfter(last.reach())
+        && cluster.filter(last.backup()::endsOnAbandonedBranch).isEmpty();
   }
 
-  private boolean reachesEnd(Window window) {
-    return window.period().equals(periods.getLast())
-        && window.reach().equals(window.period().end());
+  /** Returns the position up to which {@link #planLatest} can replay WAL. */
+  public Optional<Lsn> reach() {
+    return windows.reversed().stream().findFirst().map(Window::reach);
+  }
+
+  /** Whether {@link #planLatest} replays the archive to its end. */
+  public boolean reachesEnd() {
+    return !windows.isEmpty()
+        && windows.getLast().period().equals(periods.getLast())
+        && windows.getLast().reach().equals(periods.getLast().end());
   }
 
   /**
@@ -153,43 +203,34 @@ public final class Catalog {
   }
 
   /**
-   * Plans a restore to the end of the archive.
+   * Plans a restore to the latest possible time.
    *
-   * @throws BackupException if no backup can be replayed that far
+   * @throws BackupException if no backup can be restored
    */
   public RestorePlan planLatest() throws IOException, InterruptedException {
-    for (Window window : windows.reversed()) {
-      if (reachesEnd(window)) {
-        return plan(window, window.until());
-      }
+    if (windows.isEmpty()) {
+      throw new BackupException(
+          backups().isEmpty()
+              ? "the repository has no backup: take one with regent backup"
+              : "no backup can be restored, because WAL is missing from the archive: take a new"
+                  + " backup with regent backup");
     }
-    throw new BackupException(
-        backups().isEmpty()
-            ? "the repository has no backup: take one with regent backup"
-            : "no backup can be replayed to the end of the WAL archive, because WAL is missing or"
-                + " PostgreSQL was upgraded: see regent backup list for the times that can be"
-                + " restored, and take a new backup with regent backup");
+    Window last = windows.getLast();
+    return plan(last, Collections.max(List.of(last.from(), last.until())));
   }
 
   private RestorePlan plan(Window window, Instant time) throws IOException, InterruptedException {
     Period period = window.period();
     Backup backup = window.backup();
-    Optional<Instant> lastCommit = wal(period).lastCommit(period.path(), backup, window.reach());
-    boolean replaysAll = lastCommit.filter(time::isBefore).isEmpty();
-    Optional<Lsn> lastRecord =
-        replaysAll
-            ? wal(period).last(SegmentSummary::lastRecord, period.path(), backup, window.reach())
-            : Optional.empty();
-    int size = stanza.segmentSize();
+    TargetSearch search = wal(period).search(period.path(), backup, window.reach(), time);
     return new RestorePlan(
         backup,
         time,
         period.timeline(),
         period.path(),
-        lastRecord,
-        replaysAll ? lastCommit : Optional.empty(),
-        (window.reach().value() - 1) / size - backup.startLsn().value() / size + 1,
-        size);
+        search.lastEnd().filter(end -> !backup.stopLsn().isAfter(end)),
+        search.lastCommit(),
+        stanza.segmentSize());
   }
 
   private String obstacle(Instant time) {

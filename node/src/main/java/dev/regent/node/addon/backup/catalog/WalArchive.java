@@ -1,15 +1,16 @@
-package dev.regent.node.addon.backup.repository;
+package dev.regent.node.addon.backup.catalog;
 
 import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
+import java.time.Instant;
 
 /** Reads archived WAL files. The methods block, and fail if the file is missing. */
-interface WalArchive {
+public interface WalArchive {
   /** Returns the content of a timeline's history file. */
   String history(DatabaseSystem system, int timeline) throws IOException, InterruptedException;
 
-  /** Summarizes the segment's records that start before the given position. */
-  SegmentSummary summary(DatabaseSystem system, WalSegment segment, Lsn before)
+  /** Summarizes the segment's records that start before the position, up to the target time. */
+  SegmentSummary summary(DatabaseSystem system, WalSegment segment, Lsn before, Instant target)
       throws IOException, InterruptedException;
 }

@@ -1,4 +1,4 @@
-package dev.regent.node.addon.backup.repository;
+package dev.regent.node.addon.backup.catalog;
 
 import java.io.IOException;
 

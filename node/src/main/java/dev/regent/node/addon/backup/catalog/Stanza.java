@@ -1,4 +1,4 @@
-package dev.regent.node.addon.backup.repository;
+package dev.regent.node.addon.backup.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.postgres.wal.WalSegment;
@@ -24,10 +24,10 @@ import java.util.TreeMap;
  */
 public record Stanza(
     NavigableMap<Integer, DatabaseSystem> systems, List<Backup> backups, int segmentSize) {
-  static final String VERIFIED_AT = "regent-verified-at";
-  static final String VERIFIED_MILLIS = "regent-verified-millis";
-  static final String VERIFY_RESULT = "regent-verify-result";
-  static final String PASSED = "ok";
+  public static final String VERIFIED_AT = "regent-verified-at";
+  public static final String VERIFIED_MILLIS = "regent-verified-millis";
+  public static final String VERIFY_RESULT = "regent-verify-result";
+  public static final String PASSED = "ok";
 
   private static final int USUAL_SEGMENT_SIZE = 16 << 20;
 
@@ -59,6 +59,16 @@ public record Stanza(
     return Integer.toString(id).length();
   }
 
+  /**
+   * Whether a backup is replayed with WAL from a later archive, because its system has returned to
+   * the stanza. {@code pgbackrest expire} would delete that WAL, because it keeps only the WAL that
+   * follows a full backup of the same archive.
+   */
+  public boolean hasBackupAcrossArchives() {
+    return backups.stream()
+        .anyMatch(it -> systems.tailMap(it.archiveId(), false).containsValue(it.system()));
+  }
+
   /** Returns the most recent restore test of any backup. */
   public Optional<Backup.Verification> lastVerification() {
     return backups.stream()
@@ -83,7 +93,7 @@ public record Stanza(
   }
 
   /** Parses one element of the output of {@code pgbackrest info --output=json}. */
-  static Stanza parse(JsonNode stanza) {
+  public static Stanza parse(JsonNode stanza) {
     NavigableMap<Integer, DatabaseSystem> systems = new TreeMap<>();
     for (JsonNode db : stanza.path("db")) {
       if (isInFirstRepository(db)) {
@@ -116,8 +126,10 @@ public record Stanza(
         backup.path("label").asText(),
         backup.path("type").asText(),
         system,
+        backup.at("/database/id").asInt(),
         Instant.ofEpochSecond(backup.at("/timestamp/start").asLong()),
-        Instant.ofEpochSecond(backup.at("/timestamp/stop").asLong()),
+        // pgBackRest truncates the time, but the backup may contain commits from that second.
+        Instant.ofEpochSecond(backup.at("/timestamp/stop").asLong() + 1),
         Integer.parseUnsignedInt(backup.at("/archive/start").asText(), 0, 8, 16),
         Lsn.parse(backup.at("/lsn/start").asText()),
         Lsn.parse(backup.at("/lsn/stop").asText()),

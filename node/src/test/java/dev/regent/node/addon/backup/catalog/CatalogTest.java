@@ -1,9 +1,9 @@
-package dev.regent.node.addon.backup.repository;
+package dev.regent.node.addon.backup.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.addon.backup.repository.Catalog.Range;
+import dev.regent.node.addon.backup.catalog.Catalog.Range;
 import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import java.util.Random;
 
 /** Chooses backups and timelines in a model of an archive. Times are in seconds. */
 class CatalogTest {
@@ -31,6 +32,7 @@ class CatalogTest {
   private final Map<List<Object>, Timeline> timelines = new HashMap<>();
   private final List<Backup> backups = new ArrayList<>();
   private int archiveId = 1;
+  private int reads;
 
   @Test
   void anElectionLeavesNoGapAndTheOutageRestoresTheOldTimelinesLastRecord() throws Exception {
@@ -38,7 +40,8 @@ class CatalogTest {
     first.archive(0, 1).promote(3, 230, 40).commit(250, 50).archive(2, 2);
 
     assertThat(catalog().ranges()).containsExactly(range(11, 50));
-    assertThat(plan(25).lastRecord()).isEmpty();
+    assertThat(plan(15).lastRecord()).isEmpty();
+    assertThat(plan(25).lastRecord()).contains(new Lsn(150));
     assertThat(plan(35).timeline()).isEqualTo(2);
     assertThat(plan(35).history().timeline()).isEqualTo(3);
     assertThat(plan(35).lastRecord()).contains(new Lsn(220));
@@ -60,10 +63,10 @@ class CatalogTest {
       throws Exception {
     new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).archive(0, 1);
 
-    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 3, 109))).isFalse();
-    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 3, 110))).isTrue();
-    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 2, 1))).isTrue();
-    assertThat(catalog().newestBackupReachesPresent(promoted(NEW, 3, 109))).isTrue();
+    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 3, 109), Optional.empty())).isFalse();
+    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 3, 110), Optional.empty())).isTrue();
+    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 2, 1), Optional.empty())).isTrue();
+    assertThat(catalog().newestBackupReachesPresent(promoted(NEW, 3, 109), Optional.empty())).isTrue();
   }
 
   private static Optional<ClusterState> promoted(DatabaseSystem system, int timeline, long lsn) {
@@ -83,7 +86,7 @@ class CatalogTest {
     assertThat(catalog().ranges()).containsExactly(range(11, 35), range(60, 70));
     assertThat(plan(31).history().timeline()).isEqualTo(2);
     assertThat(plan(65).backup()).isEqualTo(backups.getFirst());
-    assertThat(catalog().newestBackupReachesPresent(Optional.empty())).isFalse();
+    assertThat(catalog().newestBackupReachesPresent(Optional.empty(), Optional.empty())).isFalse();
     assertThatThrownBy(() -> plan(50)).hasMessageContainingAll("gap", "00:00:35+00", "00:01:00+00");
   }
 
@@ -103,12 +106,13 @@ class CatalogTest {
     Timeline only = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).commit(250, 30);
     only.commit(350, 40).archive(0, 1).archive(3, 3);
     assertThat(catalog().ranges()).containsExactly(range(11, 20));
-    assertThat(catalog().newestBackupReachesPresent(Optional.empty())).isFalse();
-    assertThatThrownBy(() -> catalog().planLatest()).hasMessageContaining("WAL is missing");
+    assertThat(catalog().newestBackupReachesPresent(Optional.empty(), Optional.empty())).isFalse();
+    assertThat(catalog().reachesEnd()).isFalse();
+    assertThat(catalog().planLatest().time()).isEqualTo(Instant.ofEpochSecond(20));
 
     only.backup(410, 50).commit(450, 60).archive(4, 4);
     assertThat(catalog().ranges()).containsExactly(range(11, 20), range(51, 60));
-    assertThat(catalog().newestBackupReachesPresent(Optional.empty())).isTrue();
+    assertThat(catalog().newestBackupReachesPresent(Optional.empty(), Optional.empty())).isTrue();
   }
 
   @Test
@@ -138,6 +142,63 @@ class CatalogTest {
 
     assertThat(catalog().ranges()).containsExactly(range(11, 20), range(60, 90));
     assertThatThrownBy(() -> plan(40)).hasMessageContaining("gap");
+  }
+
+  @Test
+  void recoveryStopsAtTheLastCommitUpToTheTargetWhereverSegmentsLackCommits() throws Exception {
+    for (int seed = 0; seed < 20; seed++) {
+      backups.clear();
+      Random random = new Random(seed);
+      Timeline only = new Timeline(OLD, 2, 0).backup(110, 10).archive(0, 60);
+      TreeMap<Long, Lsn> commits = new TreeMap<>();
+      for (long lsn = 120, second = 12; lsn < 6000; lsn += 1 + random.nextInt(500), second += 2) {
+        only.commit(lsn, second);
+        commits.put(second, new Lsn(lsn));
+      }
+      for (long second = 12; second <= commits.lastKey(); second++) {
+        RestorePlan plan = plan(second);
+        assertThat(plan.lastRecord()).as("seed %d", seed).contains(commits.get(commits.floorKey(second)));
+        assertThat(plan.lastCommit()).contains(Instant.ofEpochSecond(commits.floorKey(second)));
+      }
+    }
+  }
+
+  @Test
+  void aPlanReadsFewSegmentsOfALargeArchive() throws Exception {
+    Timeline only = new Timeline(OLD, 2, 0).backup(110, 10).archive(0, 10_000);
+    for (long segment = 2; segment <= 10_000; segment++) {
+      only.commit(segment * SIZE, 10 + segment);
+    }
+
+    assertThat(plan(3010).segments()).isEqualTo(3000);
+    assertThat(reads).isLessThan(70);
+  }
+
+  @Test
+  void aMissingSegmentIsLostOnlyIfPostgresConsidersItArchived() throws Exception {
+    Timeline only = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).archive(0, 1);
+    assertThat(reachesPresent(200)).isTrue();
+    assertThat(reachesPresent(300)).as("the last segment was discarded").isFalse();
+
+    only.archive(3, 3);
+    assertThat(reachesPresent(200)).as("a later upload finished first").isTrue();
+    assertThat(reachesPresent(400)).isFalse();
+  }
+
+  private boolean reachesPresent(long archivedUntil) throws Exception {
+    return catalog().newestBackupReachesPresent(Optional.empty(), Optional.of(new Lsn(archivedUntil)));
+  }
+
+  @Test
+  void theBackupOfADiscardedDatabaseDoesNotReplaceTheBackupThatTheWindowNeeds() throws Exception {
+    Timeline old = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).archive(0, 1);
+    new Timeline(NEW, 3, 30).backup(110, 40).commit(150, 50).archive(0, 1);
+    archiveId = 3;
+    old.promote(4, 210, 60).backup(310, 70).commit(320, 80).archive(2, 3);
+
+    assertThat(catalog().needsExpiringBackup(Instant.ofEpochSecond(15))).isFalse();
+    assertThat(catalog().needsExpiringBackup(Instant.ofEpochSecond(45))).isTrue();
+    assertThat(catalog().needsExpiringBackup(Instant.ofEpochSecond(75))).isFalse();
   }
 
   @Test
@@ -203,9 +264,10 @@ class CatalogTest {
               "b" + second,
               "full",
               system,
-              time,
-              time,
-              number,
+ archiveId,
+ time,
+ time.plusSeconds(1),
+ number,
               at,
               at,
               0,
@@ -247,7 +309,8 @@ class CatalogTest {
     }
 
     @Override
-    public SegmentSummary summary(DatabaseSystem system, WalSegment segment, Lsn before) {
+    public SegmentSummary summary(DatabaseSystem system, WalSegment segment, Lsn before, Instant target) {
+      reads++;
       assertThat(
               Objects.requireNonNull(files.get(system)).has(segment.timeline(), segment.number()))
           .as("%s is archived", segment)
@@ -262,15 +325,18 @@ class CatalogTest {
               .records
               .subMap(start, Math.min(start + SIZE, before.value()))
               .entrySet()) {
+        if (each.getValue().promotion() == 0 && each.getValue().time().isAfter(target)) {
+          return new SegmentSummary(promotions, commit, time, position, true, "", Optional.empty());
+        }
         time = Optional.of(each.getValue().time());
-        position = Optional.of(new Lsn(each.getKey()));
         if (each.getValue().promotion() == 0) {
           commit = time;
+          position = Optional.of(new Lsn(each.getKey()));
         } else {
           promotions.put(each.getValue().promotion(), time.get());
         }
       }
-      return new SegmentSummary(promotions, commit, time, position, "", "");
+      return new SegmentSummary(promotions, commit, time, position, false, "", Optional.empty());
     }
   }
 }

@@ -1,4 +1,4 @@
-package dev.regent.node.addon.backup.repository;
+package dev.regent.node.addon.backup.catalog;
 
 import java.util.Map;
 import java.util.NavigableMap;
@@ -10,7 +10,7 @@ import java.util.TreeSet;
  * The names of one database system's archived files. Consecutive segments are stored as ranges,
  * because an archive may have millions.
  */
-final class WalFiles {
+public final class WalFiles {
   /**
    * The ranges of each timeline. A range maps its first segment number to its last segment number
    * plus one.
@@ -26,7 +26,7 @@ final class WalFiles {
    * Notes that an archive has a file of this timeline. pgBackRest starts an archive with a higher
    * ID at each {@code stanza-upgrade}, also when the stanza returns to an earlier system.
    */
-  void addArchive(int timeline, int archiveId) {
+  public void addArchive(int timeline, int archiveId) {
     archives.merge(timeline, archiveId, Math::min);
   }
 
@@ -40,7 +40,7 @@ final class WalFiles {
     return before != null && after != null && !before.getValue().equals(after.getValue());
   }
 
-  void addSegment(int timeline, long number) {
+  public void addSegment(int timeline, long number) {
     if (has(timeline, number)) {
       return;
     }
@@ -50,8 +50,14 @@ final class WalFiles {
     own.put(first, following == null ? number + 1 : following);
   }
 
-  void addHistory(int timeline) {
+  public void addHistory(int timeline) {
     histories.add(timeline);
+  }
+
+  /** Forgets the ranges that begin after the end of their timeline in an earlier listing. */
+  public void dropRangesAfter(WalFiles earlier) {
+    ranges.forEach((timeline, own) -> own.tailMap(earlier.end(timeline), true).clear());
+    ranges.values().removeIf(Map::isEmpty);
   }
 
   boolean has(int timeline, long number) {

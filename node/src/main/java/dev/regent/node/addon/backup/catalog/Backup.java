@@ -1,4 +1,4 @@
-package dev.regent.node.addon.backup.repository;
+package dev.regent.node.addon.backup.catalog;
 
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Lsn;
@@ -11,7 +11,9 @@ import java.util.Optional;
  * A complete backup in the repository.
  *
  * @param type {@code full}, {@code diff} or {@code incr}
- * @param stop when the backup ended, truncated to seconds
+ * @param archiveId pgBackRest's ID of the archive that has the backup's own WAL
+ * @param stop when the backup ended, rounded up to seconds. This is the earliest time to which the
+ *     backup can be restored
  * @param startLsn the position from which a restore needs WAL
  * @param stopLsn the position at which a restored copy becomes consistent
  * @param bytes the size of the restored database
@@ -23,6 +25,7 @@ public record Backup(
     String label,
     String type,
     DatabaseSystem system,
+    int archiveId,
     Instant start,
     Instant stop,
     int timeline,
@@ -54,11 +57,4 @@ public record Backup(
             .anyMatch(later -> later.abandons(new Position(timeline, stopLsn)));
   }
 
-  /**
-   * Returns the earliest time to which this backup can be restored. It is one second after {@code
-   * stop}, because {@code stop} is truncated and the backup may contain commits from that second.
-   */
-  public Instant restorableFrom() {
-    return stop.plusSeconds(1);
   }
-}

@@ -1,4 +1,4 @@
-package dev.regent.node.addon.backup.repository;
+package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.postgres.directory.Tablespaces;
 import dev.regent.node.postgres.process.InstalledVersions;
@@ -10,20 +10,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import dev.regent.node.addon.backup.repository.BackupSettings;
 
 /**
  * The part of {@code GET /regent/backup} that tells whether a member can clone a restored database.
  *
- * @param freeBytes the free space for the data directory and its tablespaces together; empty if it
- *     cannot be determined
+ * @param freeBytes the free space for the data directory and its tablespaces together, including
+ *     the space of a restore test, which a clone cancels; empty if it cannot be determined
  * @param postgresVersions the installed major versions of PostgreSQL
  */
 public record Capacity(Optional<Long> freeBytes, List<Integer> postgresVersions) {
 
   /** Examines this machine. Blocks, because it may run each version's {@code postgres}. */
-  public static Capacity of(Path dataDirectory, InstalledVersions installed) {
+  public static Capacity of(BackupSettings settings, InstalledVersions installed) {
     return new Capacity(
-        freeBytes(dataDirectory),
+        freeBytes(settings.node().postgres().dataDirectory())
+            .map(free -> free + new RestorePriority(settings.folder()).usedByTests()),
         IntStream.rangeClosed(KnownVersions.OLDEST, KnownVersions.NEWEST)
             .filter(major -> installed.folder(major).isPresent())
             .boxed()

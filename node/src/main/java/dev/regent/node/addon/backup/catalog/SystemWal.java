@@ -1,4 +1,4 @@
-package dev.regent.node.addon.backup.repository;
+package dev.regent.node.addon.backup.catalog;
 
 import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
@@ -67,7 +67,7 @@ final class SystemWal {
       if (files.has(timeline, first)) {
         // A timeline's first segment also contains the promotion records of earlier timelines that
         // started and ended within that segment.
-        summary(history, first, new Lsn(Long.MAX_VALUE))
+        summary(history, first, new Lsn(Long.MAX_VALUE), Instant.MAX)
             .promotions()
             .forEach(promotions::putIfAbsent);
       }
@@ -158,49 +158,45 @@ final class SystemWal {
     return backup.stopLsn().isAfter(reach) ? Optional.empty() : Optional.of(reach);
   }
 
-  /**
-   * Finds the last value of one kind in the WAL, such as the last timestamp. Reads the segments
-   * backwards, from the LSN {@code before} to the backup's stop LSN, and returns the first value
-   * that {@code kind} extracts from a segment's summary.
-   */
-  <T> Optional<T> last(
-      Function<SegmentSummary, Optional<T>> kind, TimelineHistory path, Backup backup, Lsn before)
+  /** Returns the last timestamp in the WAL between the end of a backup and the given position. */
+  Optional<Instant> lastTime(TimelineHistory path, Backup backup, Lsn before)
       throws IOException, InterruptedException {
-    long first = Math.max(backup.startLsn().value(), backup.stopLsn().value() - 1) / segmentSize;
-    for (long segment = (before.value() - 1) / segmentSize; segment >= first; segment--) {
-      Optional<T> found = kind.apply(summary(path, segment, before));
-      if (found.isPresent()) {
-        return found;
+    SegmentSummary later = null;
+    for (long segment = lastSegment(before); segment >= lastSegment(backup); segment--) {
+      SegmentSummary summary = summary(path, segment, before, Instant.MAX);
+      Optional<Instant> time =
+          Optional.ofNullable(later)
+              .flatMap(next -> SegmentReader.endBetween(summary, next))
+              .map(SegmentReader.TransactionEnd::time)
+              .or(summary::lastTime);
+      if (time.isPresent()) {
+        return time;
       }
+      later = summary;
     }
     return Optional.empty();
   }
 
-  /**
-   * Returns the time of the last commit before the given LSN. Unlike a plain call of {@link #last},
-   * this method also finds a commit record that spans two segments.
-   */
-  Optional<Instant> lastCommit(TimelineHistory path, Backup backup, Lsn before)
-      throws IOException, InterruptedException {
-    List<SegmentSummary> later = new ArrayList<>();
-    return last(
-        summary -> {
-          Optional<Instant> spanning =
-              later.isEmpty()
-                  ? Optional.empty()
-                  : SegmentReader.commitBetween(summary, later.removeFirst());
-          later.add(summary);
-          return Stream.concat(spanning.stream(), summary.lastCommit().stream())
-              .max(Comparator.naturalOrder());
-        },
-        path,
-        backup,
-        before);
+  /** Prepares a search of the WAL between the end of a backup and the given position. */
+  TargetSearch search(TimelineHistory path, Backup backup, Lsn before, Instant target) {
+    return new TargetSearch(
+        number -> summary(path, number, before, target),
+        lastSegment(backup),
+        lastSegment(before),
+        target);
   }
 
-  private SegmentSummary summary(TimelineHistory path, long number, Lsn before)
+  private long lastSegment(Backup backup) {
+    return Math.max(backup.startLsn().value() / segmentSize, lastSegment(backup.stopLsn()));
+  }
+
+  private long lastSegment(Lsn before) {
+    return (before.value() - 1) / segmentSize;
+  }
+
+  private SegmentSummary summary(TimelineHistory path, long number, Lsn before, Instant target)
       throws IOException, InterruptedException {
     int timeline = path.timelineOfSegment(number, segmentSize);
-    return archive.summary(system, new WalSegment(timeline, number, segmentSize), before);
+    return archive.summary(system, new WalSegment(timeline, number, segmentSize), before, target);
   }
 }

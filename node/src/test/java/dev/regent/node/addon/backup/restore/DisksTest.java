@@ -1,4 +1,4 @@
-package dev.regent.node.addon.backup.repository;
+package dev.regent.node.addon.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

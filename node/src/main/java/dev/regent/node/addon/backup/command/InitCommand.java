@@ -1,0 +1,59 @@
+package dev.regent.node.addon.backup.command;
+
+import dev.regent.node.addon.backup.catalog.BackupException;
+import picocli.CommandLine.Command;
+import com.typesafe.config.Config;
+import dev.regent.node.cli.command.ExitStatus;
+import java.io.IOException;
+import dev.regent.node.cli.command.Json;
+import dev.regent.node.addon.backup.repository.LiveCluster;
+import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.node.addon.backup.repository.PrimaryTask;
+import dev.regent.node.addon.backup.repository.Repository;
+import java.util.function.Supplier;
+
+/** Makes the cluster accept a repository that is not the one that it has used. */
+@Command(
+    name = "init",
+    description = {
+      "Starts again with the repository that is now at regent.backup.repository.",
+      "A cluster remembers its repository. If that is missing or was replaced, the cluster keeps its"
+          + " WAL and waits for it. Run this command only if the repository is lost for good. It"
+          + " creates the stanza if there is none, and deletes nothing."
+    },
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Run this command on a member that has a database. A new cluster does not need it.",
+      "Exit status: 0 the cluster uses the repository, 1 it does not."
+    })
+final class InitCommand extends RepositoryCommand {
+  InitCommand(Supplier<Config> configuration) {
+    super(configuration);
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Repository repository = repository();
+    requireOwn(repository);
+    MemberRow primary =
+        LiveCluster.status(repository)
+            .servingPrimary()
+            .orElseThrow(
+                () -> new BackupException("no primary accepts clients: see regent status"));
+    var unused =
+        new PrimaryTask(PrimaryTask.INIT, "")
+            .runOn(primary, MemberHttp.ofOperator(repository.settings().node()), this::progress);
+    if (json) {
+      print(Json.line(new Initialized(repository.toString())));
+    }
+    say(
+        "The cluster uses the repository %s. If it needs a new backup, wait for the schedule or run regent backup."
+            .formatted(repository));
+    return ExitStatus.OK;
+  }
+
+  /** The output of {@code --json}. */
+  record Initialized(String repository) {}
+}

@@ -1,0 +1,87 @@
+package dev.regent.node.addon.backup.member;
+
+import dev.regent.node.postgres.config.ArchiveCommand;
+import dev.regent.node.postgres.wal.ArchiveStatus;
+import java.util.stream.Collectors;
+import java.util.Comparator;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import dev.regent.protocol.values.Lsn;
+import java.util.Optional;
+import java.nio.file.Path;
+import dev.regent.node.addon.backup.catalog.SegmentReader;
+import java.util.Set;
+import java.util.stream.Stream;
+import dev.regent.node.postgres.wal.WalSegment;
+
+/** What the primary's data directory shows about archiving, and about what a backup needs. */
+record LiveFiles(Path data) {
+  private static final String READY = ".ready";
+  private static final String DONE = ".done";
+
+  /** Returns the name of the oldest segment that waits to be archived. */
+  Optional<String> oldestWaiting() {
+    return segments(READY).min(Comparator.comparing(name -> name.substring(8)));
+  }
+
+  /**
+   * Returns the position up to which {@code archive_command} has reported success, which PostgreSQL
+   * calls for one segment after the other. Returns empty if no file shows that position.
+   */
+  Optional<Lsn> archivedUntil(int timeline, int segmentSize) {
+    // List the archived segments first, so that none can move between the lists unseen.
+    Optional<Lsn> afterLast =
+        archived(timeline, segmentSize)
+            .map(it -> new Lsn(it.start().value() + segmentSize))
+            .max(Comparator.comparing(Lsn::value));
+    return oldestWaiting().map(it -> WalSegment.named(it, segmentSize).start()).or(() -> afterLast);
+  }
+
+  /**
+   * Has PostgreSQL archive its WAL again from this position on, if it still has all of that WAL.
+   * Returns whether it does.
+   */
+  boolean archiveAgain(int timeline, Lsn from, int segmentSize) throws IOException {
+    long first = from.value() / segmentSize;
+    List<WalSegment> segments =
+        archived(timeline, segmentSize).filter(it -> it.number() >= first).toList();
+    if (segments.isEmpty() || segments.getFirst().number() != first) {
+      return false;
+    }
+    for (WalSegment segment : segments) {
+      new ArchiveStatus(data).archiveAgain(SegmentReader.name(segment));
+    }
+    return true;
+  }
+
+  /** Older timelines are ignored, because a standby marks the WAL that it receives as archived. */
+  private Stream<WalSegment> archived(int timeline, int segmentSize) {
+    return segments(DONE)
+        .map(name -> WalSegment.named(name, segmentSize))
+        .filter(it -> it.timeline() == timeline);
+  }
+
+  private Stream<String> segments(String suffix) {
+    return names("pg_wal/archive_status")
+        .filter(name -> name.matches("[0-9A-F]{24}\\" + suffix))
+        .map(name -> name.substring(0, 24))
+        .sorted();
+  }
+
+  /** Returns a number that changes whenever pgBackRest discards WAL; 0 if it has never done so. */
+  long lastDiscard() {
+    return data.resolve(ArchiveCommand.DISCARDED).toFile().lastModified();
+  }
+
+  /** Returns the OIDs of the tablespaces outside the data directory. */
+  Set<String> tablespaces() {
+    return names("pg_tblspc")
+        .filter(name -> Files.isSymbolicLink(data.resolve("pg_tblspc").resolve(name)))
+        .collect(Collectors.toSet());
+  }
+
+  private Stream<String> names(String folder) {
+    return Stream.ofNullable(data.resolve(folder).toFile().list()).flatMap(Stream::of);
+  }
+}

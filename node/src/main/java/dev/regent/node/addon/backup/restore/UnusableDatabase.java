@@ -1,0 +1,76 @@
+package dev.regent.node.addon.backup.restore;
+
+import java.util.ArrayList;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.HexFormat;
+import dev.regent.node.postgres.config.HostAuthentication;
+import java.io.IOException;
+import java.util.List;
+import dev.regent.node.addon.backup.repository.ChildProcess.Output;
+import dev.regent.protocol.text.PlainText;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A database in a restored copy that should accept connections, but does not.
+ *
+ * @param reason the cause, and what to do
+ */
+public record UnusableDatabase(String name, String reason) {
+  /**
+   * Selects each name in hexadecimal, because a name can have any encoding, and whether {@code DROP
+   * DATABASE} has marked the database as invalid.
+   */
+  private static final String DATABASES =
+      "select encode(replace(datname, chr(92), repeat(chr(92), 2))::bytea, 'hex'), datconnlimit = -2"
+          + " from pg_catalog.pg_database where datallowconn or datconnlimit = -2 order by datname";
+
+  private static final String DROPPED =
+      "DROP DATABASE had already begun at that time, and PostgreSQL cannot undo its first steps:"
+          + " choose a time before that statement began";
+
+  /** Connects to every database of a running copy. */
+  static List<UnusableDatabase> find(SideClient client) throws IOException, InterruptedException {
+    List<UnusableDatabase> unusable = new ArrayList<>();
+    for (String row : databases(client)) {
+      String hex = row.substring(0, row.indexOf('|'));
+      String name = new String(HexFormat.of().parseHex(hex), StandardCharsets.UTF_8);
+      if (row.endsWith("|t")) {
+        unusable.add(new UnusableDatabase(name, DROPPED));
+        continue;
+      }
+      try {
+        var unused = query(client, "postgresql:///" + hex.replaceAll("..", "%$0"), "select 1");
+      } catch (BackupException e) {
+        unusable.add(new UnusableDatabase(name, String.valueOf(e.getMessage())));
+      }
+    }
+    return unusable;
+  }
+
+  /** An administrator may have dropped or closed any of the standard databases. */
+  private static List<String> databases(SideClient client)
+      throws IOException, InterruptedException {
+    for (String database : List.of(HostAuthentication.MEMBERS_DATABASE, "postgres")) {
+      try {
+        return query(client, database, DATABASES);
+      } catch (BackupException e) {
+        // The error of the last attempt is reported.
+      }
+    }
+    return query(client, "template1", DATABASES);
+  }
+
+  private static List<String> query(SideClient client, String database, String query)
+      throws IOException, InterruptedException {
+    List<String> rows = new CopyOnWriteArrayList<>();
+    client.run("psql", List.of("-XAtc", query, database), Output.lines(rows::add));
+    return rows;
+  }
+
+  /** Returns a message without a final period. */
+  public String describe() {
+    return "the restored database %s does not accept connections: %s"
+        .formatted(PlainText.of(name), reason);
+  }
+}

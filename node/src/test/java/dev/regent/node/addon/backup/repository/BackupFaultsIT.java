@@ -1,0 +1,129 @@
+package dev.regent.node.addon.backup.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import dev.regent.testing.Area;
+import dev.regent.node.addon.backup.BackedUp;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.Catalog;
+import java.time.Duration;
+import dev.regent.protocol.values.Epoch;
+import java.nio.file.Files;
+import java.util.concurrent.FutureTask;
+import java.util.List;
+import java.time.LocalTime;
+import java.util.Map;
+import dev.regent.testing.NeedsPostgres;
+import java.util.Optional;
+import java.nio.file.Path;
+import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.process.Processes;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import dev.regent.node.addon.backup.restore.Verifier;
+
+
+/** Takes backups under unfavorable conditions. */
+@NeedsPostgres
+@Area("backup-faults")
+class BackupFaultsIT {
+  @TempDir Path folder;
+
+  @Test
+  void settingsForApplicationsAffectNeitherABackupNorARestore() throws Exception {
+    String settings =
+        """
+        postgres.settings {
+          idle_session_timeout = 50ms, statement_timeout = 1ms, lock_timeout = 1ms
+          default_transaction_read_only = on, default_transaction_isolation = serializable
+        }""";
+    try (BackedUp one = new BackedUp("one", folder, BackedUp.repositoryAnd(folder, settings)).asFirstPrimary()) {
+      one.commit("create table sale as select 7 as id");
+      one.commit("alter database app set session_preload_libraries = missing");
+      Backup backup = one.backUp();
+
+      assertThat(one.numbers(backup.stop(), "app")).containsExactly("7");
+      assertThat(new Verifier(RepositoryWriter.onPrimary(one.repository), line -> {}).verify(() -> {}).verification().failure())
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void aBackupThatHangsIsCanceledAndReleasesItsLock() throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+      BackupSettings usual = one.repository.settings();
+      BackupSettings.Schedule everySecond =
+          new BackupSettings.Schedule(LocalTime.MIDNIGHT, Optional.of(Duration.ofSeconds(1)), Duration.ofDays(7), Optional.empty());
+      Repository impatient =
+          Repository.of(
+              new BackupSettings(
+                  usual.node(), usual.repository(), false, usual.stanza(), 14, everySecond, usual.program(), 0, Map.of()));
+      long checkpointer =
+          Long.parseLong(one.member.superuserText("select pid from pg_stat_activity where backend_type = 'checkpointer'"));
+      Processes.signal("STOP", checkpointer);
+      try {
+        assertThatThrownBy(() -> LiveCluster.onPrimary(impatient).backUp("full", line -> {}))
+            .hasMessageContainingAll("started on one at 2", "copied no file for 5.0 s");
+      } finally {
+        Processes.signal("CONT", checkpointer);
+      }
+
+      assertThat(one.backUp().isFull()).isTrue();
+    }
+  }
+
+  @Test
+  void aLabelFromAnotherTimeZoneDoesNotBlockTheNextBackup() throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+      one.repository.pgBackRest().with("TZ", "UTC-9").copy(List.of("backup"), percent -> {}, () -> {});
+
+      assertThat(one.backUp()).isEqualTo(one.repository.stanza().backups().get(1));
+    }
+  }
+
+  @Test
+  void parallelArchivingNeverReplacesAHistoryFileByAnEmptyOne() throws Exception {
+    String lines = BackedUp.repositoryAnd(folder, "backup.options { archive-async = y, process-max = 4 }");
+    try (BackedUp one = new BackedUp("one", folder, lines).asFirstPrimary()) {
+      one.archiveNow();
+      Path archive;
+      try (Stream<Path> files = Files.list(folder.resolve("repository/archive/regent"))) {
+        archive = files.filter(Files::isDirectory).findFirst().orElseThrow();
+      }
+      Path real = Files.writeString(archive.resolve("00000005.history"), "2\t0/1000000\tx\n");
+      one.member.ask("stop", one.member.postgres.stop());
+      one.member.ask("start", one.member.postgres.start());
+      one.member.ask("promote", one.member.postgres.promote(new Epoch(6)));
+      one.archiveNow();
+
+      assertThat(archive.resolve("00000004.history")).isEmptyFile();
+      assertThat(real).isNotEmptyFile();
+    }
+  }
+
+  @Test
+  void aCatalogWaitsForASegmentWhoseUploadFinishesAfterLaterOnes() throws Exception {
+    String lines = BackedUp.repositoryAnd(folder, "backup.options.archive-async = y");
+    try (BackedUp one = new BackedUp("one", folder, lines).asFirstPrimary()) {
+      one.backUp();
+      one.commit("create table sale (id int)");
+      String slow = one.member.superuserText("select pg_walfile_name(pg_current_wal_insert_lsn())");
+      one.archiveNow();
+      one.archiveNow();
+      Path file;
+      try (Stream<Path> files = Files.walk(folder.resolve("repository"))) {
+        file = files.filter(it -> it.toString().contains(slow + "-")).findFirst().orElseThrow();
+      }
+      Path uploading = Files.move(file, folder.resolve("uploading"));
+      FutureTask<Catalog> catalog = new FutureTask<>(one.repository::catalog);
+      Thread reader = Thread.ofPlatform().start(catalog);
+      Polling.Condition isPausing =
+          () -> Stream.of(reader.getStackTrace()).anyMatch(it -> it.getMethodName().equals("sleep"));
+
+      assertThat(Polling.until(Duration.ofMinutes(2), Duration.ofMillis(10), isPausing)).isTrue();
+      Files.move(uploading, file);
+      assertThat(catalog.get().reachesEnd()).isTrue();
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package dev.regent.node.addon.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import dev.regent.testing.Area;
+import java.util.ArrayList;
+import dev.regent.node.addon.backup.BackedUp;
+import dev.regent.node.addon.backup.catalog.Backup;
+import java.util.function.Consumer;
+import java.util.concurrent.CountDownLatch;
+import dev.regent.node.addon.backup.restore.Restore.Destination;
+import java.io.File;
+import java.nio.file.Files;
+import java.util.concurrent.FutureTask;
+import java.time.Instant;
+import java.util.List;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.testing.NeedsPostgres;
+import java.util.Optional;
+import java.nio.file.Path;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
+
+/** Restores to the moment before or after commands whose effects are not tied to their commit. */
+@NeedsPostgres
+@Area("backup-faults")
+class ExactRestoreIT {
+  @TempDir Path folder;
+
+  @Test
+  void aRestoreHasNoEffectOfALaterDropDatabaseOrCreateTablespace() throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+      one.commit("create database shop");
+      one.commit("shop", "create table sale as select generate_series(1, 3) id");
+      Backup backup = one.backUp();
+      Instant beforeDrop = one.commit("shop", "insert into sale values (4)");
+      Instant afterDrop = one.commit("drop database shop");
+      one.commit("create tablespace fast location '%s'".formatted(Files.createDirectory(folder.resolve("fast"))));
+      one.archiveNow();
+
+      assertThat(one.numbers(backup.stop(), "shop")).containsExactly("1", "2", "3");
+      assertThat(one.numbers(beforeDrop, "shop")).containsExactly("1", "2", "3", "4");
+      assertThatThrownBy(() -> one.numbers(afterDrop, "shop")).hasMessageContaining("\"shop\" does not exist");
+    }
+  }
+
+  @Test
+  void aDatabaseThatWasJustMovedLeavesNoDirectoryBehind() throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+      one.commit("create tablespace fast location '%s'".formatted(Files.createDirectory(folder.resolve("fast"))));
+      one.commit("create database shop oid 70000");
+      one.backUp();
+      Instant moved = one.commit("alter database shop set tablespace fast");
+      one.archiveNow();
+
+      Restored restored =
+          new Restore(one.repository, line -> {})
+              .run(one.repository.catalog().plan(moved), Destination.in(folder.resolve("copy")));
+      assertThat(restored.unusableDatabases()).isEmpty();
+      assertThat(restored.directory().resolve("base/70000")).doesNotExist();
+    }
+  }
+
+  @Test
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void theLocksOfAPreparedTransactionBlockNeitherADumpNorATest() throws Exception {
+    String lines = BackedUp.repositoryAnd(folder, "postgres.settings.max_prepared_transactions = 5");
+    try (BackedUp one = new BackedUp("one", folder, lines).asFirstPrimary()) {
+      one.commit("create table sale as select 7 as id");
+      one.backUp();
+      Instant prepared = one.commit("begin; truncate sale; prepare transaction 'p'");
+      one.archiveNow();
+
+      assertThat(one.repository.catalog().plan(prepared).lastRecord()).isPresent();
+      assertThat(one.numbers(prepared, "app")).containsExactly("7");
+      assertThat(verifier(one, line -> {}).verify(() -> {}).verification().failure()).isEmpty();
+    }
+  }
+
+  @Test
+  void anOperatorsRestoreCancelsATestAndNeitherCountsAsAFailedTest() throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+      one.backUp();
+      Instant time = one.commit("create table sale as select 7 as id");
+      one.archiveNow();
+      CountDownLatch isRestoring = new CountDownLatch(1);
+      CountDownLatch isCanceling = new CountDownLatch(1);
+      FutureTask<Verifier.Result> test =
+          new FutureTask<>(
+              () ->
+                  verifier(
+                          one,
+                          line -> {
+                            isRestoring.countDown();
+                            await(isCanceling);
+                          })
+                      .verify(() -> {}));
+      Thread.startVirtualThread(test);
+      await(isRestoring);
+      List<Throwable> ofSecondTest = new ArrayList<>();
+
+      new Restore(
+              one.repository,
+              line -> {
+                isCanceling.countDown();
+                if (line.startsWith("Restoring backup")) {
+                  ofSecondTest.add(catchThrowable(() -> verifier(one, it -> {}).verify(() -> {})));
+                }
+              })
+          .run(one.repository.catalog().plan(time), Destination.in(folder.resolve("copy")));
+
+      assertThatThrownBy(test::get).hasCauseInstanceOf(TestPostponedException.class);
+      assertThat(ofSecondTest).singleElement().isInstanceOf(TestPostponedException.class);
+      assertThat(one.repository.stanza().lastVerification()).isEmpty();
+    }
+  }
+
+  @Test
+  void aTestThatLosesTheRepositoryIsNotStoredAsFailed() throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+      one.backUp();
+      File repository = folder.resolve("repository").toFile();
+      File hidden = folder.resolve("unmounted").toFile();
+      Verifier verifier =
+          verifier(one, line -> assertThat(hidden.exists() || repository.renameTo(hidden)).isTrue());
+
+      assertThatThrownBy(() -> verifier.verify(() -> {})).hasMessageStartingWith("pgbackrest restore failed");
+      assertThat(hidden.renameTo(repository)).isTrue();
+      assertThat(one.repository.stanza().lastVerification()).isEmpty();
+    }
+  }
+
+  @Test
+  void aRestoreReservesSpaceForOneCheckpointCycleOfThePrimary() throws Exception {
+    String lines = BackedUp.repositoryAnd(folder, "postgres.settings.max_wal_size = 20GB");
+    try (BackedUp one = new BackedUp("one", folder, lines).asFirstPrimary()) {
+      one.backUp();
+      RestorePlan small = one.repository.catalog().planLatest();
+      RestorePlan large =
+          new RestorePlan(
+              small.backup(), small.time(), small.timeline(), small.history(),
+              Optional.of(new Lsn(100L << 30)), Optional.empty(), small.segmentSize());
+      Restore restore = new Restore(one.repository, line -> {});
+
+      assertThat(restore.walSpace(small)).isLessThan(100L << 20);
+      assertThat(restore.walSpace(large)).isEqualTo(21L << 30);
+    }
+  }
+
+  private static Verifier verifier(BackedUp on, Consumer<String> progress) {
+    return new Verifier(RepositoryWriter.onPrimary(on.repository), progress);
+  }
+
+  private static void await(CountDownLatch latch) {
+    assertThatCode(() -> assertThat(latch.await(5, TimeUnit.MINUTES)).isTrue()).doesNotThrowAnyException();
+  }
+}
