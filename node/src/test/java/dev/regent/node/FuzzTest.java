@@ -1,7 +1,7 @@
 package dev.regent.node;
 
-import dev.regent.node.addon.backup.command.TimeParsers;
 import dev.regent.node.addon.backup.catalog.RepositoryParsers;
+import dev.regent.node.addon.backup.command.TimeParsers;
 import dev.regent.node.addon.cache.CacheParsers;
 import dev.regent.node.addon.fleet.clusters.FleetParsers;
 import dev.regent.node.addon.fleet.journal.JournalParsers;

@@ -6,15 +6,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.testing.Area;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.List;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import java.io.UncheckedIOException;
 
-/** Follows the manual through an outage and the loss of a repository, and a staging cluster's refresh. */
+/**
+ * Follows the manual through an outage and the loss of a repository, and a staging cluster's
+ * refresh.
+ */
 @OnPlayground(started = false, fresh = true)
 @Area("backup-faults")
 final class RepositoryCommandsIT {
@@ -23,11 +26,12 @@ final class RepositoryCommandsIT {
   @Test
   void aStandbyTakesTheBackupAfterDiscardedWalAndALostRepositoryNeedsACommand(TestCluster trial)
       throws Exception {
-    trial.configure("regent.backup.options.archive-push-queue-max = 64MiB");
+    trial.configure("regent.backup.options.archive-push-queue-max = 12MiB");
     ArchivedCluster archived = ArchivedCluster.start(trial);
     Member standby = trial.standby();
     Member primary = trial.primary();
-    assertThat(archived.run(standby, "config", "set", "backup.full-interval", "7").err()).contains("milliseconds");
+    assertThat(archived.run(standby, "config", "set", "backup.full-interval", "7").err())
+        .contains("milliseconds");
     Path repository = archived.cluster.folder().resolve("repository");
     Path hidden = repository.resolveSibling("unmounted");
 
@@ -63,7 +67,8 @@ final class RepositoryCommandsIT {
     ArchivedCluster production = ArchivedCluster.start(trial);
     Member primary = trial.primary();
     production.sql("create table sale as select 1 as id");
-    assertThat(production.succeed(primary, "restore", "--latest", "--database=app").out()).contains("\n1\n");
+    assertThat(production.succeed(primary, "restore", "--latest", "--database=app").out())
+        .contains("\n1\n");
     Path repository = production.cluster.folder().resolve("repository");
 
     try (TestCluster staging = TestCluster.open(getClass().getAnnotation(OnPlayground.class))) {
@@ -72,7 +77,8 @@ final class RepositoryCommandsIT {
           regent.timing.lease = 6s
           regent.backup { repository = "%s", stanza = "%s", read-only = true }"""
               .formatted(repository, stanzas(repository).getFirst()));
-      Operator operator = new Operator(staging.cluster(), staging.cluster().dataMembers().getFirst().name());
+      Operator operator =
+          new Operator(staging.cluster(), staging.cluster().dataMembers().getFirst().name());
       succeed(operator, "restore", "--latest", "--yes");
       staging.cluster().start();
       assertThat(rows(staging)).isEqualTo("1");
@@ -81,7 +87,8 @@ final class RepositoryCommandsIT {
       production.succeed(primary, "backup", "--type=diff");
       JsonNode list = production.succeed(primary, "backup", "list", "--json").json();
       String systems = Files.readString(info(repository));
-      assertThat(succeed(operator, "restore", "--latest", "--yes").err()).doesNotContain("takes over");
+      assertThat(succeed(operator, "restore", "--latest", "--yes").err())
+          .doesNotContain("takes over");
       succeed(operator, "restore", "--finish");
       assertThat(rows(staging)).isEqualTo("1,2");
 
@@ -89,7 +96,8 @@ final class RepositoryCommandsIT {
       assertThat(succeed(operator, "status").out()).doesNotContain("BACKUP_", "ARCHIV");
       assertThat(info(repository)).hasContent(systems);
       String first = list.at("/backups/0/stop").asText();
-      assertThat(succeed(operator, "restore", "--time=" + first, "--database=app").out()).doesNotContain("sale");
+      assertThat(succeed(operator, "restore", "--time=" + first, "--database=app").out())
+          .doesNotContain("sale");
     }
   }
 
@@ -98,7 +106,10 @@ final class RepositoryCommandsIT {
   }
 
   private static Path info(Path repository) {
-    return repository.resolve("backup").resolve(stanzas(repository).getFirst()).resolve("backup.info");
+    return repository
+        .resolve("backup")
+        .resolve(stanzas(repository).getFirst())
+        .resolve("backup.info");
   }
 
   private static String rows(TestCluster trial) throws Exception {

@@ -2,11 +2,11 @@ package dev.regent.node.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigList;
-import java.util.function.Function;
-import java.util.ArrayList;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Reads an add-on's block of the configuration. The block must be declared in reference.conf, so
@@ -28,8 +28,8 @@ public final class AddOnSettings {
   }
 
   /**
-   * Validates the block like {@link #read}, and returns the configuration with the block's warnings.
-   * {@link SettingsReader#warnings} includes them, although it does not know the add-ons.
+   * Validates the block like {@link #read}, and returns the configuration with the block's
+   * warnings. {@link SettingsReader#warnings} includes them, although it does not know the add-ons.
    */
   public static Config check(Config config, String name, Function<Section, ?> reader) {
     Problems problems = new Problems();

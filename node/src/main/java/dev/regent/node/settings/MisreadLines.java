@@ -44,7 +44,10 @@ final class MisreadLines {
   private final Map<String, Optional<ConfigurationText>> files = new HashMap<>();
 
   private MisreadLines(Config config) {
-    config.withoutPath(AddOnSettings.WARNINGS).entrySet().forEach(entry -> values.put(entry.getKey(), entry.getValue()));
+    config
+        .withoutPath(AddOnSettings.WARNINGS)
+        .entrySet()
+        .forEach(entry -> values.put(entry.getKey(), entry.getValue()));
   }
 
   /** Returns one warning for each such line, with its location and a correction. */

@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.api;
 
 import dev.regent.protocol.messages.MemberStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.time.Duration;
 
 /**
  * The state of the replication slots, the archiver and vacuum. Both the slots and the archiver
@@ -85,7 +85,17 @@ public record WalUsage(
         long waiting,
         long backupSeconds,
         boolean gapless) {
-      this(lastSeconds, archived, failed, failing, waiting, backupSeconds, gapless, false, Optional.empty(), false);
+      this(
+          lastSeconds,
+          archived,
+          failed,
+          failing,
+          waiting,
+          backupSeconds,
+          gapless,
+          false,
+          Optional.empty(),
+          false);
     }
 
     /** When the last backup ended. */

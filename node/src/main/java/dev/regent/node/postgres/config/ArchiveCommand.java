@@ -145,7 +145,11 @@ public final class ArchiveCommand {
         Optional.of(archive(own))
             .filter(command -> !command.isEmpty() && !COMMENT.matcher(command).find())
             .map(ArchiveCommand::capturing);
-    return Stream.of(idempotent(own, ArchiveCommand::notingDiscards), idempotent(own, ArchiveCommand::capturing), of(own), capturingOnly)
+    return Stream.of(
+            idempotent(own, ArchiveCommand::notingDiscards),
+            idempotent(own, ArchiveCommand::capturing),
+            of(own),
+            capturingOnly)
         .flatMap(Optional::stream)
         .filter(command -> fits(command, majorVersion))
         .findFirst();
@@ -180,7 +184,9 @@ public final class ArchiveCommand {
         .formatted(command, afterwards, WalUsage.ARCHIVE_ERROR);
   }
 
-  /** Like {@link #capturing(String)}, but also looks for pgBackRest's warning about discarded WAL. */
+  /**
+   * Like {@link #capturing(String)}, but also looks for pgBackRest's warning about discarded WAL.
+   */
   private static String notingDiscards(String command) {
     return capturing(
         command,

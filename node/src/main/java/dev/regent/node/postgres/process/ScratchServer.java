@@ -40,6 +40,11 @@ public final class ScratchServer implements AutoCloseable {
             "--no-sync"));
   }
 
+  /** Returns the data directory. */
+  public Path directory() {
+    return folder;
+  }
+
   /** Runs one statement. A failure carries PostgreSQL's error message. */
   public void run(String statement) throws IOException, InterruptedException {
     server.run(folder, DATABASE, List.of(statement));

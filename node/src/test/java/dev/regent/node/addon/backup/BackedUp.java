@@ -12,21 +12,21 @@ import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
+import dev.regent.node.addon.backup.restore.Dump;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.config.ArchiveCommand;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.SettingsReader;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
-import java.io.ByteArrayOutputStream;
-import dev.regent.node.addon.backup.restore.Dump;
-import dev.regent.node.addon.backup.repository.RepositoryWriter;
-import java.nio.charset.StandardCharsets;
 
 /** A member with a real PostgreSQL that archives to a repository, but without a node. */
 public final class BackedUp implements AutoCloseable {
@@ -51,7 +51,10 @@ public final class BackedUp implements AutoCloseable {
     Config draft = configuration(name, folder, 5432, lines);
     Map<String, String> own =
         SettingsReader.read(BackupSection.withArchiving(draft)).postgres().own();
-    member = major == 0 ? TestMember.member(name, folder, own) : TestMember.ofVersion(major, name, folder, own);
+    member =
+        major == 0
+            ? TestMember.member(name, folder, own)
+            : TestMember.ofVersion(major, name, folder, own);
     String binaries = "\npostgres.binaries = \"%s\"".formatted(member.settings.binaries());
     repository =
         Repository.ofNode(
@@ -130,6 +133,24 @@ public final class BackedUp implements AutoCloseable {
       session.run(sql);
     }
     return Instant.now().truncatedTo(ChronoUnit.MICROS);
+  }
+
+  /** Returns the ID of one of PostgreSQL's background processes. */
+  public long processOf(String type) throws Exception {
+    return Long.parseLong(
+        member.superuserText(
+            "select pid from pg_stat_activity where backend_type = '%s'".formatted(type)));
+  }
+
+  /** Waits until a session waits for the checkpointer, which the test has suspended. */
+  public void awaitCheckpointRequest() throws Exception {
+    String waiting = "select count(*) from pg_stat_activity where wait_event = 'CheckpointStart'";
+    assertThat(
+            Polling.until(
+                Duration.ofMinutes(2),
+                Duration.ofMillis(20),
+                () -> member.superuserText(waiting).equals("1")))
+        .isTrue();
   }
 
   /** Restores a database as of this time, and returns the lines of its dump. */

@@ -56,5 +56,4 @@ public record Backup(
         && cluster.history().stream()
             .anyMatch(later -> later.abandons(new Position(timeline, stopLsn)));
   }
-
-  }
+}

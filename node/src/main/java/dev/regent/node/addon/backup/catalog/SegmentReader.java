@@ -145,7 +145,8 @@ public final class SegmentReader {
       return Optional.empty();
     }
     return switch (record.get(16) & 0x70) {
-      case COMMIT, COMMIT_PREPARED -> Optional.of(new TransactionEnd(position, time(record, 0), true));
+      case COMMIT, COMMIT_PREPARED ->
+          Optional.of(new TransactionEnd(position, time(record, 0), true));
       case ABORT_PREPARED -> Optional.of(new TransactionEnd(position, time(record, 0), false));
       case PREPARE -> Optional.of(new TransactionEnd(position, time(record, PREPARED_AT), false));
       default -> Optional.empty();

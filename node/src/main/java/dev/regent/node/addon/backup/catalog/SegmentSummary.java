@@ -1,7 +1,7 @@
 package dev.regent.node.addon.backup.catalog;
 
-import java.time.Instant;
 import dev.regent.protocol.values.Lsn;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 

@@ -5,15 +5,12 @@ import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** The timelines in one database system's archive: when each began, and how far its WAL reaches. */
 final class SystemWal {

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.backup.catalog;
 
-import java.util.function.Function;
+import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.time.Instant;
-import dev.regent.protocol.values.Lsn;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Finds the last transaction that ended at or before a target time, by a binary search over the WAL

@@ -90,7 +90,8 @@ public final class BackupCommand extends RepositoryCommand {
     try {
       writer(repository).expire(this::progress);
     } catch (BackupException e) {
-      return notDone("the backup is complete, but older backups cannot be deleted: " + e.getMessage());
+      return notDone(
+          "the backup is complete, but older backups cannot be deleted: " + e.getMessage());
     }
     return ExitStatus.OK;
   }

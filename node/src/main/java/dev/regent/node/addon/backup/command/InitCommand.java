@@ -1,17 +1,17 @@
 package dev.regent.node.addon.backup.command;
 
-import dev.regent.node.addon.backup.catalog.BackupException;
-import picocli.CommandLine.Command;
 import com.typesafe.config.Config;
-import dev.regent.node.cli.command.ExitStatus;
-import java.io.IOException;
-import dev.regent.node.cli.command.Json;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.LiveCluster;
-import dev.regent.node.cli.command.MemberHttp;
-import dev.regent.protocol.status.MemberRow;
 import dev.regent.node.addon.backup.repository.PrimaryTask;
 import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Json;
+import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.protocol.status.MemberRow;
+import java.io.IOException;
 import java.util.function.Supplier;
+import picocli.CommandLine.Command;
 
 /** Makes the cluster accept a repository that is not the one that it has used. */
 @Command(

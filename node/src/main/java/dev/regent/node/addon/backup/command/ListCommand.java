@@ -88,7 +88,8 @@ final class ListCommand extends RepositoryCommand {
         backup.system().major(),
         Formats.bytes(backup.bytes()),
         Formats.bytes(backup.storedBytes()),
-        verified + (backup.hasPageErrors() ? ", has pages with wrong checksums" : "")
+        verified
+            + (backup.hasPageErrors() ? ", has pages with wrong checksums" : "")
             + (catalog.canRestore(backup.stop()) ? "" : ", lacks the WAL up to its end"));
   }
 

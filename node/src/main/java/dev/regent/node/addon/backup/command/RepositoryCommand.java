@@ -2,23 +2,22 @@ package dev.regent.node.addon.backup.command;
 
 import com.typesafe.config.Config;
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.addon.backup.repository.BackupSection;
-import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.Formats;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
+import dev.regent.node.addon.backup.repository.BackupSection;
+import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.catalog.RestorePlan;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.disk.Ownership;
 import dev.regent.protocol.values.Member;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
-import java.util.List;
-import java.util.function.Supplier;
 import java.util.Optional;
-import dev.regent.node.addon.backup.repository.RepositoryWriter;
+import java.util.function.Supplier;
 
 /** A command that uses the backup repository from a data member. */
 abstract class RepositoryCommand extends ResultCommand {

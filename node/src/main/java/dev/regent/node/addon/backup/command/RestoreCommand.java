@@ -1,8 +1,9 @@
 package dev.regent.node.addon.backup.command;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.catalog.Formats;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
+import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.restore.Dump;
 import dev.regent.node.addon.backup.restore.KeptCopies;
@@ -14,7 +15,10 @@ import java.io.FileOutputStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +26,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
-import java.util.HashSet;
-import java.util.Optional;
-import dev.regent.node.addon.backup.catalog.RestorePlan;
-import java.util.Set;
 
 /** Restores data as of an earlier time. */
 @Command(
@@ -119,7 +119,8 @@ public final class RestoreCommand extends RepositoryCommand {
         Stream.of(database != null, keep, remove, undo, finish, cancel)
             .filter(given -> given)
             .count();
-    require(modes <= 1, "use only one of --database, --keep, --remove, --undo, --finish and --cancel");
+    require(
+        modes <= 1, "use only one of --database, --keep, --remove, --undo, --finish and --cancel");
     require(time == null || !latest, "use only one of --time and --latest");
     require(
         ignoredDatabases.isEmpty() || modes == 0,

@@ -7,6 +7,7 @@ import dev.regent.node.addon.backup.rollback.ClusterRestore;
 import dev.regent.node.addon.backup.rollback.Dialog;
 import dev.regent.node.addon.backup.rollback.NewClusterRestore;
 import dev.regent.node.addon.backup.rollback.RestoreEnding;
+import dev.regent.node.addon.backup.rollback.RestoreRequest;
 import dev.regent.node.addon.backup.rollback.StagedRestore;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.Confirmation;
@@ -15,10 +16,9 @@ import dev.regent.node.cli.command.Json;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
-import dev.regent.node.addon.backup.rollback.RestoreRequest;
-import java.util.Set;
 
 /** Runs the forms of {@code regent restore} that change the cluster, and prints their results. */
 final class WholeCluster implements Dialog {
@@ -53,7 +53,8 @@ final class WholeCluster implements Dialog {
    * and parses the time only afterwards. Otherwise a mistyped time would leave the node free to
    * create an empty cluster.
    */
-  int restore(Supplier<Optional<Instant>> parsedTime, Set<String> ignoredDatabases) throws IOException, InterruptedException {
+  int restore(Supplier<Optional<Instant>> parsedTime, Set<String> ignoredDatabases)
+      throws IOException, InterruptedException {
     BackupSettings settings = command.backupSettings();
     NewClusterRestore newCluster = new NewClusterRestore(settings, this);
     if (newCluster.applies()) {
@@ -61,7 +62,10 @@ final class WholeCluster implements Dialog {
       Optional<Instant> time = parsedTime.get();
       Repository repository = Repository.of(settings);
       StagedRestore staged =
-          newCluster.run(repository, new RestoreRequest(time, () -> command.plan(repository.catalog(), time), ignoredDatabases));
+          newCluster.run(
+              repository,
+              new RestoreRequest(
+                  time, () -> command.plan(repository.catalog(), time), ignoredDatabases));
       return done(
           new Staged(staged, false),
           "Start all members. They create the cluster with the data as of %s."
@@ -70,7 +74,8 @@ final class WholeCluster implements Dialog {
     Optional<Instant> time = parsedTime.get();
     Repository repository = Repository.of(settings);
     ClusterRestore.Result result =
-        new ClusterRestore(repository, this).run(new RestoreRequest(time, () -> command.plan(repository, time), ignoredDatabases));
+        new ClusterRestore(repository, this)
+            .run(new RestoreRequest(time, () -> command.plan(repository, time), ignoredDatabases));
     int status =
         done(
             new Switched(

@@ -6,16 +6,19 @@ import dev.regent.node.addon.api.Job;
 import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.addon.api.ServerExtension;
-import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.member.Problems.Activity;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
-import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
 import dev.regent.node.addon.backup.repository.LiveCluster;
+import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.PgBackRestOptions;
 import dev.regent.node.addon.backup.repository.PrimaryTask;
 import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
+import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.addon.backup.rollback.UndoCheck;
 import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.postgres.api.WalUsage;
@@ -41,9 +44,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.http.javadsl.server.Route;
-import dev.regent.node.addon.backup.catalog.Backup;
-import dev.regent.node.addon.backup.repository.PgBackRest;
-import dev.regent.node.addon.backup.repository.RepositoryWriter;
 
 /** Connects the backup work to a running member. */
 public final class BackupExtension implements MemberExtension {
@@ -74,7 +74,7 @@ public final class BackupExtension implements MemberExtension {
   private BackupExtension(MemberContext member) {
     this.member = member;
     this.watch =
- new RepositoryWatch(problems, member.settings().postgres().dataDirectory(), member::server);
+        new RepositoryWatch(problems, member.settings().postgres().dataDirectory(), member::server);
     this.work = new ScheduledWork(member, watch, problems);
     this.report = new BackupReport(watch, problems);
     this.written = member.inForce().now();
@@ -190,7 +190,7 @@ public final class BackupExtension implements MemberExtension {
     try {
       repository =
           settings.takesBackups() && member.server().isPresent()
- ? Optional.of(Repository.ofNode(settings))
+              ? Optional.of(Repository.ofNode(settings))
               : Optional.empty();
     } catch (IOException e) {
       repository = Optional.empty();
@@ -224,8 +224,7 @@ public final class BackupExtension implements MemberExtension {
         new InstalledVersions(postgres.binaries(), postgres.dataDirectory());
     return List.of(
         BackupRoutes.of(
-            () -> DatabaseHost.of(postgres, server.port()),
-            () -> Capacity.of(settings, installed)),
+            () -> DatabaseHost.of(postgres, server.port()), () -> Capacity.of(settings, installed)),
         new PrimaryTaskRoutes(this::runForStandby).routes());
   }
 
@@ -267,8 +266,8 @@ public final class BackupExtension implements MemberExtension {
       public WalUsage.Archive describe(WalUsage.Archive archive) {
         BackupSettings now = settings;
         return now.takesBackups()
- ? report.describe(archive, member.state().observe().status(), now)
- : archive;
+            ? report.describe(archive, member.state().observe().status(), now)
+            : archive;
       }
     };
   }

@@ -1,22 +1,22 @@
 package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.backup.catalog.Backup;
-import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.catalog.Catalog;
-import dev.regent.protocol.status.ClusterStatus;
-import java.util.Collections;
-import java.time.Duration;
-import dev.regent.protocol.status.Finding;
 import dev.regent.node.addon.backup.catalog.Formats;
+import dev.regent.node.addon.backup.catalog.Stanza;
+import dev.regent.node.addon.backup.member.RepositoryWatch.View;
+import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import dev.regent.protocol.messages.MemberStatus;
 import java.util.Optional;
-import dev.regent.protocol.status.ProblemCode;
-import dev.regent.node.addon.backup.catalog.Stanza;
 import java.util.stream.Stream;
-import dev.regent.node.addon.backup.member.RepositoryWatch.View;
 
 /**
  * Finds the problems with the stored backups. Only the primary can judge them, so the status, the

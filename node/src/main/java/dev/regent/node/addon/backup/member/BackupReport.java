@@ -1,16 +1,15 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.addon.backup.member.RepositoryWatch.View;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Formats;
+import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.postgres.api.WalUsage.Archive;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.BackupStatus;
 import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.ClusterState;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -22,7 +21,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import dev.regent.node.addon.backup.repository.BackupSettings;
 
 /**
  * Adds the repository's state, as {@link RepositoryWatch} last read it, to the member's status and

@@ -7,8 +7,8 @@ import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
+import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.http.JsonResponse;
 import dev.regent.protocol.text.PlainJson;
 import java.util.concurrent.CompletableFuture;

@@ -1,19 +1,19 @@
 package dev.regent.node.addon.backup.member;
 
+import dev.regent.node.addon.backup.catalog.SegmentReader;
 import dev.regent.node.postgres.config.ArchiveCommand;
 import dev.regent.node.postgres.wal.ArchiveStatus;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import dev.regent.protocol.values.Lsn;
-import java.util.Optional;
-import java.nio.file.Path;
-import dev.regent.node.addon.backup.catalog.SegmentReader;
-import java.util.Set;
-import java.util.stream.Stream;
 import dev.regent.node.postgres.wal.WalSegment;
+import dev.regent.protocol.values.Lsn;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the primary's data directory shows about archiving, and about what a backup needs. */
 record LiveFiles(Path data) {

@@ -11,6 +11,7 @@ import dev.regent.node.addon.backup.repository.PgBackRestOptions;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.network.tls.Credentials;
+import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Member;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import dev.regent.node.postgres.sql.Sessions;
 
 /**
  * Runs {@code pgbackrest server}, to which the data members connect. To take a backup, a standby
@@ -71,8 +71,8 @@ final class PgBackRestServer implements AutoCloseable {
     List<Object> wanted =
         List.of(
             settings.program(),
- sessionOptions(settings),
- new PgBackRestOptions(settings).ofServer(settings.port(), clients),
+            sessionOptions(settings),
+            new PgBackRestOptions(settings).ofServer(settings.port(), clients),
             Stream.of(Credentials.AUTHORITY, Credentials.CERTIFICATE, Credentials.KEY)
                 .map(name -> tls.resolve(name).toFile().lastModified())
                 .toList());
@@ -105,7 +105,8 @@ final class PgBackRestServer implements AutoCloseable {
     Output output = Output.lines(line -> lastOutput = line.isBlank() ? lastOutput : line);
     // The server's child processes read the configuration again. The file is therefore named in an
     // environment variable, because a command-line option is not enough.
-    Map<String, String> environment = Map.of("PGBACKREST_CONFIG", file.toString(), "PGOPTIONS", sessionOptions(settings));
+    Map<String, String> environment =
+        Map.of("PGBACKREST_CONFIG", file.toString(), "PGOPTIONS", sessionOptions(settings));
     ChildProcess started =
         new ChildProcess(
             new Program(List.of(settings.program(), "server"), "TERM", environment),

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -56,7 +55,7 @@ final class PrimaryTaskRoutes {
             query.getOrDefault("id", ""),
             query.getOrDefault("kind", ""),
             Boolean.parseBoolean(query.get("expires")),
- query.getOrDefault("argument", ""));
+            query.getOrDefault("argument", ""));
     if (task.id().isEmpty() || !PrimaryTask.KINDS.contains(task.kind())) {
       return JsonResponse.declined(
           StatusCodes.BAD_REQUEST,

@@ -3,8 +3,8 @@ package dev.regent.node.addon.backup.member;
 import dev.regent.protocol.status.Finding;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /** The current problem of each backup activity on this member. Thread-safe. */
 final class Problems {

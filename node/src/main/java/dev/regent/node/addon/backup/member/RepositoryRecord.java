@@ -1,21 +1,21 @@
 package dev.regent.node.addon.backup.member;
 
-import java.time.Duration;
+import dev.regent.node.addon.api.ServerContext;
+import dev.regent.node.addon.backup.catalog.Stanza;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import dev.regent.node.addon.backup.repository.Repository;
-import java.sql.SQLException;
-import dev.regent.node.addon.api.ServerContext;
-import dev.regent.node.postgres.sql.Session;
-import java.nio.charset.StandardCharsets;
-import dev.regent.node.addon.backup.catalog.Stanza;
-import java.util.function.Supplier;
-import java.net.URLEncoder;
 
 /**
  * Remembers which repository the cluster has used. The record is a setting of the role {@code
@@ -51,8 +51,8 @@ final class RepositoryRecord {
   }
 
   /**
-   * Returns the label of the newest backup that the cluster has seen in this repository, or an empty
-   * string if it has seen none. Returns empty if the cluster has not used the repository.
+   * Returns the label of the newest backup that the cluster has seen in this repository, or an
+   * empty string if it has seen none. Returns empty if the cluster has not used the repository.
    */
   Optional<String> newestBackup(Repository repository) {
     String prefix = prefix(repository);
@@ -68,13 +68,16 @@ final class RepositoryRecord {
     if (next.equals(value)) {
       return;
     }
-    // A client's write would prevent the rollback of an upgrade, but one of the node's own does not.
+    // A client's write would prevent the rollback of an upgrade, but one of the node's own does
+    // not.
     try (Session session = server.get().sessions().open(TIMEOUT)) {
-      String statement = "alter role regent set %s = '%s'".formatted(SETTING, next.replace("'", ""));
+      String statement =
+          "alter role regent set %s = '%s'".formatted(SETTING, next.replace("'", ""));
       server.get().ownTransactions().run(session, List.of(statement));
       value = next;
     } catch (SQLException | IOException e) {
-      LOG.info("recording the backup repository failed, and will be retried: {}", Failures.describe(e));
+      LOG.info(
+          "recording the backup repository failed, and will be retried: {}", Failures.describe(e));
     }
   }
 

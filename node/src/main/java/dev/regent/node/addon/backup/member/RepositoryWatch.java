@@ -1,31 +1,31 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.Catalog;
-import java.time.temporal.ChronoUnit;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
-import java.time.Duration;
-import dev.regent.node.runtime.Failures;
-import dev.regent.protocol.status.Finding;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import dev.regent.protocol.values.Lsn;
-import java.util.Map;
-import dev.regent.protocol.messages.MemberStatus;
-import java.util.Optional;
-import java.nio.file.Path;
+import dev.regent.node.addon.backup.catalog.Stanza;
+import dev.regent.node.addon.backup.member.Problems.Activity;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
-import dev.regent.node.addon.api.ServerContext;
+import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.values.Lsn;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import dev.regent.node.addon.backup.catalog.Stanza;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the backup repository regularly on a data member, and caches the result. On the primary, it
@@ -76,7 +76,8 @@ final class RepositoryWatch {
    *     empty on a standby
    * @param lacksTablespace whether the primary has a tablespace that the newest backup lacks
    */
-  record View(Catalog catalog, boolean isOwn, Optional<Lsn> archivedUntil, boolean lacksTablespace) {}
+  record View(
+      Catalog catalog, boolean isOwn, Optional<Lsn> archivedUntil, boolean lacksTablespace) {}
 
   /** The segment that {@code archive_command} must archive next, and when it was first seen. */
   record Waiting(String segment, Instant since) {}
@@ -84,7 +85,8 @@ final class RepositoryWatch {
   /** Creates the watch. The server is needed only to read, which an arbiter never does. */
   RepositoryWatch(Problems problems, Path data, Supplier<Optional<ServerContext>> server) {
     this.problems = problems;
-    this.keeper = new StanzaKeeper(problems, new RepositoryRecord(() -> server.get().orElseThrow()));
+    this.keeper =
+        new StanzaKeeper(problems, new RepositoryRecord(() -> server.get().orElseThrow()));
     this.live = new LiveFiles(data);
   }
 
@@ -165,7 +167,8 @@ final class RepositoryWatch {
       if (substitute.isEmpty()) {
         stanza = own.isEmpty() ? stanza : keeper.use(repository, stanza, own.get(), status);
         // WAL may have been lost while the repository was unavailable.
-        boolean mustList = listsArchive || discard != examinedDiscard || problems.has(Activity.READING);
+        boolean mustList =
+            listsArchive || discard != examinedDiscard || problems.has(Activity.READING);
         boolean isOwn = own.isPresent() && stanza.current().equals(own);
         view = Optional.of(examine(repository, stanza, isOwn, status, mustList));
         examinedDiscard = discard;

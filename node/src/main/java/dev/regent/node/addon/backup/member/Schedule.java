@@ -1,10 +1,10 @@
 package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.backup.catalog.Backup;
-import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
-import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.catalog.Stanza;
+import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import java.time.Duration;

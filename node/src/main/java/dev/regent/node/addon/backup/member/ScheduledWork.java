@@ -1,38 +1,34 @@
 package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.api.MemberContext;
-import dev.regent.node.addon.backup.member.Problems.Activity;
-import dev.regent.node.addon.backup.member.RepositoryWatch.View;
-import dev.regent.node.addon.backup.member.Schedule.DueBackup;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.Formats;
+import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.member.RepositoryWatch.View;
+import dev.regent.node.addon.backup.member.Schedule.DueBackup;
+import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
+import dev.regent.node.addon.backup.restore.TestPostponedException;
 import dev.regent.node.addon.backup.restore.Verifier;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ProblemCode;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.regent.node.addon.backup.repository.BackupSettings;
-import java.time.temporal.ChronoUnit;
-import dev.regent.protocol.status.PhaseCode;
-import dev.regent.node.addon.backup.repository.RepositoryWriter;
-import dev.regent.node.addon.backup.restore.TestPostponedException;
 
 /**
  * Takes the backups and runs the restore tests that the {@link Schedule} assigns to this member.
@@ -132,9 +128,7 @@ final class ScheduledWork {
     }
     try {
       LOG.info("starting a backup, because {}", due.get().reason());
-      Backup backup =
-          LiveCluster.of(repository, cluster)
-              .backUp(due.get().type(), LOG::debug);
+      Backup backup = LiveCluster.of(repository, cluster).backUp(due.get().type(), LOG::debug);
       LOG.info("backup {} is complete ({})", backup.label(), Formats.bytes(backup.bytes()));
       if (needsNewBase(view.orElseThrow())) {
         newBases.failed();
@@ -149,9 +143,9 @@ final class ScheduledWork {
       problem(e, dueSince.orElseThrow(), Instant.now(), repository.settings().schedule())
           .ifPresentOrElse(
               finding -> {
- LOG.warn("{}", finding.problem());
- problems.report(Activity.BACKUP, finding);
-},
+                LOG.warn("{}", finding.problem());
+                problems.report(Activity.BACKUP, finding);
+              },
               () -> LOG.info("the backup is postponed: {}", Failures.describe(e)));
     }
   }
@@ -223,7 +217,8 @@ final class ScheduledWork {
       LOG.info("starting a restore test of the newest backup");
       Backup.Verification result =
           new Verifier(new RepositoryWriter(repository, this::clusterStatus), LOG::debug)
-.verify(this::requireNoClone).verification();
+              .verify(this::requireNoClone)
+              .verification();
       LOG.info(
           "the restore test {}",
           result

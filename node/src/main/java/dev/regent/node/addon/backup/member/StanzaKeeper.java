@@ -1,33 +1,33 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.addon.backup.member.Problems.Activity;
-import dev.regent.node.postgres.config.ArchiveCommand;
-import dev.regent.protocol.values.ClusterState;
-import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.Stanza;
+import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.repository.PgBackRest;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.disk.Durable;
-import java.time.Duration;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.config.ArchiveCommand;
+import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.runtime.Failures;
-import java.nio.file.Files;
+import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.ClusterState;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.regent.protocol.messages.MemberStatus;
-import java.util.Optional;
-import java.nio.file.Path;
-import dev.regent.node.addon.backup.repository.PgBackRest;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.protocol.status.ProblemCode;
-import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.catalog.Stanza;
-import dev.regent.node.addon.backup.repository.TakeoverMark;
 
 /**
  * Checks that the repository is the one that the cluster has used. On the primary, it also runs
- * {@code stanza-create} for a new repository, and {@code stanza-upgrade} when the cluster has changed
- * to another database system. Only {@link #isPreparing} is thread-safe.
+ * {@code stanza-create} for a new repository, and {@code stanza-upgrade} when the cluster has
+ * changed to another database system. Only {@link #isPreparing} is thread-safe.
  */
 final class StanzaKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(StanzaKeeper.class);
@@ -38,7 +38,9 @@ final class StanzaKeeper {
    */
   static final Duration GRACE = Duration.ofMinutes(2);
 
-  /** The content of the stop file, which tells it from the empty file of {@code pgbackrest stop}. */
+  /**
+   * The content of the stop file, which tells it from the empty file of {@code pgbackrest stop}.
+   */
   private static final String STOPPED_BY_REGENT = "regent\n";
 
   private final Problems problems;

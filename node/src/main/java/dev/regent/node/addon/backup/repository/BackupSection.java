@@ -120,9 +120,11 @@ public final class BackupSection {
     Map<String, String> parameters = new HashMap<>();
     parameters.put("archive_mode", "on");
     // An asynchronous upload includes every waiting file, and would replace a history file in the
-    // archive by an empty one. PostgreSQL archives history files first, so none is left by then.
-    String emptyFiles = settings.archivesInParallel() ? " $(test -s %p || echo --no-archive-async)" : "";
-    parameters.put("archive_command", command + " archive-push %p" + emptyFiles);
+    // archive by an empty one. History files, whose names alone end in "y", are therefore uploaded
+    // one by one. PostgreSQL archives them before any segment.
+    String histories =
+        settings.archivesInParallel() ? " $(case %f in *y) echo --no-archive-async; esac)" : "";
+    parameters.put("archive_command", command + " archive-push %p" + histories);
     parameters.put("restore_command", command + " archive-get %f \"%p\"");
     // An adopted database may have archive_library set, and PostgreSQL would then use that library
     // instead of archive_command.

@@ -5,18 +5,19 @@ import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Settings of the backups that Regent takes with pgBackRest.
  *
  * @param node the member's other settings
  * @param repository empty if Regent does not manage backups
- * @param isReadOnly whether the repository belongs to another cluster, and is used only for restores
+ * @param isReadOnly whether the repository belongs to another cluster, and is used only for
+ *     restores
  * @param stanza the cluster's name in the repository
  * @param program the path or name of the {@code pgbackrest} program
  * @param port the port of this member's pgBackRest server; 0 for any free port
@@ -132,7 +133,9 @@ public record BackupSettings(
     /** Returns how late a scheduled backup may be before that is reported. */
     public Optional<Duration> allowedDelay() {
       return interval.map(
-          it -> Collections.min(List.of(MAX_DELAY, Collections.max(List.of(it, MIN_OVERDUE.minus(it))))));
+          it ->
+              Collections.min(
+                  List.of(MAX_DELAY, Collections.max(List.of(it, MIN_OVERDUE.minus(it))))));
     }
 
     /** Returns how long a backup may go without copying a file before it is canceled. */

@@ -1,14 +1,14 @@
 package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
-import java.time.format.DateTimeFormatter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
-import java.util.regex.Matcher;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Chooses the time zone of a backup's label. pgBackRest builds labels from the local time, and

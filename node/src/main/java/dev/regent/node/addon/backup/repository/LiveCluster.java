@@ -1,5 +1,8 @@
 package dev.regent.node.addon.backup.repository;
 
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.ClusterStatus;
@@ -7,14 +10,11 @@ import dev.regent.protocol.status.MemberRow;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import dev.regent.node.addon.backup.catalog.Backup;
-import dev.regent.node.addon.backup.catalog.BackupException;
-import java.time.temporal.ChronoUnit;
-import dev.regent.node.addon.backup.catalog.Formats;
 
 /**
  * Runs the pgBackRest commands that need the cluster's primary. On a standby, pgBackRest reaches
@@ -127,8 +127,8 @@ public final class LiveCluster {
   }
 
   /**
-   * Takes a backup from the files of {@link #source}, without expiring others. Cancels the backup if
-   * it hangs.
+   * Takes a backup from the files of {@link #source}, without expiring others. Cancels the backup
+   * if it hangs.
    *
    * @param type {@code full}, {@code diff} or {@code incr}
    */

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.repository;
 
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.ChildProcess.Program;
 import dev.regent.node.runtime.KnownSecrets;
@@ -11,16 +12,15 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import dev.regent.node.addon.backup.catalog.BackupException;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Runs pgBackRest's commands.
@@ -122,7 +122,9 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
     run(arguments, Output.lines(line -> {}));
   }
 
-  /** Runs a backup, a restore or an expiry, without a timeout, and reports its progress in percent. */
+  /**
+   * Runs a backup, a restore or an expiry, without a timeout, and reports its progress in percent.
+   */
   public void copy(List<String> arguments, IntConsumer percent, Watchdog watchdog)
       throws IOException, InterruptedException {
     BoundedText errors = new BoundedText();

@@ -2,6 +2,7 @@ package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.addon.backup.repository.BackupSettings.Location;
 import dev.regent.node.network.tls.Credentials;
+import dev.regent.node.postgres.config.ArchiveCommand;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.runtime.SecretFile;
 import dev.regent.node.settings.NodeSettings;
@@ -12,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import dev.regent.node.postgres.config.ArchiveCommand;
 
 /** Derives pgBackRest's options from a member's settings. */
 public final class PgBackRestOptions {

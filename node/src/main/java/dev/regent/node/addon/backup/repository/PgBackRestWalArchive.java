@@ -1,19 +1,19 @@
 package dev.regent.node.addon.backup.repository;
 
+import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.SegmentReader;
+import dev.regent.node.addon.backup.catalog.SegmentSummary;
+import dev.regent.node.addon.backup.catalog.WalArchive;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
-import java.time.Instant;
-import dev.regent.node.addon.backup.catalog.SegmentReader;
-import dev.regent.node.addon.backup.catalog.SegmentSummary;
-import dev.regent.node.addon.backup.catalog.WalArchive;
 
 /** Reads WAL with {@code pgbackrest archive-get}. Results are cached, because WAL never changes. */
 final class PgBackRestWalArchive implements WalArchive {
@@ -45,7 +45,8 @@ final class PgBackRestWalArchive implements WalArchive {
   }
 
   @Override
-  public SegmentSummary summary(DatabaseSystem system, WalSegment segment, Lsn before, Instant target)
+  public SegmentSummary summary(
+      DatabaseSystem system, WalSegment segment, Lsn before, Instant target)
       throws IOException, InterruptedException {
     long end = Math.min(before.value(), segment.start().value() + segment.size());
     List<Object> key = List.of(system, segment, end, target);

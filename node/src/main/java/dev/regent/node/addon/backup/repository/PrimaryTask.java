@@ -1,23 +1,24 @@
 package dev.regent.node.addon.backup.repository;
 
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.MemberRow;
 import java.net.HttpURLConnection;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
-import dev.regent.node.addon.backup.catalog.BackupException;
-import java.util.List;
-import java.nio.charset.StandardCharsets;
-import java.net.URLEncoder;
 
 /**
  * A pgBackRest command that the primary's node runs for another process. A standby needs this for
  * the commands that must hold the primary's lock. If the repository is on an arbiter, it also needs
- * this for backups, because pgBackRest cannot use a remote primary and a remote repository together.
+ * this for backups, because pgBackRest cannot use a remote primary and a remote repository
+ * together.
  *
  * @param id identifies the task, so that a repeated request does not start it again
  * @param kind one of {@link #KINDS}
@@ -77,7 +78,11 @@ public record PrimaryTask(String id, String kind, boolean expires, String argume
                       http.open(
                           address,
                           "pgbackrest?id=%s&kind=%s&expires=%s&argument=%s"
-                              .formatted(id, kind, expires, URLEncoder.encode(argument, StandardCharsets.UTF_8)));
+                              .formatted(
+                                  id,
+                                  kind,
+                                  expires,
+                                  URLEncoder.encode(argument, StandardCharsets.UTF_8)));
               request.setRequestMethod("POST");
               return request;
             },
@@ -103,8 +108,9 @@ public record PrimaryTask(String id, String kind, boolean expires, String argume
         case Answer.Missing<State> missing -> {
           if (!missing.isSlow() || System.nanoTime() - answeredAt > SILENCE.toNanos()) {
             throw new BackupException(
-                UNANSWERED + "%s failed (%s): see regent status, or run this command on the primary"
-                    .formatted(primary.member(), missing.reason()));
+                UNANSWERED
+                    + "%s failed (%s): see regent status, or run this command on the primary"
+                        .formatted(primary.member(), missing.reason()));
           }
         }
       }

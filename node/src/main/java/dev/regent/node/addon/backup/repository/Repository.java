@@ -1,16 +1,23 @@
 package dev.regent.node.addon.backup.repository;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Catalog;
+import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.Stanza;
+import dev.regent.node.addon.backup.catalog.WalFiles;
 import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.text.BoundedText;
 import dev.regent.protocol.text.PlainJson;
-import dev.regent.protocol.text.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,14 +25,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import dev.regent.node.addon.backup.catalog.Backup;
-import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.addon.backup.catalog.Catalog;
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
-import java.time.Duration;
-import dev.regent.node.postgres.sql.Sessions;
-import dev.regent.node.addon.backup.catalog.Stanza;
-import dev.regent.node.addon.backup.catalog.WalFiles;
 
 /** The cluster's pgBackRest repository. Using it requires neither a node nor a data directory. */
 public final class Repository {
@@ -209,7 +208,10 @@ public final class Repository {
     BoundedText names = new BoundedText();
     pgBackRest.run(
         List.of(
-            "repo-ls", "--recurse", "--filter=" + label, "backup/%s/backup.history".formatted(stanza)),
+            "repo-ls",
+            "--recurse",
+            "--filter=" + label,
+            "backup/%s/backup.history".formatted(stanza)),
         in -> in.transferTo(names));
     return names.toString().contains(label + ".manifest");
   }

@@ -3,25 +3,25 @@ package dev.regent.node.addon.backup.repository;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.Catalog;
+import dev.regent.node.addon.backup.catalog.Stanza;
+import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.ClusterStatus;
-import java.util.function.Consumer;
-import java.time.Duration;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.text.PlainText;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import dev.regent.node.cli.command.MemberHttp;
-import dev.regent.protocol.status.MemberRow;
-import dev.regent.node.settings.NodeSettings;
 import java.util.Optional;
-import dev.regent.protocol.text.PlainText;
-import dev.regent.node.addon.backup.catalog.Stanza;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Expires backups, and stores the results of restore tests. The primary runs these commands for the
- * other members, because pgBackRest locks only its own machine, and every backup holds the primary's
- * lock. On another member, an expiry could delete a running backup, and the end of a running backup
- * would overwrite a test's result.
+ * other members, because pgBackRest locks only its own machine, and every backup holds the
+ * primary's lock. On another member, an expiry could delete a running backup, and the end of a
+ * running backup would overwrite a test's result.
  *
  * @param cluster supplies the current status; empty to run the commands on this member
  */

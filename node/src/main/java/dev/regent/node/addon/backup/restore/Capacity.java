@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.restore;
 
+import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.postgres.directory.Tablespaces;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.protocol.KnownVersions;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import dev.regent.node.addon.backup.repository.BackupSettings;
 
 /**
  * The part of {@code GET /regent/backup} that tells whether a member can clone a restored database.

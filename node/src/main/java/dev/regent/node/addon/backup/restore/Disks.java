@@ -1,5 +1,7 @@
 package dev.regent.node.addon.backup.restore;
 
+import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
@@ -12,8 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.addon.backup.catalog.Formats;
 
 /**
  * The file systems that hold a data directory and its tablespaces.

@@ -1,9 +1,9 @@
 package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
 import dev.regent.node.disk.Durable;
@@ -84,7 +84,9 @@ public final class KeptCopies {
       try {
         Restored restored = restore.run(plan, destination);
         progress.accept(restored.summary());
-        restored.unusableDatabases().forEach(it -> progress.accept("Warning: %s.".formatted(it.describe())));
+        restored
+            .unusableDatabases()
+            .forEach(it -> progress.accept("Warning: %s.".formatted(it.describe())));
       } catch (IOException e) {
         remove(home);
         throw e;
@@ -99,9 +101,9 @@ public final class KeptCopies {
       start(binaries, data, home.resolve("server.log"));
     }
     return new Connection(
- binaries,
- SideServer.sockets(data),
- SideClient.connect(binaries, data, HostAuthentication.SUPERVISORS).user());
+        binaries,
+        SideServer.sockets(data),
+        SideClient.connect(binaries, data, HostAuthentication.SUPERVISORS).user());
   }
 
   private static void start(Path binaries, Path data, Path log)

@@ -4,29 +4,26 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.Formats;
-import dev.regent.node.addon.backup.repository.PgBackRest;
-import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.catalog.TimelineHistory;
+import dev.regent.node.addon.backup.repository.PgBackRest;
+import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.wal.Timelines;
+import dev.regent.node.postgres.wal.WalSegment;
+import dev.regent.protocol.values.Lsn;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import dev.regent.protocol.values.Lsn;
-import dev.regent.node.postgres.wal.WalSegment;
 
 /** Replays archived WAL on restored files, up to exactly the target of a plan. */
 final class Recovery {

@@ -3,14 +3,17 @@ package dev.regent.node.addon.backup.restore;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.Formats;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
+import dev.regent.node.addon.backup.catalog.TimelineHistory;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import dev.regent.node.addon.backup.repository.Progress;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Scratch;
-import dev.regent.node.addon.backup.catalog.TimelineHistory;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.config.OfflineSettings;
 import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.syntax.ParameterValues;
@@ -23,9 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.config.OfflineSettings;
-import dev.regent.node.postgres.api.PostgresException;
 
 /**
  * Restores a backup into a directory other than the member's data directory, and replays WAL to the
@@ -110,8 +110,8 @@ public final class Restore {
   }
 
   /**
-   * Restores the plan for an operator, and cancels any restore test on this member. After a failure,
-   * the destination's directories are deleted.
+   * Restores the plan for an operator, and cancels any restore test on this member. After a
+   * failure, the destination's directories are deleted.
    */
   public Restored run(RestorePlan plan, Destination destination)
       throws IOException, InterruptedException {
@@ -175,7 +175,8 @@ public final class Restore {
                         .formatted(major, major)));
   }
 
-  private void restoreFiles(Backup backup, Destination destination, Scratch scratch, Watchdog watchdog)
+  private void restoreFiles(
+      Backup backup, Destination destination, Scratch scratch, Watchdog watchdog)
       throws IOException, InterruptedException {
     progress.accept(
         "Restoring backup %s (PostgreSQL %d, %s)."
@@ -207,7 +208,8 @@ public final class Restore {
       arguments.add("--no-checksum-page-error");
     }
     if (backup.hasPageErrors()) {
-      progress.accept("Some pages have wrong checksums: see regent explain BACKUP_VERIFICATION_FAILED.");
+      progress.accept(
+          "Some pages have wrong checksums: see regent explain BACKUP_VERIFICATION_FAILED.");
     }
     destination
         .mapped()
@@ -240,8 +242,7 @@ public final class Restore {
     return recovery.run(
         binaries(plan.backup()),
         settings,
-        count ->
-            wal.report("Replaying WAL segment %d of %d.".formatted(count, plan.segments())),
+        count -> wal.report("Replaying WAL segment %d of %d.".formatted(count, plan.segments())),
         watchdog);
   }
 

@@ -1,12 +1,12 @@
 package dev.regent.node.addon.backup.restore;
 
-import java.util.function.Consumer;
-import dev.regent.node.disk.Durable;
-import java.time.Duration;
-import java.io.IOException;
-import java.nio.file.Path;
 import dev.regent.node.addon.backup.repository.Scratch;
+import dev.regent.node.disk.Durable;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * Gives an operator's restore priority over the restore tests on the same member, which use the

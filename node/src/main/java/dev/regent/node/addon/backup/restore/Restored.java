@@ -6,8 +6,8 @@ import dev.regent.protocol.values.Lsn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A restored data directory that is shut down cleanly.

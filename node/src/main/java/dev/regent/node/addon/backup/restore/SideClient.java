@@ -4,6 +4,9 @@ import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.ChildProcess;
 import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.ChildProcess.Program;
+import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
+import dev.regent.node.postgres.process.ServerSocketFolder;
+import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.text.BoundedText;
 import dev.regent.protocol.text.PlainText;
 import java.io.IOException;
@@ -12,9 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import dev.regent.node.postgres.process.ServerSocketFolder;
-import dev.regent.node.postgres.sql.Sessions;
-import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 
 /**
  * Runs PostgreSQL's client programs against a {@link SideServer}.
@@ -71,9 +71,9 @@ record SideClient(Path binaries, Path directory, String user) {
             "PGUSER",
             user,
             "PGCONNECT_TIMEOUT",
- CONNECT_TIMEOUT_SECONDS,
- "PGOPTIONS",
- Sessions.overrides(directory));
+            CONNECT_TIMEOUT_SECONDS,
+            "PGOPTIONS",
+            Sessions.overrides(directory));
     BoundedText errors = new BoundedText();
     try (ChildProcess child =
         new ChildProcess(

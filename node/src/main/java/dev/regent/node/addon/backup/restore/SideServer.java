@@ -88,9 +88,9 @@ final class SideServer implements AutoCloseable {
   }
 
   /**
-   * Starts a server on a temporary copy that was shut down cleanly. The copy's prepared transactions
-   * are discarded first, because a reader would wait for their locks forever. PostgreSQL treats a
-   * transaction without its state file as aborted.
+   * Starts a server on a temporary copy that was shut down cleanly. The copy's prepared
+   * transactions are discarded first, because a reader would wait for their locks forever.
+   * PostgreSQL treats a transaction without its state file as aborted.
    */
   static SideServer forReading(Path binaries, Path directory)
       throws IOException, InterruptedException {

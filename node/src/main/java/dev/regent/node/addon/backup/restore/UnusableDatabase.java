@@ -1,15 +1,15 @@
 package dev.regent.node.addon.backup.restore;
 
-import java.util.ArrayList;
 import dev.regent.node.addon.backup.catalog.BackupException;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.HexFormat;
-import dev.regent.node.postgres.config.HostAuthentication;
-import java.io.IOException;
-import java.util.List;
 import dev.regent.node.addon.backup.repository.ChildProcess.Output;
+import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.protocol.text.PlainText;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A database in a restored copy that should accept connections, but does not.

@@ -3,9 +3,11 @@ package dev.regent.node.addon.backup.restore;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.Catalog;
-import dev.regent.node.addon.backup.repository.ChildProcess.Output;
-import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.catalog.RestorePlan;
+import dev.regent.node.addon.backup.repository.ChildProcess.Output;
+import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
 import dev.regent.protocol.text.BoundedText;
@@ -18,12 +20,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import dev.regent.node.addon.backup.repository.RepositoryWriter;
-import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 
 /** Tests the newest backup: restores it, replays all archived WAL and checks the result. */
 public final class Verifier {
@@ -134,26 +133,33 @@ public final class Verifier {
    * Reads every table and, if amcheck is installed, every B-tree index. Reading them also verifies
    * their page checksums.
    */
-  private void check(Path binaries, Path directory, Watchdog watchdog) throws IOException, InterruptedException {
+  private void check(Path binaries, Path directory, Watchdog watchdog)
+      throws IOException, InterruptedException {
     try (SideServer server = SideServer.forReading(binaries, directory)) {
       server.awaitReady(watchdog);
       SideClient client = server.client();
       if (!Files.isExecutable(binaries.resolve("pg_amcheck")) || !hasAmcheck(client)) {
         progress.accept("Reading all tables with pg_dumpall, because amcheck is not installed.");
-        client.run("pg_dumpall", List.of(), in -> in.transferTo(OutputStream.nullOutputStream()), watchdog);
+        client.run(
+            "pg_dumpall",
+            List.of(),
+            in -> in.transferTo(OutputStream.nullOutputStream()),
+            watchdog);
         return;
       }
       progress.accept("Checking all tables and indexes with pg_amcheck.");
       BoundedText damage = new BoundedText();
       try {
         client.run(
-            "pg_amcheck", List.of("--all", "--install-missing"), in -> in.transferTo(damage), watchdog);
+            "pg_amcheck",
+            List.of("--all", "--install-missing"),
+            in -> in.transferTo(damage),
+            watchdog);
       } catch (BackupException e) {
         String report = damage.toString().strip().replaceAll("\\s+", " ");
         throw report.isEmpty()
             ? e
-            : new BackupException(
-                CORRUPTION + PlainText.of(report, MAX_REPORT_LENGTH), e);
+            : new BackupException(CORRUPTION + PlainText.of(report, MAX_REPORT_LENGTH), e);
       }
     }
   }

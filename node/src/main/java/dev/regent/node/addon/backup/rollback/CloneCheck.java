@@ -1,8 +1,8 @@
 package dev.regent.node.addon.backup.rollback;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.addon.backup.catalog.Formats;
+import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;

@@ -3,10 +3,10 @@ package dev.regent.node.addon.backup.rollback;
 import static dev.regent.node.addon.backup.rollback.ClusterWatch.ELECTION_TIMEOUT;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.addon.backup.restore.Disks;
-import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.catalog.RestorePlan;
+import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
+import dev.regent.node.addon.backup.restore.Disks;
 import dev.regent.node.cli.admin.Cancellation;
 import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.settings.NodeSettings;
@@ -16,7 +16,6 @@ import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.values.Epoch;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -80,7 +79,9 @@ public final class ClusterRestore {
         dialog.tell("An earlier run of this command has switched the cluster already.");
       } else {
         requireNoObstacle(status);
-        staged = staging.run(workspace, withCloneCheck(request), new Passwords(settings.postgres()).matching());
+        staged =
+            staging.run(
+                workspace, withCloneCheck(request), new Passwords(settings.postgres()).matching());
         requireCapacity(staged.postgres(), Disks.usedBy(workspace.folder.ready))
             .forEach(dialog::tell);
         confirm(staged, new TakeoverMark(workspace.folder.ready).read());
@@ -155,8 +156,9 @@ public final class ClusterRestore {
     if (!dialog.confirm("Disconnect all clients and switch to the restored database?")) {
       throw new BackupException(
           ("not confirmed, so the cluster was not changed. The restored database is kept on this"
-              + " member: repeat the command with --time '%s' --yes to switch to it, or run regent restore"
-              + " --cancel to delete it").formatted(staged.formattedTime()));
+                  + " member: repeat the command with --time '%s' --yes to switch to it, or run regent restore"
+                  + " --cancel to delete it")
+              .formatted(staged.formattedTime()));
     }
   }
 
@@ -210,7 +212,9 @@ public final class ClusterRestore {
         "Clients are served with the data as of %s. Waiting for a standby%s if you interrupt this command."
             .formatted(
                 staged.formattedTime(),
-                repository.settings().isReadOnly() ? ", which continues" : " and a new backup; both continue"));
+                repository.settings().isReadOnly()
+                    ? ", which continues"
+                    : " and a new backup; both continue"));
     boolean inSync = cluster.awaitStandbyOrWarn();
     String primary = cluster.requireStatus().recordedPrimary();
     try {

@@ -2,11 +2,11 @@ package dev.regent.node.addon.backup.rollback;
 
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.status.ClusterStatus;
 import java.io.IOException;
@@ -76,8 +76,9 @@ final class FirstBackup {
   static void warnIfMissing(BackupSettings settings, String systemId, Dialog dialog)
       throws InterruptedException {
     try {
-      if (!settings.isReadOnly() && Repository.of(settings).stanza().backups().stream()
-          .noneMatch(it -> it.system().id().equals(systemId))) {
+      if (!settings.isReadOnly()
+          && Repository.of(settings).stanza().backups().stream()
+              .noneMatch(it -> it.system().id().equals(systemId))) {
         dialog.tell(
             "The restored database has no backup yet, so the commits since the restore cannot be"
                 + " recovered afterwards. To keep them restorable, run regent backup first.");
@@ -98,8 +99,7 @@ final class FirstBackup {
             .orElseThrow(() -> new BackupException("no primary accepts clients"));
     try {
       return Optional.of(
-          LiveCluster.of(repository, status)
-              .backUp(LiveCluster.FULL_IF_MISSING, dialog::tell));
+          LiveCluster.of(repository, status).backUp(LiveCluster.FULL_IF_MISSING, dialog::tell));
     } catch (BackupException e) {
       if (PgBackRest.isLocked(e)) {
         return Optional.empty();

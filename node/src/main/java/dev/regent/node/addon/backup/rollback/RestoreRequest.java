@@ -1,13 +1,13 @@
 package dev.regent.node.addon.backup.rollback;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
+import dev.regent.node.addon.backup.restore.UnusableDatabase;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import dev.regent.node.addon.backup.catalog.RestorePlan;
 import java.util.Set;
-import dev.regent.node.addon.backup.restore.UnusableDatabase;
 
 /**
  * What the operator has asked a restore of the whole cluster to do.
@@ -15,7 +15,8 @@ import dev.regent.node.addon.backup.restore.UnusableDatabase;
  * @param time the target time; empty for the latest possible time
  * @param ignoredDatabases the databases that need not accept connections after the restore
  */
-public record RestoreRequest(Optional<Instant> time, Planner planner, Set<String> ignoredDatabases) {
+public record RestoreRequest(
+    Optional<Instant> time, Planner planner, Set<String> ignoredDatabases) {
 
   /** Chooses the backup and the timeline, and fails if the time cannot be restored. */
   public interface Planner {

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.backup.rollback;
 
 import dev.regent.node.addon.backup.catalog.Formats;
+import dev.regent.node.addon.backup.restore.UnusableDatabase;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import dev.regent.node.addon.backup.restore.UnusableDatabase;
 
 /**
  * Describes a database that was restored beside the live data. It is stored as JSON, so that a

@@ -2,8 +2,8 @@ package dev.regent.node.addon.backup.rollback;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
-import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.catalog.RestorePlan;
+import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.addon.backup.restore.Restore;
 import dev.regent.node.addon.backup.restore.Restored;
@@ -60,7 +60,7 @@ public final class Staging {
       List.of(PromotionMark.NAME, AdoptionMark.NAME, "regent.unwritten", "regent.started");
 
   private final Repository repository;
-  
+
   private final Dialog dialog;
   private final MemberId me;
   private final PostgresSettings postgres;
@@ -96,7 +96,9 @@ public final class Staging {
       return earlier.get();
     }
     StagedRestore recovered =
-        earlier.isPresent() && isShutDown(folder.work) ? earlier.get() : recover(workspace, request.planner().plan());
+        earlier.isPresent() && isShutDown(folder.work)
+            ? earlier.get()
+            : recover(workspace, request.planner().plan());
     try {
       StagedRestore staged = adapt(folder, recovered, roles);
       workspace.record(staged);
@@ -119,7 +121,7 @@ public final class Staging {
   private StagedRestore recover(Workspace workspace, RestorePlan plan)
       throws IOException, InterruptedException {
     RestoreFolder folder = workspace.folder;
-    
+
     int major = plan.backup().system().major();
     var unused = programs(major);
     workspace.clear();
@@ -143,13 +145,13 @@ public final class Staging {
     StagedRestore recovered =
         new StagedRestore(
             plan.time().toString(),
- plan.backup().label(),
+            plan.backup().label(),
             major,
             restored.lastCommit().map(Instant::toString),
             newSystemId(),
             List.of(),
- List.of(),
- restored.unusableDatabases());
+            List.of(),
+            restored.unusableDatabases());
     workspace.record(recovered);
     return recovered;
   }
@@ -203,8 +205,8 @@ public final class Staging {
         recovered.lastCommit(),
         recovered.systemId(),
         subscriptions,
- prepared,
- recovered.unusableDatabases());
+        prepared,
+        recovered.unusableDatabases());
   }
 
   private void setPasswords(Path directory, SingleUser server, List<String> roles)

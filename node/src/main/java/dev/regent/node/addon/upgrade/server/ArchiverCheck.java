@@ -1,20 +1,19 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.postgres.directory.SideFolder;
-import java.util.ArrayList;
+import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.disk.Durable;
-import java.time.Duration;
+import dev.regent.node.postgres.process.ScratchServer;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.Objects;
 import java.util.Optional;
-import java.nio.file.Path;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.protocol.status.ProblemCode;
 
 /**
  * Checks that pgBackRest knows the new version of PostgreSQL, if {@code archive_command} runs it.
@@ -26,7 +25,8 @@ final class ArchiverCheck {
 
   /** Matches a command that runs pgBackRest, whose path may be quoted. */
   private static final Pattern PUSH =
-      Pattern.compile("\\s*(?:'(?<quoted>[^']+)'|(?<plain>[^\\s=]+))\\s+(?:--.*\\s)?archive-push\\s.*");
+      Pattern.compile(
+          "\\s*(?:'(?<quoted>[^']+)'|(?<plain>[^\\s=]+))\\s+(?:--.*\\s)?archive-push\\s.*");
 
   private ArchiverCheck() {}
 
@@ -38,11 +38,8 @@ final class ArchiverCheck {
       return List.of();
     }
     String program = Objects.requireNonNullElse(push.group("quoted"), push.group("plain"));
-    Path folder = new SideFolder(next.data()).rehearsal();
-    try {
-      Path empty = folder.resolve("data");
-      next.commands().run(TIMEOUT, List.of("initdb", "--no-sync", "--auth=reject", "-D", empty.toString()));
-      return createStanza(program, empty, folder)
+    try (ScratchServer empty = new ScratchServer(next.commands())) {
+      return createStanza(program, empty.directory())
           .filter(error -> error.contains("unexpected control version"))
           .map(
               error ->
@@ -53,13 +50,13 @@ final class ArchiverCheck {
                       "install the same newer version of pgBackRest on every member"))
           .stream()
           .toList();
-    } finally {
-      Durable.deleteTree(folder);
     }
   }
 
-  /** Returns the error. The operator's options are hidden, because they name the real repository. */
-  private static Optional<String> createStanza(String program, Path data, Path folder)
+  /**
+   * Returns the error. The operator's options are hidden, because they name the real repository.
+   */
+  private static Optional<String> createStanza(String program, Path data)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("env"));
     System.getenv().keySet().stream()
@@ -73,8 +70,8 @@ final class ArchiverCheck {
             "--stanza=check",
             "--log-level-file=off",
             "--pg1-path=" + data,
-            "--repo1-path=" + folder.resolve("repository"),
-            "--lock-path=" + folder.resolve("locks"),
+            "--repo1-path=" + data.resolve("repository"),
+            "--lock-path=" + data.resolve("locks"),
             "stanza-create"));
     try {
       new Commands(Path.of("/usr/bin")).run(TIMEOUT, command);

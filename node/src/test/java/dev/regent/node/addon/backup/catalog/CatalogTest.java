@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import java.util.Random;
 
 /** Chooses backups and timelines in a model of an archive. Times are in seconds. */
 class CatalogTest {
@@ -63,10 +63,14 @@ class CatalogTest {
       throws Exception {
     new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).archive(0, 1);
 
-    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 3, 109), Optional.empty())).isFalse();
-    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 3, 110), Optional.empty())).isTrue();
-    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 2, 1), Optional.empty())).isTrue();
-    assertThat(catalog().newestBackupReachesPresent(promoted(NEW, 3, 109), Optional.empty())).isTrue();
+    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 3, 109), Optional.empty()))
+        .isFalse();
+    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 3, 110), Optional.empty()))
+        .isTrue();
+    assertThat(catalog().newestBackupReachesPresent(promoted(OLD, 2, 1), Optional.empty()))
+        .isTrue();
+    assertThat(catalog().newestBackupReachesPresent(promoted(NEW, 3, 109), Optional.empty()))
+        .isTrue();
   }
 
   private static Optional<ClusterState> promoted(DatabaseSystem system, int timeline, long lsn) {
@@ -157,7 +161,9 @@ class CatalogTest {
       }
       for (long second = 12; second <= commits.lastKey(); second++) {
         RestorePlan plan = plan(second);
-        assertThat(plan.lastRecord()).as("seed %d", seed).contains(commits.get(commits.floorKey(second)));
+        assertThat(plan.lastRecord())
+            .as("seed %d", seed)
+            .contains(commits.get(commits.floorKey(second)));
         assertThat(plan.lastCommit()).contains(Instant.ofEpochSecond(commits.floorKey(second)));
       }
     }
@@ -186,7 +192,8 @@ class CatalogTest {
   }
 
   private boolean reachesPresent(long archivedUntil) throws Exception {
-    return catalog().newestBackupReachesPresent(Optional.empty(), Optional.of(new Lsn(archivedUntil)));
+    return catalog()
+        .newestBackupReachesPresent(Optional.empty(), Optional.of(new Lsn(archivedUntil)));
   }
 
   @Test
@@ -264,10 +271,10 @@ class CatalogTest {
               "b" + second,
               "full",
               system,
- archiveId,
- time,
- time.plusSeconds(1),
- number,
+              archiveId,
+              time,
+              time.plusSeconds(1),
+              number,
               at,
               at,
               0,
@@ -309,7 +316,8 @@ class CatalogTest {
     }
 
     @Override
-    public SegmentSummary summary(DatabaseSystem system, WalSegment segment, Lsn before, Instant target) {
+    public SegmentSummary summary(
+        DatabaseSystem system, WalSegment segment, Lsn before, Instant target) {
       reads++;
       assertThat(
               Objects.requireNonNull(files.get(system)).has(segment.timeline(), segment.number()))

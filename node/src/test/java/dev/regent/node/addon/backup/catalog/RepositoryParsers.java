@@ -7,8 +7,8 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.fuzz.Parser;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.time.Instant;
+import java.util.List;
 
 /** The parsers of archived WAL, for {@code FuzzTest}. */
 public final class RepositoryParsers {
@@ -22,7 +22,8 @@ public final class RepositoryParsers {
             List.of(WalParsers.segment()),
             file,
             () -> {
-              SegmentSummary summary = SegmentReader.read(file, segment, new Lsn(Long.MAX_VALUE), Instant.MAX);
+              SegmentSummary summary =
+                  SegmentReader.read(file, segment, new Lsn(Long.MAX_VALUE), Instant.MAX);
               SegmentReader.endBetween(summary, summary).ifPresent(end -> Formats.time(end.time()));
               return summary.lastCommit().map(Formats::time).isPresent();
             })

@@ -9,11 +9,11 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 
 class SegmentReaderTest {
   /** Each segment is a single page. */
@@ -42,7 +42,8 @@ class SegmentReaderTest {
     List<SegmentSummary> both = List.of(read(0, first), read(1, second));
     assertThat(new TargetSearch(number -> both.get((int) number), 0, 1, TIME).lastEnd())
         .contains(new Lsn(SIZE - bytesInFirst));
-    assertThat(new TargetSearch(number -> both.get((int) number), 0, 1, TIME.minusMillis(1)).lastEnd())
+    assertThat(
+            new TargetSearch(number -> both.get((int) number), 0, 1, TIME.minusMillis(1)).lastEnd())
         .isEmpty();
   }
 
@@ -55,7 +56,9 @@ class SegmentReaderTest {
     pages.get(0, bytes);
     Path file = Files.write(folder.resolve("segment"), bytes);
 
-    assertThat(SegmentReader.read(file, new WalSegment(1, 0, 2 * SIZE), new Lsn(Long.MAX_VALUE), TIME).lastEnd())
+    assertThat(
+            SegmentReader.read(file, new WalSegment(1, 0, 2 * SIZE), new Lsn(Long.MAX_VALUE), TIME)
+                .lastEnd())
         .contains(new Lsn(SIZE + 24));
   }
 
@@ -74,6 +77,7 @@ class SegmentReaderTest {
     byte[] bytes = new byte[SIZE];
     page.get(0, bytes);
     Path file = Files.write(folder.resolve("segment"), bytes);
-    return SegmentReader.read(file, new WalSegment(1, number, SIZE), new Lsn(Long.MAX_VALUE), Instant.MAX);
+    return SegmentReader.read(
+        file, new WalSegment(1, number, SIZE), new Lsn(Long.MAX_VALUE), Instant.MAX);
   }
 }

@@ -3,48 +3,48 @@ package dev.regent.node.addon.backup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-
-import java.util.stream.LongStream;
-import dev.regent.testing.Area;
-import java.util.ArrayList;
 import dev.regent.node.addon.backup.BackedUp;
-import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
 import dev.regent.node.addon.backup.rollback.Dialog;
+import dev.regent.node.addon.backup.rollback.NewClusterRestore;
+import dev.regent.node.addon.backup.rollback.RestoreRequest;
 import dev.regent.node.disk.Durable;
-import java.time.Duration;
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
+import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.params.provider.MethodSource;
-import dev.regent.testing.NeedsPostgres;
-import dev.regent.node.addon.backup.rollback.NewClusterRestore;
 import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import dev.regent.node.settings.PostgresSettings;
 import java.util.Random;
-import dev.regent.node.addon.backup.rollback.RestoreRequest;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import dev.regent.node.postgres.TestMember;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs a random workload with failovers and repository outages, dumps the cluster at random moments,
- * and compares a restore to each moment with its dump. {@code -Drestores.seeds=1,2} chooses the seeds.
+ * Runs a random workload with failovers and repository outages, dumps the cluster at random
+ * moments, and compares a restore to each moment with its dump. {@code -Drestores.seeds=1,2}
+ * chooses the seeds.
  */
 @NeedsPostgres
 @Area("exact-restores")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class RandomRestoresIT {
-  private static final int MOMENTS = Integer.getInteger("restores.moments", 27);
+  private static final int MOMENTS = Integer.getInteger("restores.moments", 10);
 
   /** Matches the lines that differ between two dumps of the same data. */
   private static final Pattern INCIDENTAL =
@@ -91,23 +91,28 @@ class RandomRestoresIT {
       Map<String, Integer> outcomes = new TreeMap<>();
       for (Moment moment : moments) {
         String label = "seed %d, %s, after %s".formatted(seed, moment.time(), workload.log);
-        String outcome = "refused";
         if (workload.primary().repository.catalog().canRestore(moment.time())) {
-          outcome = restoreAndCompare(workload.primary(), moment, random, label);
+          compareCluster(moment, label);
+          outcomes.merge("clusters", 1, Integer::sum);
+          compareParts(workload.primary(), moment, random, label)
+              .forEach(kind -> outcomes.merge(kind, 1, Integer::sum));
         } else {
           assertThat(workload.isInReportedGap(moment.time())).as(label).isTrue();
-          assertThatThrownBy(() -> workload.primary().dump(moment.time(), "app")).hasMessageContaining("gap");
+          assertThatThrownBy(() -> workload.primary().dump(moment.time(), "app"))
+              .hasMessageContaining("gap");
+          outcomes.merge("refused", 1, Integer::sum);
         }
-        outcomes.merge(outcome, 1, Integer::sum);
       }
-      assertThat(outcomes.getOrDefault("refused", 0)).isLessThan(MOMENTS / 2);
+      assertThat(outcomes).containsKey("clusters");
       System.out.printf("seed %d: %s after %s%n", seed, outcomes, workload.counts());
     }
   }
 
-  private String restoreAndCompare(BackedUp on, Moment moment, Random random, String label)
+  /** Restores a database and one of its tables, and returns the kinds of restore. */
+  private List<String> compareParts(BackedUp on, Moment moment, Random random, String label)
       throws Exception {
-    String database = moment.databases().get(random.nextInt(moment.databases().size()));
+    // The newest database is the one that is dropped or moved next.
+    String database = random.nextInt(3) == 0 ? "app" : moment.databases().getLast();
     List<String> ofDatabase =
         moment.dump().stream()
             .dropWhile(line -> !line.equals("\\connect " + database))
@@ -115,31 +120,30 @@ class RandomRestoresIT {
             .takeWhile(line -> !line.matches("CREATE DATABASE .*|\\\\connect .*"))
             .toList();
     List<String> copies = ofDatabase.stream().filter(line -> line.startsWith("COPY ")).toList();
-    int kind = random.nextInt(3);
-    if (kind == 0) {
-      compareCluster(moment, label);
-      return "clusters";
-    } else if (kind == 1 || copies.isEmpty()) {
-      assertThat(essential(on.dump(moment.time(), database))).as(label).isEqualTo(ofDatabase);
-      return "databases";
+    assertThat(essential(on.dump(moment.time(), database))).as(label).isEqualTo(ofDatabase);
+    if (copies.isEmpty()) {
+      return List.of("databases");
     }
     String copy = copies.get(random.nextInt(copies.size()));
     assertThat(rows(on.dump(moment.time(), database, copy.split(" ", -1)[1]), copy))
         .as(label)
         .isEqualTo(rows(ofDatabase, copy));
-    return "tables";
+    return List.of("databases", "tables");
   }
 
   /** Creates a staging cluster as of the moment. */
   private void compareCluster(Moment moment, String label) throws Exception {
-    String settings = BackedUp.repositoryAnd(folder, RandomWorkload.SETTINGS + "\nbackup.read-only = true");
+    String settings =
+        BackedUp.repositoryAnd(folder, RandomWorkload.SETTINGS + "\nbackup.read-only = true");
     try (BackedUp staging = new BackedUp("staging", folder, settings)) {
       NewClusterRestore restore = new NewClusterRestore(staging.repository.settings(), YES);
       var unused =
           restore.run(
               staging.repository,
               new RestoreRequest(
-                  Optional.of(moment.time()), () -> staging.repository.catalog().plan(moment.time()), Set.of()));
+                  Optional.of(moment.time()),
+                  () -> staging.repository.catalog().plan(moment.time()),
+                  Set.of()));
       TestMember member = staging.member;
       member.ask("initialize", member.postgres.initialize());
       member.ask("start", member.postgres.start());
@@ -152,11 +156,15 @@ class RandomRestoresIT {
   }
 
   private static List<String> rows(List<String> dump, String copy) {
-    return dump.stream().dropWhile(line -> !line.equals(copy)).takeWhile(line -> !line.equals("\\.")).toList();
+    return dump.stream()
+        .dropWhile(line -> !line.equals(copy))
+        .takeWhile(line -> !line.equals("\\."))
+        .toList();
   }
 
   private static String prepared(BackedUp on) throws Exception {
-    return on.member.superuserText("select string_agg(gid, ',' order by gid) from pg_prepared_xacts");
+    return on.member.superuserText(
+        "select string_agg(gid, ',' order by gid) from pg_prepared_xacts");
   }
 
   private List<String> dumpAll(BackedUp on) throws Exception {

@@ -1,27 +1,32 @@
 package dev.regent.node.addon.backup.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
+
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.catalog.Catalog;
-import java.time.temporal.ChronoUnit;
-import java.util.stream.Collectors;
-import java.time.Duration;
+import dev.regent.node.addon.backup.repository.LiveCluster;
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
-import dev.regent.node.addon.backup.repository.LiveCluster;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.file.Path;
-import dev.regent.node.postgres.process.Polling;
-import dev.regent.protocol.status.ProblemCode;
 import java.util.Random;
-import dev.regent.node.postgres.sql.Session;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
-/** A primary and a standby with a repository, and the random operations of {@link RandomRestoresIT}. */
+/**
+ * A primary and a standby with a repository, and the random operations of {@link RandomRestoresIT}.
+ */
 final class RandomWorkload implements AutoCloseable {
   static final String SETTINGS =
       "postgres.settings { max_prepared_transactions = 50, shared_buffers = 16MB, max_connections = 40 }\n"
@@ -54,8 +59,9 @@ final class RandomWorkload implements AutoCloseable {
     String options =
         seed % 2 == 1
             ? "archive-async = y, process-max = 3"
-            : seed % 4 == 0 ? "archive-push-queue-max = 48MiB" : "";
-    String lines = BackedUp.repositoryAnd(folder, "%s\nbackup.options { %s }".formatted(SETTINGS, options));
+            : seed % 4 == 0 ? "archive-push-queue-max = 12MiB" : "";
+    String lines =
+        BackedUp.repositoryAnd(folder, "%s\nbackup.options { %s }".formatted(SETTINGS, options));
     primary = new BackedUp("one", folder, lines).asFirstPrimary();
     standby = new BackedUp("two", folder, lines);
     watched = new Watched(primary);
@@ -64,7 +70,8 @@ final class RandomWorkload implements AutoCloseable {
       primary.commit("create tablespace %s location '%s'".formatted(name, location));
     }
     primary.commit("create table ledger (id int)");
-    standby.member.asStandbyOf(primary.member);
+    createDatabase();
+    attachStandby();
     primary.backUp();
     assertThat(watched.findings()).isEmpty();
   }
@@ -97,7 +104,8 @@ final class RandomWorkload implements AutoCloseable {
       case 8, 9 -> onTable("insert into %s select generate_series(1, " + random.nextInt(300) + ")");
       case 10 -> onTable("delete from %s where id %% 3 = 0");
       case 11, 12 -> onTable("alter table %s set tablespace " + any(List.of("fast", "pg_default")));
-      case 13, 14 -> open.add(begin("begin", "insert into public.ledger values (%d)".formatted(++counter)));
+      case 13, 14 ->
+          open.add(begin("begin", "insert into public.ledger values (%d)".formatted(++counter)));
       case 15 -> endLongTransaction();
       case 16, 17 -> prepare();
       case 18 -> endPrepared();
@@ -123,7 +131,9 @@ final class RandomWorkload implements AutoCloseable {
   private void createDatabase() throws Exception {
     if (databases.size() < 3) {
       String name = "d" + ++counter;
-      run("app", "create database %s strategy %s".formatted(name, any(List.of("wal_log", "file_copy"))));
+      run(
+          "app",
+          "create database %s strategy %s".formatted(name, any(List.of("wal_log", "file_copy"))));
       databases.add(name);
       createTable(name);
     }
@@ -131,14 +141,19 @@ final class RandomWorkload implements AutoCloseable {
 
   private void dropDatabase() throws Exception {
     if (databases.size() > 1) {
-      run("app", "drop database " + databases.remove(1 + random.nextInt(databases.size() - 1)));
+      run("app", "drop database " + databases.removeLast());
     }
   }
 
-  /** Tables use the other tablespace, because a database cannot move to one that it already uses. */
+  /**
+   * Tables use the other tablespace, because a database cannot move to one that it already uses.
+   */
   private void moveDatabase() throws Exception {
     if (databases.size() > 1 && tablespaceCount(databases.getLast()).equals("0")) {
-      run("app", "alter database %s set tablespace %s".formatted(databases.getLast(), any(List.of("slow", "pg_default"))));
+      run(
+          "app",
+          "alter database %s set tablespace %s"
+              .formatted(databases.getLast(), any(List.of("slow", "pg_default"))));
     }
   }
 
@@ -149,7 +164,10 @@ final class RandomWorkload implements AutoCloseable {
   }
 
   private void createTable(String database) throws Exception {
-    run(database, "create table t%d as select generate_series(1, %d) as id".formatted(++counter, random.nextInt(300)));
+    run(
+        database,
+        "create table t%d as select generate_series(1, %d) as id"
+            .formatted(++counter, random.nextInt(300)));
   }
 
   private void onTable(String statement) throws Exception {
@@ -165,7 +183,9 @@ final class RandomWorkload implements AutoCloseable {
   private List<String> tables(String database) throws Exception {
     try (Session session = primary.member.sessions().open(database, TIMEOUT)) {
       return session
-          .ask("select tablename from pg_tables where tablename ~ '^t\\d' order by 1", Session.Reader::texts)
+          .ask(
+              "select tablename from pg_tables where tablename ~ '^t\\d' order by 1",
+              Session.Reader::texts)
           .stream()
           .map(List::getFirst)
           .toList();
@@ -191,14 +211,17 @@ final class RandomWorkload implements AutoCloseable {
 
   private void prepare() throws Exception {
     prepared.add("p" + ++counter);
-    try (Session session = begin("prepare", "insert into public.ledger values (%d)".formatted(counter))) {
+    try (Session session =
+        begin("prepare", "insert into public.ledger values (%d)".formatted(counter))) {
       session.run("prepare transaction '%s'".formatted(prepared.getLast()));
     }
   }
 
   private void endPrepared() throws Exception {
     if (!prepared.isEmpty()) {
-      run("app", "%s prepared '%s'".formatted(any(List.of("commit", "rollback")), prepared.removeFirst()));
+      run(
+          "app",
+          "%s prepared '%s'".formatted(any(List.of("commit", "rollback")), prepared.removeFirst()));
     }
   }
 
@@ -207,7 +230,11 @@ final class RandomWorkload implements AutoCloseable {
     log.add("failover");
     String end = primary.member.superuserText("select pg_current_wal_flush_lsn()");
     String hasAll = "select pg_last_wal_replay_lsn() >= '%s'".formatted(end);
-    assertThat(Polling.until(TIMEOUT, Duration.ofMillis(20), () -> standby.member.superuserText(hasAll).equals("t")))
+    assertThat(
+            Polling.until(
+                TIMEOUT,
+                Duration.ofMillis(20),
+                () -> standby.member.superuserText(hasAll).equals("t")))
         .isTrue();
     BackedUp old = primary;
     old.member.ask("kill", old.member.postgres.kill());
@@ -217,11 +244,34 @@ final class RandomWorkload implements AutoCloseable {
     standby = old;
     primary.member.ask("promote", primary.member.postgres.promote(new Epoch(++epoch)));
     watched = new Watched(primary);
-    standby.member.asStandbyOf(primary.member);
+    attachStandby();
     if (outage.isPresent()) {
       assertThat(watched.codes()).contains(ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE);
     } else {
       catchUp(now());
+    }
+  }
+
+  private void attachStandby() throws Exception {
+    TestMember member = standby.member;
+    untilInTime(() -> member.ask("clone", member.postgres.cloneFrom(primary.member.upstream())));
+    member.ask("start", member.postgres.start());
+    untilInTime(() -> member.ask("follow", member.postgres.follow(primary.member.upstream())));
+    primary.member.awaitStreaming(member);
+  }
+
+  /** Repeats an operation that has timed out on a busy machine, as a node does. */
+  private static void untilInTime(Runnable operation) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        operation.run();
+        return;
+      } catch (PostgresException e) {
+        if (attempt == 5
+            || !String.valueOf(e.getMessage()).matches("(?s).*(timed out|timeout expired).*")) {
+          throw e;
+        }
+      }
     }
   }
 

@@ -111,6 +111,16 @@ class RemoteRepositoryIT {
     }
   }
 
+  @Test
+  void aReloadRejectsABucketNameThatThisPgBackRestCannotUse() throws Exception {
+    String dotted = "backup.repository = \"s3://backups.example.org/pg\"";
+    BackupSettings settings =
+        BackupSection.read(BackedUp.configuration("one", folder, 5432, dotted));
+
+    assertThatThrownBy(() -> BackupExtension.requireUsableBucketName(settings))
+        .hasMessageContaining("install pgBackRest 2.58 or later");
+  }
+
   private static void backUpAndRestore(BackedUp one) throws Exception {
     one.asFirstPrimary().backUp();
     Instant time = one.commit("create table sale as select generate_series(1, 1000) as id");

@@ -1,29 +1,28 @@
 package dev.regent.node.addon.backup.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.regent.node.postgres.api.WalUsage.Archive;
-import dev.regent.node.observation.doctor.check.Archiving;
-import dev.regent.testing.Area;
+
 import dev.regent.node.addon.backup.BackedUp;
+import dev.regent.node.addon.backup.member.RepositoryWatch.View;
 import dev.regent.node.addon.backup.repository.BackupSection;
-import java.time.Duration;
-import dev.regent.protocol.values.Epoch;
-import java.nio.file.Files;
+import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.observation.doctor.check.Archiving;
+import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.postgres.api.WalUsage.Archive;
+import dev.regent.node.postgres.process.Processes;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import dev.regent.testing.NeedsPostgres;
 import java.util.Optional;
-import java.nio.file.Path;
-import dev.regent.protocol.status.ProblemCode;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.addon.backup.repository.Repository;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import dev.regent.node.addon.backup.member.RepositoryWatch.View;
-import dev.regent.node.postgres.api.WalUsage;
-
+import org.junit.jupiter.api.io.TempDir;
 
 /** Takes the repository away from a real primary, or replaces it. */
 @NeedsPostgres
@@ -56,7 +55,8 @@ class RepositoryOutageIT {
       assertThat(watched.findings())
           .singleElement()
           .asString()
-          .contains("BACKUP_REPOSITORY_UNAVAILABLE", "lost this cluster's stanza", "regent backup init");
+          .contains(
+              "BACKUP_REPOSITORY_UNAVAILABLE", "lost this cluster's stanza", "regent backup init");
       Instant during = two.commit("create table sale as select 7 as id");
       two.commit("drop table sale");
       watched.fillSegments(1);
@@ -82,9 +82,11 @@ class RepositoryOutageIT {
       String lines = BackedUp.repositoryAnd(folder, "backup.stanza = other");
       Repository other =
           Repository.ofNode(
-              BackupSection.read(BackedUp.configuration("one", folder, one.member.settings.port(), lines)));
+              BackupSection.read(
+                  BackedUp.configuration("one", folder, one.member.settings.port(), lines)));
 
-      assertThat(watched.watch.read(other, watched.status(List.of()), false).filter(View::isOwn)).isPresent();
+      assertThat(watched.watch.read(other, watched.status(List.of()), false).filter(View::isOwn))
+          .isPresent();
     }
   }
 
@@ -102,11 +104,15 @@ class RepositoryOutageIT {
       swap("real", "hidden");
       Instant unnoticed = one.commit("create table sale as select 7 as id");
       one.archiveNow();
-      assertThat(watched.findings()).singleElement().asString().contains("has never had backup " + label);
+      assertThat(watched.findings())
+          .singleElement()
+          .asString()
+          .contains("has never had backup " + label);
       Instant noticed = one.commit("insert into sale values (8)");
       watched.fillSegments(1);
       Path error = one.member.settings.dataDirectory().resolve(WalUsage.ARCHIVE_ERROR);
-      watched.awaitArchiver(() -> Files.exists(error) && Files.readString(error).contains("stop file"));
+      watched.awaitArchiver(
+          () -> Files.exists(error) && Files.readString(error).contains("stop file"));
 
       swap("hidden", "real");
       assertThat(watched.findings()).isEmpty();
@@ -119,7 +125,7 @@ class RepositoryOutageIT {
   @Test
   void discardedWalIsReportedDuringTheOutageAndUntilTheNextBackup() throws Exception {
     // The paths of this test make archive_command too long for PostgreSQL 15.
-    String lines = BackedUp.repositoryAnd(folder, "backup.options.archive-push-queue-max = 32MiB");
+    String lines = BackedUp.repositoryAnd(folder, "backup.options.archive-push-queue-max = 8MiB");
     try (BackedUp one = new BackedUp("one", folder, lines, 17).asFirstPrimary()) {
       Watched watched = new Watched(one);
       one.backUp();
@@ -128,14 +134,19 @@ class RepositoryOutageIT {
       swap("unmounted", "empty");
       watched.fillSegments(4);
       watched.awaitArchiver(() -> watched.waitingFiles() <= 2);
-      assertThat(watched.findings()).extracting(Finding::problem).anyMatch(it -> it.contains("has discarded WAL"));
+      assertThat(watched.findings())
+          .extracting(Finding::problem)
+          .anyMatch(it -> it.contains("has discarded WAL"));
       assertThat(findings(watched, one, true, Instant.now()))
           .singleElement()
           .asString()
           .contains("is then discarded");
 
       swap("empty", "unmounted");
-      assertThat(watched.findings()).singleElement().asString().contains("cannot be replayed to the present");
+      assertThat(watched.findings())
+          .singleElement()
+          .asString()
+          .contains("cannot be replayed to the present");
       one.backUp();
       assertThat(watched.findings()).isEmpty();
     }
@@ -144,23 +155,29 @@ class RepositoryOutageIT {
   @Test
   void stalledArchivingAnOverdueBackupAndANewTablespaceAreReported() throws Exception {
     try (BackedUp one =
-        new BackedUp("one", folder, BackedUp.repositoryAnd(folder, "backup.interval = 1h")).asFirstPrimary()) {
+        new BackedUp("one", folder, BackedUp.repositoryAnd(folder, "backup.interval = 1h"))
+            .asFirstPrimary()) {
       Watched watched = new Watched(one);
       one.backUp();
       assertThat(watched.findings()).isEmpty();
-      assertThat(findings(watched, one, false, Instant.now().minus(Duration.ofMinutes(119)))).isEmpty();
+      assertThat(findings(watched, one, false, Instant.now().minus(Duration.ofMinutes(119))))
+          .isEmpty();
       assertThat(findings(watched, one, false, Instant.now().minus(Duration.ofMinutes(121))))
           .extracting(Finding::code)
           .containsExactly(ProblemCode.BACKUP_OVERDUE);
 
-      long archiver =
-          Long.parseLong(one.member.superuserText("select pid from pg_stat_activity where backend_type = 'archiver'"));
+      long archiver = one.processOf("archiver");
       Processes.signal("STOP", archiver);
       try {
         watched.fillSegments(1);
         assertThat(watched.findings()).isEmpty();
         Instant later = Instant.now().plus(Duration.ofMinutes(6));
-        assertThat(BackupFindings.of(watched.watch, watched.status(List.of()), one.repository.settings().schedule(), later))
+        assertThat(
+                BackupFindings.of(
+                    watched.watch,
+                    watched.status(List.of()),
+                    one.repository.settings().schedule(),
+                    later))
             .singleElement()
             .asString()
             .contains("no WAL has been archived since");
@@ -168,19 +185,37 @@ class RepositoryOutageIT {
         Processes.signal("CONT", archiver);
       }
 
-      one.commit("create tablespace fast location '%s'".formatted(Files.createDirectory(folder.resolve("fast"))));
-      assertThat(watched.findings()).singleElement().asString().contains("a tablespace was created");
+      one.commit(
+          "create tablespace fast location '%s'"
+              .formatted(Files.createDirectory(folder.resolve("fast"))));
+      assertThat(watched.findings())
+          .singleElement()
+          .asString()
+          .contains("a tablespace was created");
     }
   }
 
   /** Returns the findings about the archiver if the last backup ended at the given time. */
-  private static List<Finding> findings(Watched watched, BackedUp on, boolean isFailing, Instant lastBackup)
-      throws Exception {
+  private static List<Finding> findings(
+      Watched watched, BackedUp on, boolean isFailing, Instant lastBackup) throws Exception {
     Archive reported =
         new BackupReport(watched.watch, watched.problems)
-            .describe(new Archive(0, 0, 0, isFailing, 0, 0, true), watched.status(List.of()), on.repository.settings());
+            .describe(
+                new Archive(0, 0, 0, isFailing, 0, 0, true),
+                watched.status(List.of()),
+                on.repository.settings());
     Archive aged =
-        new Archive(0, 0, 0, reported.failing(), 0, lastBackup.getEpochSecond(), true, false, reported.overdue(), reported.discards());
+        new Archive(
+            0,
+            0,
+            0,
+            reported.failing(),
+            0,
+            lastBackup.getEpochSecond(),
+            true,
+            false,
+            reported.overdue(),
+            reported.discards());
     return Archiving.of(new WalUsage(List.of(), Optional.of(aged)), Duration.ofDays(8));
   }
 }

@@ -9,15 +9,12 @@ import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.observation.doctor.check.Archiving;
-import dev.regent.node.observation.status.Statuses;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.api.WalUsage.Archive;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.protocol.messages.MemberStatus;
-import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
-import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
@@ -103,8 +100,10 @@ class RepositoryWatchIT {
 
   @Test
   void expiryKeepsTheWalThatABackupNeedsAfterARollback() throws Exception {
-    String options = "backup.options { repo1-retention-full-type = count, repo1-retention-full = 2 }";
-    try (BackedUp one = new BackedUp("one", folder, BackedUp.repositoryAnd(folder, options)).asFirstPrimary()) {
+    String options =
+        "backup.options { repo1-retention-full-type = count, repo1-retention-full = 2 }";
+    try (BackedUp one =
+        new BackedUp("one", folder, BackedUp.repositoryAnd(folder, options)).asFirstPrimary()) {
       Backup first = one.backUp();
       upgradeStanza(one, "2");
       assertThat(problems(one, List.of("2"))).isEmpty();
@@ -141,7 +140,8 @@ class RepositoryWatchIT {
   private static List<ProblemCode> problems(BackedUp on, List<String> earlierSystems)
       throws Exception {
     Watched watched = new Watched(on);
-    assertThat(watched.watch.read(on.repository, watched.status(earlierSystems), false)).isPresent();
+    assertThat(watched.watch.read(on.repository, watched.status(earlierSystems), false))
+        .isPresent();
     return watched.problems.all().stream().map(Finding::code).toList();
   }
 

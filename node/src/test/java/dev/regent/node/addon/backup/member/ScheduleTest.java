@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Backup.Verification;
-import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
-import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.catalog.Stanza;
+import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,8 +23,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.status.ProblemCode;
 
 class ScheduleTest {
   private static final DatabaseSystem SYSTEM = new DatabaseSystem("1", 17);
@@ -123,13 +123,17 @@ class ScheduleTest {
 
   @Test
   void aRestoreTestIsOverdueAfterTwoIntervals() {
-    Stanza tested = stanza(SYSTEM, backup("full", "01T01:05", ""), backup("full", "02T01:05", "ok"));
+    Stanza tested =
+        stanza(SYSTEM, backup("full", "01T01:05", ""), backup("full", "02T01:05", "ok"));
     Stanza untested = stanza(SYSTEM, backup("full", "01T01:05", ""));
 
     assertThat(BackupFindings.ofOverdueTest(tested, DAILY.settings(), at("16T01:00"))).isEmpty();
-    assertThat(BackupFindings.ofOverdueTest(tested, DAILY.settings(), at("16T01:10")).map(Finding::code))
+    assertThat(
+            BackupFindings.ofOverdueTest(tested, DAILY.settings(), at("16T01:10"))
+                .map(Finding::code))
         .contains(ProblemCode.BACKUP_NOT_VERIFIED);
-    assertThat(BackupFindings.ofOverdueTest(untested, DAILY.settings(), at("15T01:10"))).isPresent();
+    assertThat(BackupFindings.ofOverdueTest(untested, DAILY.settings(), at("15T01:10")))
+        .isPresent();
   }
 
   private static Optional<Finding> problem(IOException failure, Duration dueFor) {

@@ -1,19 +1,20 @@
 package dev.regent.node.addon.backup.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.regent.node.postgres.wal.ArchiveStatus;
+
 import dev.regent.node.addon.backup.BackedUp;
-import dev.regent.protocol.values.ClusterState;
+import dev.regent.node.observation.status.Statuses;
 import dev.regent.node.postgres.directory.ControlFile;
-import java.time.Duration;
-import dev.regent.protocol.status.Finding;
-import java.util.List;
+import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.wal.ArchiveStatus;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
-import java.util.Optional;
-import dev.regent.node.postgres.process.Polling;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
-import dev.regent.node.observation.status.Statuses;
+import dev.regent.protocol.values.ClusterState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /** The repository watch of a member without a node. */
 final class Watched {
@@ -25,7 +26,9 @@ final class Watched {
     this.on = on;
     this.watch =
         new RepositoryWatch(
-            problems, on.member.settings.dataDirectory(), () -> Optional.of(on.member.postgres.context()));
+            problems,
+            on.member.settings.dataDirectory(),
+            () -> Optional.of(on.member.postgres.context()));
   }
 
   /** Returns the status of the primary of a cluster that has also had the given systems. */
@@ -38,11 +41,15 @@ final class Watched {
     return MemberStatusBuilder.from(Statuses.primary(true))
         .timeline(Integer.parseInt(segment, 0, 8, 16))
         .clusterState(
-            Optional.of(state.withCurrentSystem(ControlFile.of(on.member.settings.dataDirectory()).systemId())))
+            Optional.of(
+                state.withCurrentSystem(
+                    ControlFile.of(on.member.settings.dataDirectory()).systemId())))
         .build();
   }
 
-  /** Reads the repository as the regular poll does, and returns the backup problems in the status. */
+  /**
+   * Reads the repository as the regular poll does, and returns the backup problems in the status.
+   */
   List<Finding> findings() throws Exception {
     MemberStatus status = status(List.of());
     var unused = watch.read(on.repository, status, false);
@@ -66,7 +73,9 @@ final class Watched {
             Polling.until(
                 Duration.ofMinutes(3),
                 Duration.ofMillis(200),
-                () -> on.member.superuserText("select pg_reload_conf()").equals("t") && condition.holds()))
+                () ->
+                    on.member.superuserText("select pg_reload_conf()").equals("t")
+                        && condition.holds()))
         .isTrue();
   }
 

@@ -2,27 +2,29 @@ package dev.regent.node.addon.backup.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.regent.testing.Area;
+
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Catalog;
-import java.time.Duration;
-import dev.regent.protocol.values.Epoch;
-import java.nio.file.Files;
-import java.util.concurrent.FutureTask;
-import java.util.List;
-import java.time.LocalTime;
-import java.util.Map;
-import dev.regent.testing.NeedsPostgres;
-import java.util.Optional;
-import java.nio.file.Path;
+import dev.regent.node.addon.backup.restore.Verifier;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import dev.regent.node.addon.backup.restore.Verifier;
-
+import org.junit.jupiter.api.io.TempDir;
 
 /** Takes backups under unfavorable conditions. */
 @NeedsPostgres
@@ -38,13 +40,18 @@ class BackupFaultsIT {
           idle_session_timeout = 50ms, statement_timeout = 1ms, lock_timeout = 1ms
           default_transaction_read_only = on, default_transaction_isolation = serializable
         }""";
-    try (BackedUp one = new BackedUp("one", folder, BackedUp.repositoryAnd(folder, settings)).asFirstPrimary()) {
+    try (BackedUp one =
+        new BackedUp("one", folder, BackedUp.repositoryAnd(folder, settings)).asFirstPrimary()) {
       one.commit("create table sale as select 7 as id");
       one.commit("alter database app set session_preload_libraries = missing");
       Backup backup = one.backUp();
 
       assertThat(one.numbers(backup.stop(), "app")).containsExactly("7");
-      assertThat(new Verifier(RepositoryWriter.onPrimary(one.repository), line -> {}).verify(() -> {}).verification().failure())
+      assertThat(
+              new Verifier(RepositoryWriter.onPrimary(one.repository), line -> {})
+                  .verify(() -> {})
+                  .verification()
+                  .failure())
           .isEmpty();
     }
   }
@@ -54,13 +61,24 @@ class BackupFaultsIT {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
       BackupSettings usual = one.repository.settings();
       BackupSettings.Schedule everySecond =
-          new BackupSettings.Schedule(LocalTime.MIDNIGHT, Optional.of(Duration.ofSeconds(1)), Duration.ofDays(7), Optional.empty());
+          new BackupSettings.Schedule(
+              LocalTime.MIDNIGHT,
+              Optional.of(Duration.ofSeconds(1)),
+              Duration.ofDays(7),
+              Optional.empty());
       Repository impatient =
           Repository.of(
               new BackupSettings(
-                  usual.node(), usual.repository(), false, usual.stanza(), 14, everySecond, usual.program(), 0, Map.of()));
-      long checkpointer =
-          Long.parseLong(one.member.superuserText("select pid from pg_stat_activity where backend_type = 'checkpointer'"));
+                  usual.node(),
+                  usual.repository(),
+                  false,
+                  usual.stanza(),
+                  14,
+                  everySecond,
+                  usual.program(),
+                  0,
+                  Map.of()));
+      long checkpointer = one.processOf("checkpointer");
       Processes.signal("STOP", checkpointer);
       try {
         assertThatThrownBy(() -> LiveCluster.onPrimary(impatient).backUp("full", line -> {}))
@@ -74,9 +92,44 @@ class BackupFaultsIT {
   }
 
   @Test
+  void theResultOfATestWaitsForARunningBackupAndSurvivesIt() throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+      Backup tested = one.backUp();
+      Backup.Verification failed =
+          new Backup.Verification(tested.stop(), Duration.ZERO, Optional.of("a b=c"));
+      FutureTask<Backup> running = new FutureTask<>(one::backUp);
+      CountDownLatch isWaiting = new CountDownLatch(1);
+      FutureTask<Boolean> recording =
+          new FutureTask<>(
+              () -> {
+                RepositoryWriter.onPrimary(one.repository)
+                    .record(tested, failed, line -> isWaiting.countDown());
+                return true;
+              });
+      long checkpointer = one.processOf("checkpointer");
+      Processes.signal("STOP", checkpointer);
+      try {
+        Thread.startVirtualThread(running);
+        one.awaitCheckpointRequest();
+        Thread.startVirtualThread(recording);
+        assertThat(isWaiting.await(2, TimeUnit.MINUTES)).isTrue();
+      } finally {
+        Processes.signal("CONT", checkpointer);
+      }
+      running.get();
+      recording.get();
+
+      assertThat(one.repository.stanza().unresolvedFailure()).contains(failed);
+    }
+  }
+
+  @Test
   void aLabelFromAnotherTimeZoneDoesNotBlockTheNextBackup() throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
-      one.repository.pgBackRest().with("TZ", "UTC-9").copy(List.of("backup"), percent -> {}, () -> {});
+      one.repository
+          .pgBackRest()
+          .with("TZ", "UTC-9")
+          .copy(List.of("backup"), percent -> {}, () -> {});
 
       assertThat(one.backUp()).isEqualTo(one.repository.stanza().backups().get(1));
     }
@@ -84,7 +137,8 @@ class BackupFaultsIT {
 
   @Test
   void parallelArchivingNeverReplacesAHistoryFileByAnEmptyOne() throws Exception {
-    String lines = BackedUp.repositoryAnd(folder, "backup.options { archive-async = y, process-max = 4 }");
+    String lines =
+        BackedUp.repositoryAnd(folder, "backup.options { archive-async = y, process-max = 4 }");
     try (BackedUp one = new BackedUp("one", folder, lines).asFirstPrimary()) {
       one.archiveNow();
       Path archive;
@@ -119,7 +173,8 @@ class BackupFaultsIT {
       FutureTask<Catalog> catalog = new FutureTask<>(one.repository::catalog);
       Thread reader = Thread.ofPlatform().start(catalog);
       Polling.Condition isPausing =
-          () -> Stream.of(reader.getStackTrace()).anyMatch(it -> it.getMethodName().equals("sleep"));
+          () ->
+              Stream.of(reader.getStackTrace()).anyMatch(it -> it.getMethodName().equals("sleep"));
 
       assertThat(Polling.until(Duration.ofMinutes(2), Duration.ofMillis(10), isPausing)).isTrue();
       Files.move(uploading, file);

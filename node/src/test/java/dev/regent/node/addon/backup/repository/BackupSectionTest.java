@@ -8,13 +8,13 @@ import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 
 class BackupSectionTest {
   @TempDir Path folder;
@@ -55,7 +55,8 @@ class BackupSectionTest {
 
   @Test
   void aBucketWithADotIsAddressedByItsPath() throws Exception {
-    BackupSettings settings = BackupSection.read(config("one", "backup.repository = \"s3://b.example.org/p\""));
+    BackupSettings settings =
+        BackupSection.read(config("one", "backup.repository = \"s3://b.example.org/p\""));
 
     assertThat(new PgBackRestOptions(settings).ofClient(settings.repository().orElseThrow()))
         .contains("repo1-s3-uri-style=path\n");
@@ -76,7 +77,8 @@ class BackupSectionTest {
         .singleElement()
         .asString()
         .contains("regent.backup.full-interval = 7", "read as milliseconds");
-    assertThatThrownBy(() -> SettingsReader.readStrictly(config)).hasMessageContaining("full-interval");
+    assertThatThrownBy(() -> SettingsReader.readStrictly(config))
+        .hasMessageContaining("full-interval");
   }
 
   @ParameterizedTest
@@ -88,8 +90,10 @@ class BackupSectionTest {
     "backup.interval = off,",
     "postgres.backup-overdue-after = 3d,"
   })
-  void theLimitForAnOverdueBackupFollowsFromTheIntervalUnlessItIsSet(String line, @Nullable Duration limit) {
-    assertThat(BackupSection.read(config("one", line)).overdueAfter()).isEqualTo(Optional.ofNullable(limit));
+  void theLimitForAnOverdueBackupFollowsFromTheIntervalUnlessItIsSet(
+      String line, @Nullable Duration limit) {
+    assertThat(BackupSection.read(config("one", line)).overdueAfter())
+        .isEqualTo(Optional.ofNullable(limit));
   }
 
   @Test

@@ -1,33 +1,32 @@
 package dev.regent.node.addon.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import dev.regent.testing.Area;
-import java.util.ArrayList;
+
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.catalog.Backup;
-import java.util.function.Consumer;
-import java.util.concurrent.CountDownLatch;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.testing.Area;
+import dev.regent.testing.NeedsPostgres;
 import java.io.File;
 import java.nio.file.Files;
-import java.util.concurrent.FutureTask;
-import java.time.Instant;
-import java.util.List;
-import dev.regent.protocol.values.Lsn;
-import dev.regent.testing.NeedsPostgres;
-import java.util.Optional;
 import java.nio.file.Path;
-import dev.regent.node.addon.backup.repository.RepositoryWriter;
-import dev.regent.node.addon.backup.catalog.RestorePlan;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Restores to the moment before or after commands whose effects are not tied to their commit. */
 @NeedsPostgres
@@ -43,19 +42,24 @@ class ExactRestoreIT {
       Backup backup = one.backUp();
       Instant beforeDrop = one.commit("shop", "insert into sale values (4)");
       Instant afterDrop = one.commit("drop database shop");
-      one.commit("create tablespace fast location '%s'".formatted(Files.createDirectory(folder.resolve("fast"))));
+      one.commit(
+          "create tablespace fast location '%s'"
+              .formatted(Files.createDirectory(folder.resolve("fast"))));
       one.archiveNow();
 
       assertThat(one.numbers(backup.stop(), "shop")).containsExactly("1", "2", "3");
       assertThat(one.numbers(beforeDrop, "shop")).containsExactly("1", "2", "3", "4");
-      assertThatThrownBy(() -> one.numbers(afterDrop, "shop")).hasMessageContaining("\"shop\" does not exist");
+      assertThatThrownBy(() -> one.numbers(afterDrop, "shop"))
+          .hasMessageContaining("\"shop\" does not exist");
     }
   }
 
   @Test
   void aDatabaseThatWasJustMovedLeavesNoDirectoryBehind() throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
-      one.commit("create tablespace fast location '%s'".formatted(Files.createDirectory(folder.resolve("fast"))));
+      one.commit(
+          "create tablespace fast location '%s'"
+              .formatted(Files.createDirectory(folder.resolve("fast"))));
       one.commit("create database shop oid 70000");
       one.backUp();
       Instant moved = one.commit("alter database shop set tablespace fast");
@@ -72,7 +76,8 @@ class ExactRestoreIT {
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void theLocksOfAPreparedTransactionBlockNeitherADumpNorATest() throws Exception {
-    String lines = BackedUp.repositoryAnd(folder, "postgres.settings.max_prepared_transactions = 5");
+    String lines =
+        BackedUp.repositoryAnd(folder, "postgres.settings.max_prepared_transactions = 5");
     try (BackedUp one = new BackedUp("one", folder, lines).asFirstPrimary()) {
       one.commit("create table sale as select 7 as id");
       one.backUp();
@@ -130,9 +135,11 @@ class ExactRestoreIT {
       File repository = folder.resolve("repository").toFile();
       File hidden = folder.resolve("unmounted").toFile();
       Verifier verifier =
-          verifier(one, line -> assertThat(hidden.exists() || repository.renameTo(hidden)).isTrue());
+          verifier(
+              one, line -> assertThat(hidden.exists() || repository.renameTo(hidden)).isTrue());
 
-      assertThatThrownBy(() -> verifier.verify(() -> {})).hasMessageStartingWith("pgbackrest restore failed");
+      assertThatThrownBy(() -> verifier.verify(() -> {}))
+          .hasMessageStartingWith("pgbackrest restore failed");
       assertThat(hidden.renameTo(repository)).isTrue();
       assertThat(one.repository.stanza().lastVerification()).isEmpty();
     }
@@ -146,8 +153,13 @@ class ExactRestoreIT {
       RestorePlan small = one.repository.catalog().planLatest();
       RestorePlan large =
           new RestorePlan(
-              small.backup(), small.time(), small.timeline(), small.history(),
-              Optional.of(new Lsn(100L << 30)), Optional.empty(), small.segmentSize());
+              small.backup(),
+              small.time(),
+              small.timeline(),
+              small.history(),
+              Optional.of(new Lsn(100L << 30)),
+              Optional.empty(),
+              small.segmentSize());
       Restore restore = new Restore(one.repository, line -> {});
 
       assertThat(restore.walSpace(small)).isLessThan(100L << 20);
@@ -160,6 +172,7 @@ class ExactRestoreIT {
   }
 
   private static void await(CountDownLatch latch) {
-    assertThatCode(() -> assertThat(latch.await(5, TimeUnit.MINUTES)).isTrue()).doesNotThrowAnyException();
+    assertThatCode(() -> assertThat(latch.await(5, TimeUnit.MINUTES)).isTrue())
+        .doesNotThrowAnyException();
   }
 }

@@ -7,9 +7,10 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.catalog.Catalog;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.catalog.RestorePlan;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.protocol.values.Epoch;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import dev.regent.node.addon.backup.repository.RepositoryWriter;
 
 /** Restores with the real pgBackRest and PostgreSQL. */
 @NeedsPostgres
@@ -119,7 +119,9 @@ class RestoreIT {
         KeptCopies.Connection copy =
             copies.keep(
                 one.repository, time, () -> fail("a complete copy needs no plan"), line -> {});
-        SideClient client = new SideClient(copy.binaries(), Destination.in(copies.directory(time)).directory(), copy.user());
+        SideClient client =
+            new SideClient(
+                copy.binaries(), Destination.in(copies.directory(time)).directory(), copy.user());
         StringBuilder rows = new StringBuilder();
         client.run("psql", List.of("-XAtc", "table sale", "app"), Output.lines(rows::append));
 
@@ -138,7 +140,9 @@ class RestoreIT {
   @Test
   void verificationFindsADamagedTableAndADamagedRepository() throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
-      one.commit("create table sale as select generate_series(1, 1000) as id");
+      // Autovacuum would dirty the damaged page, and a checkpoint would then repair it.
+      one.commit(
+          "create table sale with (autovacuum_enabled = off) as select generate_series(1, 1000) as id");
       one.backUp();
       Verifier verifier = new Verifier(RepositoryWriter.onPrimary(one.repository), line -> {});
       assertThat(verifier.verify(() -> {}).verification().failure()).isEmpty();

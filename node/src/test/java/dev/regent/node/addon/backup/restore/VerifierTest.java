@@ -1,9 +1,10 @@
 package dev.regent.node.addon.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.regent.node.addon.backup.catalog.BackupException;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class VerifierTest {
   @ParameterizedTest
@@ -22,6 +23,7 @@ class VerifierTest {
           false | pg_amcheck found corruption: heap table "out of memory", block 7
           """)
   void onlyAnErrorOfTheBackupFailsATest(boolean isCircumstance, String error) {
-    assertThat(Verifier.isCausedByCircumstances(new BackupException(error))).isEqualTo(isCircumstance);
+    assertThat(Verifier.isCausedByCircumstances(new BackupException(error)))
+        .isEqualTo(isCircumstance);
   }
 }

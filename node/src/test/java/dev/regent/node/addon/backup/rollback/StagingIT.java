@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
+import dev.regent.node.addon.backup.restore.UnusableDatabase;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.RestoreFolder.Founding;
+import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.text.PlainJson;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.testing.Area;
@@ -19,15 +22,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.util.concurrent.FutureTask;
-import java.util.Optional;
-import dev.regent.protocol.text.PlainJson;
-import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.process.Processes;
-import java.util.Set;
-import dev.regent.node.addon.backup.restore.UnusableDatabase;
 
 /** Restores a backup as a new database system, and switches a member to it and back. */
 @NeedsPostgres
@@ -93,7 +92,8 @@ class StagingIT {
   }
 
   @Test
-  void aCopyWithAHalfDroppedDatabaseIsRejectedUnlessTheOperatorIgnoresThatDatabase() throws Exception {
+  void aCopyWithAHalfDroppedDatabaseIsRejectedUnlessTheOperatorIgnoresThatDatabase()
+      throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary();
         Workspace workspace = new Workspace(one.repository.settings().node())) {
       one.commit("create database shop");
@@ -101,20 +101,12 @@ class StagingIT {
       one.backUp();
       Instant during;
       // DROP DATABASE marks the database as invalid, and then waits for a checkpoint.
-      long checkpointer =
-          Long.parseLong(
-              one.member.superuserText("select pid from pg_stat_activity where backend_type = 'checkpointer'"));
+      long checkpointer = one.processOf("checkpointer");
       Processes.signal("STOP", checkpointer);
       FutureTask<Instant> drop = new FutureTask<>(() -> one.commit("drop database shop"));
       try {
         Thread.startVirtualThread(drop);
-        String invalid = "select count(*) from pg_stat_activity where wait_event like 'Checkpoint%t'";
-        assertThat(
-                Polling.until(
-                    Duration.ofMinutes(2),
-                    Duration.ofMillis(20),
-                    () -> one.member.superuserText(invalid).equals("1")))
-            .isTrue();
+        one.awaitCheckpointRequest();
         during = one.commit("create table sale as select 1 as id");
       } finally {
         Processes.signal("CONT", checkpointer);
@@ -123,7 +115,8 @@ class StagingIT {
       one.archiveNow();
 
       assertThatThrownBy(() -> stage(one, workspace, during))
-          .hasMessageContainingAll("database shop", "DROP DATABASE had already begun", "--ignore-database");
+          .hasMessageContainingAll(
+              "database shop", "DROP DATABASE had already begun", "--ignore-database");
       assertThat(stage(one, workspace, during, Set.of("shop")).unusableDatabases())
           .extracting(UnusableDatabase::name)
           .containsExactly("shop");
@@ -138,7 +131,8 @@ class StagingIT {
         {"time":"2031-01-01T00:00:00Z","backup":"b","postgres":17,"lastCommit":null,"systemId":"1",\
         "subscriptions":[],"preparedTransactions":[]}""";
 
-    assertThat(PlainJson.mapper().readValue(stored, StagedRestore.class).unusableDatabases()).isEmpty();
+    assertThat(PlainJson.mapper().readValue(stored, StagedRestore.class).unusableDatabases())
+        .isEmpty();
   }
 
   @Test
@@ -167,8 +161,8 @@ class StagingIT {
     return stage(on, workspace, time, Set.of());
   }
 
-  private static StagedRestore stage(BackedUp on, Workspace workspace, Instant time, Set<String> ignored)
-      throws Exception {
+  private static StagedRestore stage(
+      BackedUp on, Workspace workspace, Instant time, Set<String> ignored) throws Exception {
     RestoreRequest request =
         new RestoreRequest(Optional.of(time), () -> on.repository.catalog().plan(time), ignored);
     return new Staging(on.repository, SILENT).run(workspace, request, Passwords.ROLES);

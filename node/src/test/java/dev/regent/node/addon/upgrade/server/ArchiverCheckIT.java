@@ -3,13 +3,13 @@ package dev.regent.node.addon.upgrade.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.postgres.Binaries;
+import dev.regent.node.postgres.process.Commands;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
-import dev.regent.node.postgres.process.Commands;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Debian 13's pgBackRest supports PostgreSQL up to version 18. */
 @NeedsPostgres
