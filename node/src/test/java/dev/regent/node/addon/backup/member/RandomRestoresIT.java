@@ -184,11 +184,11 @@ class RandomRestoresIT {
     return essential(Files.readAllLines(file));
   }
 
-  /** Each copy of the database has its own directory in a tablespace. */
+  /** A copy has its own directories in the tablespaces, and a restore renews Regent's passwords. */
   private static List<String> essential(List<String> dump) {
     return dump.stream()
         .filter(INCIDENTAL.asMatchPredicate().negate())
-        .map(line -> line.replaceFirst(" LOCATION '.*", ""))
+        .map(line -> line.replaceFirst(" LOCATION '.*| VALID UNTIL 'infinity'", ""))
         .toList();
   }
 }

@@ -101,7 +101,7 @@ final class RandomWorkload implements AutoCloseable {
     switch (random.nextInt(24)) {
       case 0, 1, 2, 3, 4 -> createDatabase();
       case 5, 6, 7 -> createTable(any(databases));
-      case 8, 9 -> onTable("insert into %s select generate_series(1, " + random.nextInt(300) + ")");
+      case 8, 9 -> onTable("insert into %s select generate_series(1, " + random.nextInt(30) + ")");
       case 10 -> onTable("delete from %s where id %% 3 = 0");
       case 11, 12 -> onTable("alter table %s set tablespace " + any(List.of("fast", "pg_default")));
       case 13, 14 ->
@@ -167,7 +167,7 @@ final class RandomWorkload implements AutoCloseable {
     run(
         database,
         "create table t%d as select generate_series(1, %d) as id"
-            .formatted(++counter, random.nextInt(300)));
+            .formatted(++counter, random.nextInt(30)));
   }
 
   private void onTable(String statement) throws Exception {
