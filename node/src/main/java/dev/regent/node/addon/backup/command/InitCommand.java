@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
     description = {
       "Starts again with the repository that is now at regent.backup.repository.",
       "A cluster remembers its repository. If that is missing or was replaced, the cluster keeps its"
-          + " WAL and waits for it. Run this command only if the repository is lost for good. It"
+          + " WAL and waits for it. Run this command only if the repository is permanently lost. It"
           + " creates the stanza if there is none, and deletes nothing."
     },
     mixinStandardHelpOptions = true,

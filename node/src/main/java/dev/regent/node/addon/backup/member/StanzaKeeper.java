@@ -202,7 +202,7 @@ final class StanzaKeeper {
   private static Finding substitute(Repository repository, String problem) {
     return unavailable("the backup repository %s %s".formatted(repository, problem))
         .withRemedy(
-            "mount or reconnect the repository on this member; if it is lost for good, run regent"
+            "mount or reconnect the repository on this member; if it is permanently lost, run regent"
                 + " backup init to start again with the repository that is there now");
   }
 

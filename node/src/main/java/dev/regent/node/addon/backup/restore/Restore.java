@@ -191,7 +191,7 @@ public final class Restore {
                 "--pg1-path=" + destination.directory(),
                 "--tablespace-map-all=" + destination.tablespaces(),
                 "--no-link-all",
-                // From 2.56 on, restores with the same lock directory exclude each other.
+                // In newer versions, restores with the same lock directory exclude each other.
                 "--lock-path=" + scratch.path.resolve("locks"),
                 // A restore empties the spool directory, which the member's archiver may be using.
                 "--spool-path=" + scratch.path.resolve("spool"),

@@ -69,7 +69,7 @@ class RandomRestoresIT {
   private record Moment(Instant time, List<String> dump, List<String> databases, String prepared) {}
 
   static LongStream seeds() {
-    return Stream.of(System.getProperty("restores.seeds", "1,2,3,4").split(","))
+    return Stream.of(System.getProperty("restores.seeds", "1,2,3,4,5,6").split(","))
         .mapToLong(Long::parseLong);
   }
 

@@ -19,7 +19,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -49,8 +48,13 @@ final class RandomWorkload implements AutoCloseable {
   private int epoch = 1;
   private int counter;
 
-  /** When the repository disappeared; empty while it is there. */
-  private Optional<Instant> outage = Optional.empty();
+  private boolean isInOutage;
+
+  /** Two failovers in one outage lose WAL, because each replaces a member by a new clone. */
+  private int failoversInOutage;
+
+  /** When the primary last reported that everything can be restored. */
+  private Instant healthyAt = now();
 
   /** Odd seeds archive in parallel, and every fourth seed discards WAL during an outage. */
   RandomWorkload(Path folder, Random random, long seed) throws Exception {
@@ -227,6 +231,9 @@ final class RandomWorkload implements AutoCloseable {
 
   /** Kills the primary once the standby has all commits, as with synchronous replication. */
   private void failOver() throws Exception {
+    if (discardsWal()) {
+      return; // A new primary queues more WAL than the small limit, so every failover is a gap.
+    }
     log.add("failover");
     String end = primary.member.superuserText("select pg_current_wal_flush_lsn()");
     String hasAll = "select pg_last_wal_replay_lsn() >= '%s'".formatted(end);
@@ -245,10 +252,11 @@ final class RandomWorkload implements AutoCloseable {
     primary.member.ask("promote", primary.member.postgres.promote(new Epoch(++epoch)));
     watched = new Watched(primary);
     attachStandby();
-    if (outage.isPresent()) {
+    if (isInOutage) {
+      failoversInOutage++;
       assertThat(watched.codes()).contains(ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE);
     } else {
-      catchUp(now());
+      catchUp();
     }
   }
 
@@ -279,40 +287,48 @@ final class RandomWorkload implements AutoCloseable {
   private void beginOrEndOutage() throws Exception {
     Path repository = folder.resolve("repository");
     Path hidden = folder.resolve("unmounted");
-    if (outage.isEmpty()) {
-      catchUp(now());
+    if (!isInOutage) {
+      catchUp();
       log.add("outage");
-      outage = Optional.of(now());
+      isInOutage = true;
       Files.move(repository, hidden);
       Files.createDirectory(repository);
       watched.fillSegments(1 + random.nextInt(5));
       assertThat(watched.codes()).contains(ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE);
     } else {
       log.add("return");
-      Instant since = outage.get();
-      outage = Optional.empty();
+      isInOutage = false;
       Files.delete(repository); // This fails if anything has written to the empty directory.
       Files.move(hidden, repository);
-      catchUp(since);
+      catchUp();
     }
   }
 
   /** Archives all WAL. Takes a backup if the primary reports the need, as the schedule would. */
-  private void catchUp(Instant since) throws Exception {
+  private void catchUp() throws Exception {
+    Instant start = now();
     watched.fillSegments(1);
     watched.awaitArchiver(() -> watched.waitingFiles() == 0);
     List<ProblemCode> problems = watched.codes();
     if (!problems.isEmpty()) {
       assertThat(problems).as("%s", log).containsExactly(ProblemCode.BACKUP_NOT_RESTORABLE);
-      assertThat(primary.repository.settings().discardsWal()).as("%s", log).isTrue();
+      assertThat(discardsWal() || failoversInOutage > 1).as("%s", log).isTrue();
       log.add("gap");
-      reportedGaps.add(new Catalog.Range(since, primary.backUp().stop()));
+      reportedGaps.add(new Catalog.Range(healthyAt, primary.backUp().stop()));
       assertThat(watched.findings()).isEmpty();
+      start = now();
     }
+    healthyAt = start;
+    failoversInOutage = 0;
+  }
+
+  private boolean discardsWal() {
+    return primary.repository.settings().discardsWal();
   }
 
   private void backUp(String type) throws Exception {
-    if (outage.isEmpty()) {
+    if (!isInOutage) {
+      catchUp();
       log.add("backup");
       var unused = LiveCluster.onPrimary(primary.repository).backUp(type, line -> {});
       assertThat(watched.findings()).as("%s", log).isEmpty();
@@ -322,10 +338,10 @@ final class RandomWorkload implements AutoCloseable {
   /** Makes the last moment restorable. */
   void finish() throws Exception {
     step();
-    if (outage.isPresent()) {
+    if (isInOutage) {
       beginOrEndOutage();
     }
-    catchUp(now());
+    catchUp();
   }
 
   boolean isInReportedGap(Instant time) {
