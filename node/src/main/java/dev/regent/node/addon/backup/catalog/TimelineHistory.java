@@ -1,6 +1,7 @@
 package dev.regent.node.addon.backup.catalog;
 
 import dev.regent.node.postgres.wal.TimelineSwitch;
+import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -62,6 +63,22 @@ public record TimelineHistory(NavigableMap<Integer, Lsn> starts) {
       }
     }
     return starts.firstKey();
+  }
+
+  /**
+   * Maps the name of each ancestor's last segment to the name under which recovery reads that
+   * segment, which is the name of a later timeline.
+   */
+  public Map<String, String> lastSegments(int segmentSize) {
+    Map<String, String> names = new TreeMap<>();
+    for (int ancestor : starts.headMap(timeline()).keySet()) {
+      long number = end(ancestor).orElseThrow().value() / segmentSize;
+      int later = timelineOfSegment(number, segmentSize);
+      names.put(
+          SegmentReader.name(new WalSegment(ancestor, number, segmentSize)),
+          SegmentReader.name(new WalSegment(later, number, segmentSize)));
+    }
+    return names;
   }
 
   /** Returns the content of the history file. */

@@ -17,6 +17,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ final class Recovery {
   private final RestorePlan plan;
   private final Path directory;
   private final Path tablespaceLinks;
+  private final List<Path> aliases = new ArrayList<>();
   private List<UnusableDatabase> unusableDatabases = List.of();
   private volatile boolean reachedTarget;
   private volatile boolean createsTablespace;
@@ -76,6 +78,15 @@ final class Recovery {
       Durable.write(historyFile(target), plan.history().text());
     }
     new Timelines(directory).reserve(target + 1, timeline - 1);
+    // If recovery ends just before a timeline switch, PostgreSQL looks for the records of prepared
+    // transactions under the old timeline's name, although it has fetched the new timeline's file.
+    for (Map.Entry<String, String> name :
+        plan.history().lastSegments(plan.segmentSize()).entrySet()) {
+      Path alias = directory.resolve("pg_wal").resolve(name.getKey());
+      if (!Files.exists(alias)) {
+        aliases.add(Files.createSymbolicLink(alias, Path.of(name.getValue())));
+      }
+    }
     // Replaying CREATE TABLESPACE would link the copy to the original directory and overwrite the
     // files of the database that uses it. With a read-only pg_tblspc, the replay fails instead.
     if (!tablespaceLinks.toFile().setWritable(false)) {
@@ -101,6 +112,9 @@ final class Recovery {
       throw new BackupException("recovery ended before " + Formats.time(plan.time()));
     }
     Durable.write(directory.resolve(AUTOMATIC), restoredSettings().getBytes(ISO_8859_1));
+    for (Path alias : aliases) {
+      Files.deleteIfExists(alias);
+    }
     removeDroppedTablespaces();
     int timeline = ControlFile.of(directory).timeline();
     TimelineHistory history =

@@ -10,6 +10,8 @@ import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
+import dev.regent.node.disk.Durable;
+import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
@@ -87,6 +89,25 @@ class ExactRestoreIT {
       assertThat(one.repository.catalog().plan(prepared).lastRecord()).isPresent();
       assertThat(one.numbers(prepared, "app")).containsExactly("7");
       assertThat(verifier(one, line -> {}).verify(() -> {}).verification().failure()).isEmpty();
+    }
+  }
+
+  @Test
+  void aTransactionThatWasPreparedJustBeforeAFailoverIsRestored() throws Exception {
+    String lines =
+        BackedUp.repositoryAnd(folder, "postgres.settings.max_prepared_transactions = 5");
+    try (BackedUp one = new BackedUp("one", folder, lines).asFirstPrimary()) {
+      one.backUp();
+      Instant prepared = one.commit("begin; create table sale (id int); prepare transaction 'p'");
+      one.member.ask("kill", one.member.postgres.kill());
+      one.member.ask("start", one.member.postgres.start());
+      one.member.ask("promote", one.member.postgres.promote(new Epoch(2)));
+      one.archiveNow();
+
+      Restored restored =
+          new Restore(one.repository, line -> {})
+              .run(one.repository.catalog().plan(prepared), Destination.in(folder.resolve("copy")));
+      assertThat(Durable.contents(restored.directory().resolve("pg_twophase"))).hasSize(1);
     }
   }
 
