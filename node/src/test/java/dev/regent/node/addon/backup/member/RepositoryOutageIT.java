@@ -28,6 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsPostgres
 @Area("backup-faults")
 class RepositoryOutageIT {
+  /** With the paths of a test, PostgreSQL 15 has no space for all parts of archive_command. */
+  private static final int VERSION = 17;
+
   @TempDir Path folder;
 
   private Path repository() {
@@ -92,7 +95,8 @@ class RepositoryOutageIT {
 
   @Test
   void anotherRepositoryOfTheSameDatabaseIsRejectedAndLeavesNoGap() throws Exception {
-    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+    String lines = BackedUp.repositoryAnd(folder, "");
+    try (BackedUp one = new BackedUp("one", folder, lines, VERSION).asFirstPrimary()) {
       Watched watched = new Watched(one);
       // Version 0.4.0 left such a stanza below the mount point.
       swap("real", "hidden");
@@ -124,9 +128,8 @@ class RepositoryOutageIT {
 
   @Test
   void discardedWalIsReportedDuringTheOutageAndUntilTheNextBackup() throws Exception {
-    // The paths of this test make archive_command too long for PostgreSQL 15.
     String lines = BackedUp.repositoryAnd(folder, "backup.options.archive-push-queue-max = 8MiB");
-    try (BackedUp one = new BackedUp("one", folder, lines, 17).asFirstPrimary()) {
+    try (BackedUp one = new BackedUp("one", folder, lines, VERSION).asFirstPrimary()) {
       Watched watched = new Watched(one);
       one.backUp();
       assertThat(watched.findings()).isEmpty();
