@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -74,8 +75,11 @@ final class Recovery {
     Files.deleteIfExists(directory.resolve("standby.signal"));
     Durable.write(directory.resolve("recovery.signal"), "");
     int target = plan.history().timeline();
-    if (target > 1) {
-      Durable.write(historyFile(target), plan.history().text());
+    // If recovery ends on an ancestor, PostgreSQL needs that one's history to find the records of
+    // prepared transactions.
+    NavigableMap<Integer, Lsn> starts = plan.history().starts();
+    for (int each : starts.tailMap(1, false).keySet()) {
+      Durable.write(historyFile(each), new TimelineHistory(starts.headMap(each, true)).text());
     }
     new Timelines(directory).reserve(target + 1, timeline - 1);
     // If recovery ends just before a timeline switch, PostgreSQL looks for the records of prepared

@@ -99,16 +99,27 @@ class ExactRestoreIT {
     try (BackedUp one = new BackedUp("one", folder, lines).asFirstPrimary()) {
       one.backUp();
       Instant prepared = one.commit("begin; create table sale (id int); prepare transaction 'p'");
-      one.member.ask("kill", one.member.postgres.kill());
-      one.member.ask("start", one.member.postgres.start());
-      one.member.ask("promote", one.member.postgres.promote(new Epoch(2)));
+      crash(one, 2);
+      one.archiveNow();
+      Instant betweenFailovers = one.commit("create table other (id int)");
+      crash(one, 3);
       one.archiveNow();
 
-      Restored restored =
-          new Restore(one.repository, line -> {})
-              .run(one.repository.catalog().plan(prepared), Destination.in(folder.resolve("copy")));
-      assertThat(Durable.contents(restored.directory().resolve("pg_twophase"))).hasSize(1);
+      for (Instant time : List.of(prepared, betweenFailovers)) {
+        Restored restored =
+            new Restore(one.repository, line -> {})
+                .run(
+                    one.repository.catalog().plan(time),
+                    Destination.in(Files.createTempDirectory(folder, "copy")));
+        assertThat(Durable.contents(restored.directory().resolve("pg_twophase"))).hasSize(1);
+      }
     }
+  }
+
+  private static void crash(BackedUp on, int nextEpoch) {
+    on.member.ask("kill", on.member.postgres.kill());
+    on.member.ask("start", on.member.postgres.start());
+    on.member.ask("promote", on.member.postgres.promote(new Epoch(nextEpoch)));
   }
 
   @Test
