@@ -52,6 +52,7 @@ final class StartIT {
   }
 
   @Test
+  @Area("failover")
   void arbiterStoppedWritesGoOn(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     RunningWriter run = cluster.write().start();

@@ -6,6 +6,7 @@ import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
+import dev.regent.testing.Area;
 import java.time.Instant;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,7 @@ final class FailoverIT {
 
   /** While the standby is away, a switchover would lose what it lacks. */
   @Test
+  @Area("failover")
   void standbyKilledThePrimaryServesReadersTooThenThePrimaryTheStandbyTakesOver(TestCluster trial)
       throws Exception {
     Status before = trial.redundant();

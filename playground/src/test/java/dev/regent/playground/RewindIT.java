@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
+import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Order;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** With asynchronous commits, an old primary returns with rows that no other member has. */
 @OnPlayground(shared = true, patient = true)
 @Order(0)
+@Area("failover")
 final class RewindIT {
   private static final String SUMS =
       "select (select count(*) from regent_writes) || ' ' || (select count(*) from only_there)";

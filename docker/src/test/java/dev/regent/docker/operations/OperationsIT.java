@@ -2,6 +2,7 @@ package dev.regent.docker.operations;
 
 import dev.regent.docker.Cluster;
 import dev.regent.docker.OnContainers;
+import dev.regent.testing.Area;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /** A few minutes of operations. {@link LongOperationsIT} runs all of them. */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs a cluster of its own.
+@Area("workload")
 final class OperationsIT {
   private static final long SEED = 1;
   private static final Set<Operation> QUICK =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.simulation.invariants.Violation;
 import dev.regent.node.simulation.scenario.Scenario;
+import dev.regent.testing.Area;
 import dev.regent.testing.Exhaustive;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
 /** A rule whose removal goes undetected is either untested or unnecessary. */
 @Execution(ExecutionMode.CONCURRENT)
 @Exhaustive
+@Area("simulation")
 class ClauseTest {
   private static final Logger LOG = LoggerFactory.getLogger(ClauseTest.class);
   private static final long SEEDS = Long.getLong("simulation.clause.seeds", 1_000);

@@ -7,6 +7,7 @@ import dev.regent.node.simulation.exhaustive.Fault;
 import dev.regent.node.simulation.exhaustive.Root;
 import dev.regent.node.simulation.exhaustive.Scenario;
 import dev.regent.node.simulation.exhaustive.Search;
+import dev.regent.testing.Area;
 import dev.regent.testing.Exhaustive;
 import java.util.EnumSet;
 import java.util.List;
@@ -24,11 +25,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Searches every interleaving of a small model, breadth first, from several roots. Each journey
  * completes one more level while it has seen fewer than {@code -Dexhaustive.states=…} states.
- * {@code -Dexhaustive.journey=…} runs one journey by its printed name, and the area {@code
- * simulation} searches deeper.
+ * {@code -Dexhaustive.journey=…} runs one journey by its printed name.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Exhaustive
+@Area("simulation")
 class ExhaustiveSearchTest {
   private static final Logger LOG = LoggerFactory.getLogger(ExhaustiveSearchTest.class);
   private static final int STATES = Integer.getInteger("exhaustive.states", 50_000);

@@ -15,6 +15,7 @@ import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
+import dev.regent.testing.Area;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -125,6 +126,7 @@ class MembershipIT {
   }
 
   @Test
+  @Area("members")
   void theRemovedIsStillLost() {
     formRing(Duration.ofSeconds(2));
     kill(C);
@@ -138,6 +140,7 @@ class MembershipIT {
   /** This test waits the longest, so it starts first. */
   @Test
   @Order(1)
+  @Area("members")
   void twoOfThreeMeetAgainThoughTheThirdIsDead() {
     formRing(NEVER);
     kill(A);
@@ -151,6 +154,7 @@ class MembershipIT {
   }
 
   @Test
+  @Area("members")
   void aRestartedMemberRejoinsWhileAnotherIsDead() {
     members = List.of(A, B, C, D, E);
     addresses = addresses(members);
