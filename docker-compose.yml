@@ -30,9 +30,6 @@ x-member: &member
   stop_grace_period: 60s
   # These folders are empty at every start, so no stale socket lock or trigger file survives a restart.
   tmpfs: ["/run/postgresql:uid=999,gid=999,mode=0755", "/tmp:mode=1777"]
-  sysctls:
-    # After a network failure connections recover within a second instead of most of a minute.
-    net.ipv4.tcp_retries2: "5"
   depends_on: &after-secrets
     secrets: {condition: service_completed_successfully}
     certificates: {condition: service_completed_successfully}

@@ -9,7 +9,6 @@ x-plain: &plain
   cap_drop: [ALL]
   shm_size: 256m
   tmpfs: ["/run/postgresql:uid=999,gid=999,mode=0755", "/tmp:mode=1777"]
-  sysctls: {net.ipv4.tcp_retries2: "5"}
 
 services:
   plain-primary:

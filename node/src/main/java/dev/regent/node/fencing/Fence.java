@@ -1,5 +1,6 @@
 package dev.regent.node.fencing;
 
+import dev.regent.node.core.values.Marking;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -69,29 +70,20 @@ public interface Fence {
    * Blocks this member's outgoing connections to the old primary's PostgreSQL, so that this member
    * can no longer confirm the old primary's commits (S5). Replaces an earlier block.
    *
-   * @param oldPrimaryAddress the old primary's IP address or host name; empty to block nothing
+   * @param oldPrimary the old primary's IP addresses; empty to block nothing
    */
-  CompletionStage<Void> block(Optional<String> oldPrimaryAddress);
+  CompletionStage<Void> block(List<String> oldPrimary);
 
-  /**
-   * Sets the members that always have access to PostgreSQL. Fails if a member's name cannot be
-   * resolved, but still admits the other members.
-   */
+  /** Sets the members that always have access to PostgreSQL. */
   CompletionStage<Void> peers(List<Peer> others);
 
-  /**
-   * Another data member.
-   *
-   * @param host the member's IP address or host name
-   * @param reservedPorts whether the member connects from reserved source ports (below 1024). If
-   *     so, all other connections from its machine count as client connections
-   */
-  record Peer(String host, boolean reservedPorts) {}
+  /** Another data member, with its IP addresses. It has none if its name has never resolved. */
+  record Peer(List<String> addresses, Marking marking) {}
 
   /**
    * Returns the destination port for a connection to another member's PostgreSQL. The firewall
-   * translates a connection to that port so that it comes from a reserved source port. If this
-   * fence does not support the translation, returns {@code port} unchanged.
+   * marks a connection to that port as a member's, and sends it to the real port. If this fence
+   * cannot do that, returns {@code port} unchanged.
    *
    * @param port the port of the other member's PostgreSQL
    */

@@ -62,10 +62,6 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   /** The delay before a failed command is retried. */
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-  /**
-   * The delay before names are resolved again. A member whose name does not resolve has probably
-   * not been started yet.
-   */
   private static final Duration PEERS_RETRY_DELAY = Duration.ofSeconds(5);
 
   /**
@@ -76,7 +72,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   private static final Duration SUSPENSION_LEAD = Duration.ofMillis(200);
 
   private final Fence fence;
-  private final Function<MemberId, String> addresses;
+  private final Function<MemberId, List<String>> addresses;
   private final Consumer<Boolean> internalWriters;
   private final Runnable suspendWriters;
   private final Runnable discardHeldRequests;
@@ -96,7 +92,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
 
   private Fencing(
       Fence fence,
-      Function<MemberId, String> addresses,
+      Function<MemberId, List<String>> addresses,
       Consumer<Boolean> internalWriters,
       Runnable suspendWriters,
       Runnable discardHeldRequests,
@@ -116,6 +112,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   /**
    * Creates the actor for an installed fence.
    *
+   * @param addresses returns a member's IP addresses. It must not block
    * @param internalWriters receives whether background workers and other writers inside the server
    *     may run. They are controlled separately, because no fence can block them. This callback
    *     must not block
@@ -124,7 +121,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
    */
   public static Behavior<Command> create(
       Fence fence,
-      Function<MemberId, String> addresses,
+      Function<MemberId, List<String>> addresses,
       Consumer<Boolean> internalWriters,
       Runnable suspendWriters,
       Runnable discardHeldRequests,
@@ -307,14 +304,13 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
       case Effect.AdmitReaders(boolean admitted) ->
           fence.readers(admitted).thenApply(done -> Optional.empty());
       case Effect.BlockUpstream(Optional<MemberId> upstream) ->
-          fence.block(upstream.map(addresses)).thenApply(done -> Optional.empty());
+          fence
+              .block(upstream.map(addresses).orElse(List.of()))
+              .thenApply(done -> Optional.empty());
     };
   }
 
-  /**
-   * Passes the list of other members to the fence. This call bypasses the command queue, because a
-   * slow DNS lookup would otherwise delay the queued commands.
-   */
+  /** Bypasses the command queue, where a call that keeps failing would hold up renewals. */
   private void admitPeers() {
     if (admitting || peers.isEmpty()) {
       return;

@@ -70,8 +70,9 @@ final class Nft {
   /** The process, and its output line by line. An empty item marks the end of the output. */
   private record Running(Process process, BlockingQueue<Optional<String>> lines) {
     static Running start(String program) throws IOException {
-      // -n selects numeric output, and -i the interactive mode.
-      ProcessBuilder builder = new ProcessBuilder(program, "-n", "-i").redirectErrorStream(true);
+      // -n selects numeric output, -t listings without set elements, and -i the interactive mode.
+      ProcessBuilder builder =
+          new ProcessBuilder(program, "-n", "-t", "-i").redirectErrorStream(true);
       // Otherwise nft would write its history to the home directory.
       builder.environment().put("HOME", "/nonexistent");
       Process process = builder.start();

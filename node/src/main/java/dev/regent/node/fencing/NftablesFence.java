@@ -1,21 +1,17 @@
 package dev.regent.node.fencing;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,10 +53,10 @@ public final class NftablesFence implements Fence {
   private volatile Duration hold = Duration.ZERO;
   private final SerialCalls calls = new SerialCalls();
 
-  private volatile List<Peer> peers;
-  private Optional<String> detached = Optional.empty();
+  private List<Peer> peers;
+  private List<String> detached = List.of();
   private String installed = "";
-  private volatile boolean reserving;
+  private volatile boolean marking;
   private volatile boolean removable;
   private volatile Optional<String> source = Optional.empty();
 
@@ -88,7 +84,6 @@ public final class NftablesFence implements Fence {
    * @param nft the path or name of the {@code nft} program
    * @param port the port of PostgreSQL on every member
    * @param primaryPort an additional port that is open on the primary only; 0 for none
-   * @param peers the other members; their names are resolved by {@link #install}
    * @param lease the length of the lease, for {@link #describe}
    */
   public NftablesFence(String nft, int port, int primaryPort, List<Peer> peers, Duration lease) {
@@ -167,42 +162,26 @@ public final class NftablesFence implements Fence {
   }
 
   @Override
-  public CompletionStage<Void> block(Optional<String> oldPrimaryAddress) {
+  public CompletionStage<Void> block(List<String> oldPrimary) {
     return calls.run(
         "blocking the connection to the old primary",
         () -> {
-          detached = oldPrimaryAddress.map(NftablesFence::address);
+          detached = List.copyOf(oldPrimary);
           applyOrInstall(rules.detach(detached));
         });
   }
 
-  /**
-   * Resolves the host names on a separate thread before changing the rules, because a slow DNS
-   * server must not delay lease renewals.
-   */
+  /** If the rules were removed, their next installation includes these members. */
   @Override
   public CompletionStage<Void> peers(List<Peer> others) {
-    peers = List.copyOf(others);
-    return CompletableFuture.supplyAsync(
-            () -> known(others),
-            lookup -> Thread.ofVirtual().name("fence: looking up members").start(lookup))
-        .thenCompose(found -> calls.run("admitting the other members", () -> admitPeers(found)));
-  }
-
-  /**
-   * Admits the other members. If the rules were removed, nothing is changed here, because the next
-   * installation of the rules includes these members.
-   */
-  private void admitPeers(Ruleset.Peers found) throws IOException, InterruptedException {
-    if (isIntact()) {
-      apply(rules.peers(found));
-      installed = listing();
-    }
-    if (found.all().size() < peers.size()) {
-      throw new FenceException(
-          "some of these host names cannot be resolved: "
-              + peers.stream().map(Peer::host).collect(Collectors.joining(", ")));
-    }
+    return calls.run(
+        "admitting the other members",
+        () -> {
+          peers = List.copyOf(others);
+          if (isIntact()) {
+            apply(rules.peers(peers));
+          }
+        });
   }
 
   @Override
@@ -228,7 +207,7 @@ public final class NftablesFence implements Fence {
 
   private boolean isIntact() throws IOException, InterruptedException {
     Nft.Outcome listing = applyUntilAnswered(rules.list());
-    return listing.done() && Ruleset.withoutElements(listing.output()).equals(installed);
+    return listing.done() && Ruleset.normalized(listing.output()).equals(installed);
   }
 
   @Override
@@ -343,10 +322,12 @@ public final class NftablesFence implements Fence {
   }
 
   private void installRules() throws IOException, InterruptedException {
-    Ruleset.Peers known = known(peers);
-    reserving = load(known, true).done();
-    if (!reserving) {
-      Nft.Outcome without = load(known, false);
+    marking = load(true).done();
+    if (marking) {
+      // A kernel without conntrack zones rejects these rules, which matter only with notrack.
+      var unused = applyUntilAnswered(rules.marks().tracking());
+    } else {
+      Nft.Outcome without = load(false);
       if (!without.done()) {
         throw new FenceException(without.output());
       }
@@ -360,15 +341,12 @@ public final class NftablesFence implements Fence {
     mayHaveOrphans = true;
   }
 
-  private Nft.Outcome load(Ruleset.Peers known, boolean reserved)
-      throws IOException, InterruptedException {
-    String translation = source.filter(it -> reserved).map(rules::source).orElse("");
-    Nft.Outcome owned =
-        applyUntilAnswered(rules.table(known, detached, true, reserved) + translation);
+  private Nft.Outcome load(boolean marks) throws IOException, InterruptedException {
+    String rest =
+        rules.peers(peers) + rules.detach(detached) + (marks ? rules.marks().sending(source) : "");
+    Nft.Outcome owned = applyUntilAnswered(rules.table(true) + rest);
     removable = !owned.done();
-    return owned.done()
-        ? owned
-        : applyUntilAnswered(rules.table(known, detached, false, reserved) + translation);
+    return owned.done() ? owned : applyUntilAnswered(rules.table(false) + rest);
   }
 
   /**
@@ -386,7 +364,7 @@ public final class NftablesFence implements Fence {
 
   @Override
   public int portTo(int port) {
-    return reserving ? rules.entrance() : port;
+    return marking ? rules.marks().entrance() : port;
   }
 
   private String listing() throws IOException, InterruptedException {
@@ -395,7 +373,7 @@ public final class NftablesFence implements Fence {
       throw new FenceException(
           "the firewall table is missing right after it was loaded: " + listing.output());
     }
-    return Ruleset.withoutElements(listing.output());
+    return Ruleset.normalized(listing.output());
   }
 
   /**
@@ -428,38 +406,6 @@ public final class NftablesFence implements Fence {
   private void applyOrInstall(String batch) throws IOException, InterruptedException {
     if (!nft.apply(() -> batch).done()) {
       installRules();
-    }
-  }
-
-  private static Ruleset.Peers known(List<Peer> peers) {
-    return new Ruleset.Peers(
-        addresses(peers.stream()), addresses(peers.stream().filter(it -> !it.reservedPorts())));
-  }
-
-  private static List<String> addresses(Stream<Peer> peers) {
-    return peers.map(Peer::host).flatMap(NftablesFence::knownAddress).toList();
-  }
-
-  /**
-   * Resolves a host name; empty if that fails. The member with that name then has no access until
-   * the name is resolved in a later attempt.
-   */
-  private static Stream<String> knownAddress(String host) {
-    try {
-      return Stream.of(address(host));
-    } catch (FenceException e) {
-      LOG.warn(
-          "{}: that member cannot connect to this PostgreSQL until its name resolves",
-          e.getMessage());
-      return Stream.empty();
-    }
-  }
-
-  private static String address(String host) {
-    try {
-      return InetAddress.getByName(host).getHostAddress().replaceAll("%.*", "");
-    } catch (UnknownHostException e) {
-      throw new FenceException("cannot resolve the host name \"" + host + "\"", e);
     }
   }
 }

@@ -122,7 +122,7 @@ public final class ProcessFence implements Fence {
    * the old primary, it is sufficient to clear {@code primary_conninfo}.
    */
   @Override
-  public CompletionStage<Void> block(Optional<String> oldPrimaryAddress) {
+  public CompletionStage<Void> block(List<String> oldPrimary) {
     return CompletableFuture.completedStage(null);
   }
 

@@ -1,9 +1,9 @@
 package dev.regent.node.fencing;
 
+import dev.regent.node.core.values.Marking;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 
 /**
  * Generates the {@code nft} commands that create and change the fence's nftables table.
@@ -14,12 +14,7 @@ import java.util.regex.Pattern;
  * machine has its own table.
  *
  * <p>Applications may run on the members' machines too, so the source address does not identify a
- * member. Members are recognized by reserved source ports (below 1024), which ordinary applications
- * cannot use.
- *
- * <p>NAT rules give a member's connections such a source port. The member's PostgreSQL connects to
- * a substitute destination port, {@link #entrance}. The local kernel then changes the destination
- * port to the other server's real port, and the source port to a reserved port.
+ * member. {@link MemberMarks} has the rules that do.
  */
 final class Ruleset {
   private static final String OWNED =
@@ -35,10 +30,6 @@ final class Ruleset {
       delete table inet regent_PORT
       table inet regent_PORT {
       """;
-
-  private static final Pattern CHANGING_SET =
-      Pattern.compile(
-          "(set (?:lease|may_open|hold|probes|readers|detached[46]|orphans[46]) \\{[^}]*?)elements = \\{[^}]*\\}\\s*");
 
   /**
    * Turns an outgoing TCP segment into a reset (S10). The first rule sets the RST flag, but some
@@ -100,19 +91,6 @@ final class Ruleset {
         }
       """;
 
-  private static final String RESERVED_PORTS =
-      """
-        chain to_members {
-          type nat hook output priority -100; policy accept;
-          ip daddr @peers4 tcp dport ENTRANCE dnat to :PORT
-          ip6 daddr @peers6 tcp dport ENTRANCE dnat to :PORT
-        }
-        chain from_reserved_port {
-          type nat hook postrouting priority 100; policy accept;
-          tcp dport PORT ct original proto-dst ENTRANCE snat to :512-1023
-        }
-      """;
-
   /**
    * The rules for the additional port that reaches PostgreSQL only while there is a lease. They
    * match local addresses only, because this machine may also route traffic to other hosts.
@@ -155,46 +133,17 @@ final class Ruleset {
     return "list table inet regent_%d".formatted(port);
   }
 
-  /**
-   * Returns the destination port that PostgreSQL uses for another member's server, so that the
-   * kernel gives the connection a reserved source port.
-   */
-  int entrance() {
-    return port ^ 0x8000;
+  MemberMarks marks() {
+    return new MemberMarks(port);
   }
 
   /**
-   * Returns the command that also translates the source address of connections to {@link
-   * #entrance}. The other members admit only the configured address, and libpq cannot choose one.
-   */
-  String source(String address) {
-    boolean ipv6 = address.contains(":");
-    return ("insert rule inet regent_%d from_reserved_port meta nfproto %s tcp dport %1$d"
-            + " ct original proto-dst %3$d snat %4$s to %5$s:512-1023\n")
-        .formatted(
-            port,
-            ipv6 ? "ipv6" : "ipv4",
-            entrance(),
-            ipv6 ? "ip6" : "ip",
-            ipv6 ? "[" + address + "]" : address);
-  }
-
-  /**
-   * The IPv4 and IPv6 addresses of the other data members.
-   *
-   * @param older the addresses of those members that do not connect from reserved ports
-   */
-  record Peers(List<String> all, List<String> older) {}
-
-  /**
-   * Returns the batch that replaces the whole table. Clients are blocked afterwards.
+   * Returns the batch that replaces the whole table. Its sets are empty, so clients are blocked.
    *
    * @param owned whether the {@code nft} process becomes the table's owner; see {@link #adopt}
-   * @param reserving whether to include the NAT rules for {@link #entrance}
    */
-  String table(Peers peers, Optional<String> detached, boolean owned, boolean reserving) {
-    List<String> upstream = detached.stream().toList();
-    String rules =
+  String table(boolean owned) {
+    String sets =
         """
           set lease { type inet_service; flags timeout; }
           set may_open { type inet_service; flags timeout; }
@@ -203,19 +152,21 @@ final class Ruleset {
           set readers { type inet_service; }
           set orphans4 { type ipv4_addr . ipv4_addr . inet_service; }
           set orphans6 { type ipv6_addr . ipv6_addr . inet_service; }
-          set peers4 { type ipv4_addr; %s}
-          set peers6 { type ipv6_addr; %s}
-          set older4 { type ipv4_addr; %s}
-          set older6 { type ipv6_addr; %s}
-          set detached4 { type ipv4_addr; %s}
-          set detached6 { type ipv6_addr; %s}
+          set peers4 { type ipv4_addr; }
+          set peers6 { type ipv6_addr; }
+          set unmarked4 { type ipv4_addr; }
+          set unmarked6 { type ipv6_addr; }
+          set reserved4 { type ipv4_addr; }
+          set reserved6 { type ipv6_addr; }
+          set detached4 { type ipv4_addr; }
+          set detached6 { type ipv6_addr; }
+        """;
+    String chains =
+        """
           chain clients_in {
             type filter hook input priority -10; policy accept;
+            tcp dport PORT jump members_in
             tcp dport PORT tcp dport @lease accept
-            ip saddr @peers4 tcp dport PORT tcp sport 512-1023 accept
-            ip6 saddr @peers6 tcp dport PORT tcp sport 512-1023 accept
-            ip saddr @older4 tcp dport PORT accept
-            ip6 saddr @older6 tcp dport PORT accept
             tcp dport @hold tcp flags & syn != syn accept
             tcp dport PORT tcp dport != @lease tcp dport != @readers reject with tcp reset
           }
@@ -225,31 +176,21 @@ final class Ruleset {
             tcp flags & rst == rst accept
             ip daddr @detached4 tcp dport PORT reject with tcp reset
             ip6 daddr @detached6 tcp dport PORT reject with tcp reset
-            ip daddr @peers4 tcp sport PORT tcp dport 512-1023 accept
-            ip6 daddr @peers6 tcp sport PORT tcp dport 512-1023 accept
-            ip daddr @older4 tcp sport PORT accept
-            ip6 daddr @older6 tcp sport PORT accept
+            tcp sport PORT jump members_out
             tcp sport PORT tcp sport != @lease tcp sport != @readers goto no_lease
           }
-        """
-            .formatted(
-                elements(peers.all(), false),
-                elements(peers.all(), true),
-                elements(peers.older(), false),
-                elements(peers.older(), true),
-                elements(upstream, false),
-                elements(upstream, true));
+        """;
     return ((owned ? OWNED : WITHOUT_OWNER)
+            + sets
             + TO_RESET
-            + rules
+            + MemberMarks.RECEIVING
+            + chains
             + NO_LEASE
             + ORPHANS
-            + (reserving ? RESERVED_PORTS : "")
             + (primaryPort > 0 ? PRIMARY_PORT : "")
             + "}\n")
         .replace("OPEN_ON_PRIMARY", Integer.toString(primaryPort))
-        .replace("PORT", Integer.toString(port))
-        .replace("ENTRANCE", Integer.toString(entrance()));
+        .replace("PORT", Integer.toString(port));
   }
 
   /**
@@ -321,13 +262,22 @@ final class Ruleset {
     return flush("readers") + (admitted ? add("readers", List.of(Integer.toString(port))) : "");
   }
 
-  /** Blocks outgoing connections to this address; empty to block none. */
-  String detach(Optional<String> address) {
-    return replace("detached", address.stream().toList());
+  /** Blocks outgoing connections to these addresses, and no others. */
+  String detach(List<String> addresses) {
+    return replace("detached", addresses);
   }
 
-  String peers(Peers peers) {
-    return replace("peers", peers.all()) + replace("older", peers.older());
+  String peers(List<Fence.Peer> peers) {
+    return replace("peers", addresses(peers, any -> true))
+        + replace("unmarked", addresses(peers, it -> !it.marksConnections()))
+        + replace("reserved", addresses(peers, Marking::needsReservedPorts));
+  }
+
+  private static List<String> addresses(List<Fence.Peer> peers, Predicate<Marking> wanted) {
+    return peers.stream()
+        .filter(peer -> wanted.test(peer.marking()))
+        .flatMap(peer -> peer.addresses().stream())
+        .toList();
   }
 
   private String replace(String sets, List<String> addresses) {
@@ -349,19 +299,11 @@ final class Ruleset {
   }
 
   /**
-   * Removes the parts of a table listing that change in normal operation: the set elements and the
-   * owner's name. Two results are then equal if the rules are equal.
+   * Removes the comments of a table listing, which name the owner and count elements. Two results
+   * are then equal if the rules are equal.
    */
-  static String withoutElements(String listing) {
-    return CHANGING_SET
-        .matcher(listing.replaceAll("#.*", ""))
-        .replaceAll("$1")
-        .replaceAll("\\s+", " ");
-  }
-
-  private static String elements(List<String> addresses, boolean v6) {
-    List<String> matching = ofFamily(addresses, v6);
-    return matching.isEmpty() ? "" : "elements = { " + String.join(", ", matching) + " } ";
+  static String normalized(String listing) {
+    return listing.replaceAll("#.*", "").replaceAll("\\s+", " ");
   }
 
   private static List<String> ofFamily(List<String> addresses, boolean v6) {

@@ -1,5 +1,7 @@
 package dev.regent.node.fencing;
 
+import dev.regent.node.runtime.AddressBook;
+import dev.regent.node.runtime.OwnAddress;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -206,7 +208,12 @@ public final class VirtualAddress {
     if (!device.isEmpty() && NetworkInterface.getByName(device) != null) {
       return;
     }
-    NetworkInterface found = NetworkInterface.getByInetAddress(InetAddress.getByName(own));
+    InetAddress local = InetAddress.getByName(own);
+    if (local.isLoopbackAddress() && !AddressBook.isAddress(own)) {
+      // Debian's /etc/hosts maps the machine's own name to 127.0.1.1.
+      local = OwnAddress.towards(address).orElse(local);
+    }
+    NetworkInterface found = NetworkInterface.getByInetAddress(local);
     if (found == null) {
       throw new IOException("no network interface of this machine has the address " + own);
     }

@@ -2,7 +2,6 @@ package dev.regent.node.postgres;
 
 import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.core.values.ReplicationView;
-import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.settings.PostgresSettings;
@@ -248,15 +247,6 @@ final class ReplicationOperations {
     components.configuration.peers(others);
     components.slots.peers(others.stream().map(Upstream::member).toList());
     return Calls.run(
-        "admitting the members in pg_hba.conf",
-        Timeouts.SHORT,
-        () -> {
-          List<String> unknown = components.configuration.lookUp();
-          components.admission.rewrite();
-          if (!unknown.isEmpty()) {
-            throw new PostgresException(
-                "the host name of %s cannot be resolved".formatted(unknown));
-          }
-        });
+        "admitting the members in pg_hba.conf", Timeouts.SHORT, components.admission::rewrite);
   }
 }

@@ -19,7 +19,7 @@ public final class OwnAddress {
    * name is never returned, because it may resolve to another address on the other members.
    */
   public static Optional<InetAddress> of(String host) {
-    if (!host.contains(":") && !host.matches("\\d+(\\.\\d+){3}")) {
+    if (!AddressBook.isAddress(host)) {
       return Optional.empty();
     }
     try {

@@ -11,6 +11,12 @@ public record ConnectionTimeouts(Duration lease, Duration hold) {
   public static final ConnectionTimeouts DEFAULT =
       new ConnectionTimeouts(Duration.ofMillis(900), Duration.ofSeconds(10));
 
+  /**
+   * The session option that makes a server end a member's clone or rewind when the member is gone.
+   * It also applies while the member does not read, so it must outlast a slow disk.
+   */
+  public static final String OF_MEMBERS_SESSIONS = "-c tcp_user_timeout=2min";
+
   private static final int IDLE_SECONDS = 2;
   private static final int MIN_PROBES = 3;
 

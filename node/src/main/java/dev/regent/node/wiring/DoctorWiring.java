@@ -26,12 +26,14 @@ import dev.regent.node.observation.doctor.check.FenceRules;
 import dev.regent.node.observation.doctor.check.HostFeatures;
 import dev.regent.node.observation.doctor.check.HostNames;
 import dev.regent.node.observation.doctor.check.InstalledSoftware;
+import dev.regent.node.observation.doctor.check.LargePackets;
 import dev.regent.node.observation.doctor.check.OperatorCertificate;
 import dev.regent.node.observation.doctor.check.PasswordFiles;
 import dev.regent.node.observation.doctor.check.Ports;
 import dev.regent.node.observation.doctor.check.PreloadedLibraries;
 import dev.regent.node.observation.doctor.check.RemoteSettings;
 import dev.regent.node.observation.doctor.check.ReplicationLimits;
+import dev.regent.node.observation.doctor.check.SavedRuleset;
 import dev.regent.node.observation.doctor.check.SourceAddress;
 import dev.regent.node.observation.doctor.check.Stalls;
 import dev.regent.node.observation.doctor.check.StandbyDelay;
@@ -142,7 +144,9 @@ record DoctorWiring(
             () -> data.flatMap(it -> it.postgres().settingsProblem())));
     checks.add(appliedSettings);
     checks.add(new HostNames(members, settings.hooks()));
-    checks.add(new Ports(member, members));
+    checks.add(
+        new Ports(member, members, port -> data.map(it -> it.fence().portTo(port)).orElse(port)));
+    checks.add(new LargePackets(members::others));
     checks.add(HostFeatures.ofThisMachine(data.map(side -> side.fence()::isRemovable)));
     checks.add(new DiskSpeed(new LocalDisk(), folders()));
     checks.add(
@@ -164,6 +168,7 @@ record DoctorWiring(
               new SourceAddress(
                   side::untranslatedAddress, members::otherData, OwnAddress::towards));
           checks.add(new FenceRules(side.fence()::lastBroken));
+          checks.add(SavedRuleset.ofThisMachine());
           checks.add(new Confirmations(this::confirmations, members));
           checks.add(new OperatorCertificate(this::operatorCertificate, Instant::now));
           checks.add(new PasswordFiles(() -> postgres.passwordProblems(otherPrimary())));

@@ -11,6 +11,8 @@ import dev.regent.node.core.witness.Witness;
 import dev.regent.node.core.witness.WitnessIdentity;
 import dev.regent.node.http.RingRoutes;
 import dev.regent.node.http.StatusRoutes;
+import dev.regent.node.network.addresses.AddressFile;
+import dev.regent.node.network.addresses.AddressWatch;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.gossip.Liveness;
 import dev.regent.node.network.gossip.Membership;
@@ -25,12 +27,14 @@ import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.report.MemberFindings;
 import dev.regent.node.postgres.actors.CaveatProbe;
+import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.NodeSettings.Timing;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberList;
 import java.time.Duration;
 import java.util.List;
@@ -63,6 +67,13 @@ final class Guardian {
   private static final int EXIT_INTERNAL_ERROR = 70;
 
   private static final Duration CERTIFICATE_PERIOD = Duration.ofMinutes(10);
+
+  private static final Duration ADDRESS_PERIOD = Duration.ofSeconds(1);
+
+  /**
+   * A shared arbiter has many names and no fence. Each connection attempt also refreshes a name.
+   */
+  private static final Duration SHARED_ADDRESS_PERIOD = Duration.ofSeconds(30);
 
   /** The request router's mailbox size. Further requests are dropped, and their senders retry. */
   private static final int MAX_QUEUED_REQUESTS = 1000;
@@ -144,7 +155,7 @@ final class Guardian {
             context.getSystem(),
             settings.hash(),
             currentMembers,
-            data.filter(LocalDatabase::usesReservedPorts).isPresent());
+            data.filter(LocalDatabase::marksConnections).isPresent());
     PendingReplies pendingReplies = new PendingReplies(peers);
     ActorRef<Coordinator.Command> coordinator = context.getSelf();
     Executor actors = context.getExecutionContext();
@@ -179,7 +190,9 @@ final class Guardian {
         context.spawn(ScatterGather.create(peers), "scatter-gather");
     Optional<LocalDatabase.Actuators> database =
         data.map(side -> side.spawn(context, currentMembers, events));
-    database.ifPresent(it -> currentMembers.onReservedPorts(it::membersChanged));
+    Runnable peersChanged = () -> database.ifPresent(LocalDatabase.Actuators::membersChanged);
+    currentMembers.onMarking(peersChanged);
+    context.spawn(addressWatch(peersChanged), "addresses");
     ConfigurationSources sources = new ConfigurationSources(node.services(), replica);
     ActorRef<SettingsReload.Command> settingsReload =
         context.spawn(
@@ -274,7 +287,7 @@ final class Guardian {
             pendingReplies.answer(request.replyId(), addOns.answer(request));
         case Effect.SetMembers(MemberList memberList) -> {
           setMembers(memberList);
-          database.ifPresent(LocalDatabase.Actuators::membersChanged);
+          peersChanged.run();
         }
         case Effect.PollReplication(Duration period) -> database.ifPresent(it -> it.poll(period));
         case Effect.ToDatabase instruction ->
@@ -284,6 +297,16 @@ final class Guardian {
                 .execute(instruction);
       }
     };
+  }
+
+  private Behavior<AddressWatch.Command> addressWatch(Runnable onMove) {
+    return AddressWatch.create(
+        new AddressWatch.Sources(
+            () -> currentMembers.memberList().members().stream().map(Member::host).toList(),
+            AddressBook.ofProcess()::of,
+            new AddressFile(settings.witnessDirectory())),
+        node.services().isShared() ? SHARED_ADDRESS_PERIOD : ADDRESS_PERIOD,
+        onMove);
   }
 
   /**

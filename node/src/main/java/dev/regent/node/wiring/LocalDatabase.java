@@ -4,6 +4,7 @@ import dev.regent.node.core.coordinator.Coordinator;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Pace;
+import dev.regent.node.core.values.Marking;
 import dev.regent.node.fencing.Fence;
 import dev.regent.node.fencing.FencedServer;
 import dev.regent.node.fencing.Fencing;
@@ -28,6 +29,7 @@ import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.api.Running;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.runtime.OwnAddress;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
@@ -36,6 +38,7 @@ import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.FindingBuilder;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import dev.regent.protocol.values.MemberId;
@@ -169,10 +172,18 @@ record LocalDatabase(
               settings.fence().primaryPort(),
               settings.others().stream()
                   .filter(member -> member.role() == Role.DATA)
-                  .map(member -> new Fence.Peer(member.host(), true))
+                  .map(member -> peer(member, Marking.USUAL))
                   .toList(),
               lease);
     };
+  }
+
+  private static Fence.Peer peer(Member member, Marking marking) {
+    return new Fence.Peer(addresses(member), marking);
+  }
+
+  private static List<String> addresses(Member member) {
+    return AddressBook.ofProcess().of(member.host()).texts();
   }
 
   /** Adapts PostgreSQL for the fence. */
@@ -232,12 +243,22 @@ record LocalDatabase(
         .synchronousCommit(postgres.synchronousCommit())
         .lastBackup(lastBackup().map(Instant::toString).orElse(""))
         .slots(postgres.logicalSlots())
+        .findings(status.findings().stream().map(this::withRealPort).toList())
         .build()
         .withFindings(loginProblem(status).stream().toList())
         .withFindings(postgres.settingsProblem().stream().toList())
         .withFindings(postgres.standbyProblems())
         .withFindings(postgres.cloneProblem().stream().toList())
         .withFindings(Objects.requireNonNull(caveats.get()));
+  }
+
+  /** A connection error names the port of {@link Fence#portTo}, which no firewall needs to open. */
+  private Finding withRealPort(Finding finding) {
+    int port = settings.me().postgresPort();
+    String dialed = "(?<=port |:)%d\\b".formatted(fence.portTo(port));
+    return FindingBuilder.from(finding)
+        .problem(finding.problem().replaceAll(dialed, Integer.toString(port)))
+        .build();
   }
 
   /**
@@ -291,25 +312,25 @@ record LocalDatabase(
         member.name(),
         member.host(),
         fence.portTo(member.postgresPort()),
-        currentMembers.usesReservedPorts(member),
+        currentMembers.marking(member.name()).marksConnections(),
         !currentMembers.inMySite().contains(member.name()));
   }
 
   /**
-   * Whether this member connects to other PostgreSQL servers from reserved source ports (512 to
-   * 1023). Those ports let the other member's fence tell replication from client connections.
+   * Whether this member marks its connections to other PostgreSQL servers, so that their fences can
+   * tell replication from client connections.
    */
-  boolean usesReservedPorts() {
+  boolean marksConnections() {
     int port = settings.me().postgresPort();
     return fence.portTo(port) != port;
   }
 
   /**
    * Returns this member's IP address if the routing table chooses the source address of its
-   * connections. A fence that translates the source port also translates the address.
+   * connections. A fence that marks connections also translates their address.
    */
   Optional<InetAddress> untranslatedAddress() {
-    return usesReservedPorts() ? Optional.empty() : OwnAddress.of(settings.me().host());
+    return marksConnections() ? Optional.empty() : OwnAddress.of(settings.me().host());
   }
 
   /** Passes the coordinator's effects to PostgreSQL and the fence. */
@@ -319,7 +340,7 @@ record LocalDatabase(
     /** Changes how often replication is polled. */
     void poll(Duration period);
 
-    /** Applies a change of the member list. */
+    /** Applies a change of the member list, or of a member's addresses or marking. */
     void membersChanged();
   }
 
@@ -345,7 +366,7 @@ record LocalDatabase(
         context.spawn(
             Fencing.create(
                 fence,
-                member -> currentMembers.member(member).orElseThrow().host(),
+                member -> addresses(currentMembers.member(member).orElseThrow()),
                 accessListener(address),
                 () -> postgres.admitInside(false),
                 postgres::discardHeldRequests,
@@ -403,8 +424,8 @@ record LocalDatabase(
             currentMembers.otherData().stream().map(it -> upstream(it, currentMembers)).toList();
         fencing.tell(
             new Fencing.AdmitPeers(
-                others.stream()
-                    .map(other -> new Fence.Peer(other.host(), other.reservedPorts()))
+                currentMembers.otherData().stream()
+                    .map(other -> peer(other, currentMembers.marking(other.name())))
                     .toList()));
         periodicMaintenance.setPeers(others);
         slots.tell(new Poller.Within(Duration.ZERO));

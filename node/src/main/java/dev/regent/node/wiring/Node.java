@@ -8,6 +8,7 @@ import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.disk.StoredFormat;
+import dev.regent.node.network.addresses.AddressFile;
 import dev.regent.node.network.gossip.Membership;
 import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.network.settings.SettingsReplica;
@@ -16,6 +17,7 @@ import dev.regent.node.observation.history.History;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.directory.DataMove;
 import dev.regent.node.postgres.directory.Placement;
+import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.runtime.LastCrash;
@@ -178,6 +180,9 @@ public final class Node {
     } catch (IllegalStateException | SettingsException e) {
       throw StartException.of(settings, String.valueOf(e.getMessage()));
     }
+    new AddressFile(settings.witnessDirectory()).restore();
+    // The first lookups run while the node starts.
+    settings.members().forEach(member -> AddressBook.ofProcess().of(member.host()));
     NodeContext node;
     try {
       node = NodeContext.of(settings, written, services);

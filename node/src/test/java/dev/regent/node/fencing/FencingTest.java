@@ -8,6 +8,7 @@ import ch.qos.logback.core.AppenderBase;
 import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.decision.state.Moment;
+import dev.regent.node.core.values.Marking;
 import dev.regent.node.network.messaging.MessagingFixture;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +42,7 @@ class FencingTest {
       stage.spawn(
           Fencing.create(
               new FakeFence(),
-              Object::toString,
+              member -> List.of(),
               open -> {},
               suspensions::incrementAndGet,
               discards::incrementAndGet,
@@ -66,12 +67,14 @@ class FencingTest {
   }
 
   private static List<Fence.Peer> peers(String... addresses) {
-    return Stream.of(addresses).map(address -> new Fence.Peer(address, true)).toList();
+    return Stream.of(addresses)
+        .map(address -> new Fence.Peer(List.of(address), Marking.USUAL))
+        .toList();
   }
 
   @Test
   void clientAccessDoesNotWaitForAChangeOfPeers() {
-    let("slow.example");
+    let("a");
     fencing.tell(new Fencing.Execute(new Effect.BlockClientAccess()));
     assertThat(events.receiveMessage()).isEqualTo(new Event.ClientAccessChanged(false));
   }
@@ -154,7 +157,7 @@ class FencingTest {
 
   @Test
   void failedChangeOfPeersIsRetried() {
-    let("a", "b").end().completeExceptionally(new FenceException("b cannot be looked up"));
+    let("a", "b").end().completeExceptionally(new FenceException("nft has exited"));
     calls.expectNoMessage(SILENCE);
     stage.passes(AGAIN);
     calls.receiveMessage().end().complete(null);
@@ -239,7 +242,7 @@ class FencingTest {
     }
 
     @Override
-    public CompletionStage<Void> block(Optional<String> oldPrimaryAddress) {
+    public CompletionStage<Void> block(List<String> oldPrimary) {
       return CompletableFuture.completedStage(null);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.node.core.values.Marking;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsRoot;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +45,8 @@ class NftablesFenceIT {
 
   private static final Duration BLINK = Duration.ofMillis(50);
 
+  private static final Marking UNMARKED = new Marking(false, false);
+  private static final Marking OF_0_4_0 = new Marking(true, true);
   private static final int RESERVED = 777;
   private static final int PRIMARY_PORT = Net.PORT + 1;
 
@@ -169,10 +173,9 @@ class NftablesFenceIT {
     }
   }
 
-  /** Applications on a member's machine are clients like all others. */
   @Test
-  void onlyAMembersReservedPortsGetInWhileClientsAreBlocked() throws Exception {
-    Fence friendly = fence("", List.of(member(Net.OUTSIDE)));
+  void memberOfVersion040GetsInFromAReservedPort() throws Exception {
+    Fence friendly = fence("", List.of(new Fence.Peer(List.of(Net.OUTSIDE), OF_0_4_0)));
     done(friendly.install());
     try (Socket session = Net.connect(RESERVED)) {
       Net.echo(session);
@@ -182,7 +185,7 @@ class NftablesFenceIT {
 
   @Test
   void anOlderMembersMachineGetsIn() throws Exception {
-    Fence friendly = fence("", List.of(new Fence.Peer(Net.OUTSIDE, false)));
+    Fence friendly = fence("", List.of(new Fence.Peer(List.of(Net.OUTSIDE), UNMARKED)));
     done(friendly.install());
     try (Socket session = Net.connect()) {
       Net.echo(session);
@@ -191,8 +194,8 @@ class NftablesFenceIT {
 
   /** S5: these connections can still be blocked like all others. */
   @Test
-  void itsOwnConnectionsComeFromReservedPorts() throws Exception {
-    Fence friendly = fence("", List.of(member(Net.OUTSIDE)));
+  void connectionsToAMemberOfVersion040ComeFromReservedPorts() throws Exception {
+    Fence friendly = fence("", List.of(new Fence.Peer(List.of(Net.OUTSIDE), OF_0_4_0)));
     done(friendly.install());
     assertThat(friendly.portTo(Net.PORT)).isNotEqualTo(Net.PORT);
     try (ServerSocket other = new ServerSocket(Net.PORT)) {
@@ -206,7 +209,7 @@ class NftablesFenceIT {
         assertThat(session.getPort()).isBetween(512, 1023);
         session.getOutputStream().write('a');
         assertThat(program.getInputStream().read()).isEqualTo('a');
-        done(friendly.block(Optional.of(Net.OUTSIDE)));
+        done(friendly.block(List.of(Net.OUTSIDE)));
         session.getOutputStream().write('b');
         assertThatThrownBy(
                 () -> {
@@ -221,12 +224,14 @@ class NftablesFenceIT {
     }
   }
 
-  @Test
-  void memberWithTwoAddressesConnectsFromTheConfiguredOne() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void memberWithTwoAddressesConnectsFromTheConfiguredOne(boolean reserved) throws Exception {
     String configured = "198.51.100.22";
     assertThat(Net.inside("ip", "addr", "add", configured + "/32", "dev", "rg-in")).isTrue();
     Net.route(configured);
-    NftablesFence friendly = fence("", List.of(member(Net.OUTSIDE)));
+    NftablesFence friendly =
+        fence("", List.of(new Fence.Peer(List.of(Net.OUTSIDE), new Marking(true, reserved))));
     friendly.connectFrom("2001:db8:0:0:0:0:0:22");
     done(friendly.install());
     assertThat(friendly.portTo(Net.PORT)).as("the IPv6 rule is valid").isNotEqualTo(Net.PORT);
@@ -242,7 +247,7 @@ class NftablesFenceIT {
               "exec 3<>/dev/tcp/%s/%d; cat <&3".formatted(Net.OUTSIDE, friendly.portTo(Net.PORT)));
       try (Socket session = other.accept()) {
         assertThat(session.getInetAddress().getHostAddress()).isEqualTo(configured);
-        assertThat(session.getPort()).isBetween(512, 1023);
+        assertThat(session.getPort() < 1024).isEqualTo(reserved);
       } finally {
         program.destroyForcibly();
       }
@@ -254,7 +259,7 @@ class NftablesFenceIT {
   void peersComeAndGoAndClientAccessStaysAsItIs() throws Exception {
     done(fence.open(System.nanoTime() + LONG_LEASE.toNanos()));
     try (Socket client = Net.connect()) {
-      done(fence.peers(List.of(new Fence.Peer(Net.OUTSIDE, false))));
+      done(fence.peers(List.of(new Fence.Peer(List.of(Net.OUTSIDE), UNMARKED))));
       Net.echo(client);
       assertThat(done(fence.verify())).isTrue();
       done(fence.close());
@@ -265,7 +270,7 @@ class NftablesFenceIT {
     assertThat(done(fence.verify())).isTrue();
     Net.endNft();
     assertThat(Net.inside("nft", "flush", "ruleset")).isTrue();
-    done(fence.peers(List.of(new Fence.Peer(Net.OUTSIDE, false))));
+    done(fence.peers(List.of(new Fence.Peer(List.of(Net.OUTSIDE), UNMARKED))));
     assertThat(done(fence.verify())).isFalse();
     Net.connect().close();
   }
@@ -289,13 +294,13 @@ class NftablesFenceIT {
       assertThat(oldPrimary.isBound()).isTrue();
       String[] connect = {"bash", "-c", "exec 3<>/dev/tcp/%s/%d".formatted(Net.OUTSIDE, Net.PORT)};
       assertThat(Net.inside(connect)).isTrue();
-      done(fence.block(Optional.of(Net.OUTSIDE)));
+      done(fence.block(List.of(Net.OUTSIDE)));
       assertThat(Net.inside(connect)).isFalse();
       Net.endNft();
       assertThat(Net.inside("nft", "delete", "table", "inet", TABLE)).isTrue();
       assertThat(done(fence.verify())).isFalse();
       assertThat(Net.inside(connect)).isFalse();
-      done(fence.block(Optional.empty()));
+      done(fence.block(List.of()));
       assertThat(Net.inside(connect)).isTrue();
     }
   }
@@ -328,7 +333,7 @@ class NftablesFenceIT {
   }
 
   private static Fence.Peer member(String address) {
-    return new Fence.Peer(address, true);
+    return new Fence.Peer(List.of(address), Marking.USUAL);
   }
 
   /** This port is for clients that use the first server that accepts them. */

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -314,7 +313,7 @@ class ProcessFenceTest {
 
   @Test
   void detachingIsLeftToPostgresqlAndSaidSo() {
-    done(fence.block(Optional.of("10.0.0.2")));
+    done(fence.block(List.of("10.0.0.2")));
     assertThat(deeds).isEmpty();
     assertThat(fence.describe().kind()).isEqualTo("process");
     assertThat(fence.describe().note())

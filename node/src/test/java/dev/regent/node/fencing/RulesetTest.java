@@ -2,36 +2,24 @@ package dev.regent.node.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.core.values.Marking;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RulesetTest {
-  private static final Ruleset.Peers NOBODY = new Ruleset.Peers(List.of(), List.of());
-
   private final Ruleset rules = new Ruleset(5433, 0);
 
   @Test
-  void addressesGoToTheSetOfTheirFamily() {
-    String table =
-        rules.table(
-            new Ruleset.Peers(List.of("10.0.0.2", "fd00::2", "10.0.0.3"), List.of("10.0.0.3")),
-            Optional.of("10.0.0.2"),
-            true,
-            true);
-    assertThat(table)
-        .contains("set peers4 { type ipv4_addr; elements = { 10.0.0.2, 10.0.0.3 } }")
-        .contains("set peers6 { type ipv6_addr; elements = { fd00::2 } }")
-        .contains("set older4 { type ipv4_addr; elements = { 10.0.0.3 } }")
-        .contains("set detached4 { type ipv4_addr; elements = { 10.0.0.2 } }")
-        .contains("set detached6 { type ipv6_addr; }")
-        .contains("tcp dport 5433")
+  void rulesUseTheConfiguredPort() {
+    assertThat(rules.table(true) + rules.marks().sending(Optional.empty()))
+        .contains("tcp dport 5433", "tcp dport 38201")
         .doesNotContain("5432");
   }
 
   @Test
   void closedByDefault() {
-    assertThat(rules.table(NOBODY, Optional.empty(), false, false))
+    assertThat(rules.table(false))
         .contains("set lease { type inet_service; flags timeout; }")
         .contains("set readers { type inet_service; }");
   }
@@ -66,7 +54,7 @@ class RulesetTest {
 
   @Test
   void nobodyNewIsLetInAfterTheLimit() {
-    assertThat(rules.table(NOBODY, Optional.empty(), false, false))
+    assertThat(rules.table(false))
         .contains("set may_open { type inet_service; flags timeout; }")
         .doesNotContain("@may_open");
   }
@@ -82,44 +70,36 @@ class RulesetTest {
   }
 
   @Test
-  void otherPeersChangeNoClientAccess() {
+  void peersGoToTheSetsOfTheirFamilyAndChangeNoClientAccess() {
     assertThat(
             rules.peers(
-                new Ruleset.Peers(List.of("10.0.0.2", "fd00::2", "10.0.0.2"), List.of("fd00::2"))))
+                List.of(
+                    new Fence.Peer(List.of("10.0.0.2", "fd00::2"), Marking.USUAL),
+                    new Fence.Peer(List.of("10.0.0.2"), new Marking(true, true)),
+                    new Fence.Peer(List.of("fd00::3"), new Marking(false, false)),
+                    new Fence.Peer(List.of(), Marking.USUAL))))
         .isEqualTo(
             """
             flush set inet regent_5433 peers4
             flush set inet regent_5433 peers6
             add element inet regent_5433 peers4 { 10.0.0.2 }
-            add element inet regent_5433 peers6 { fd00::2 }
-            flush set inet regent_5433 older4
-            flush set inet regent_5433 older6
-            add element inet regent_5433 older6 { fd00::2 }
+            add element inet regent_5433 peers6 { fd00::2, fd00::3 }
+            flush set inet regent_5433 unmarked4
+            flush set inet regent_5433 unmarked6
+            add element inet regent_5433 unmarked6 { fd00::3 }
+            flush set inet regent_5433 reserved4
+            flush set inet regent_5433 reserved6
+            add element inet regent_5433 reserved4 { 10.0.0.2 }
             """);
   }
 
   @Test
-  void listingsAreComparedWithoutWhatComesAndGoes() {
-    String closed =
-        """
-        table inet regent {
-        \tset lease {
-        \t\ttype inet_service
-        \t\tflags timeout
-        \t}
-        \tset peers4 {
-        \t\ttype ipv4_addr
-        \t\telements = { 10.0.0.2 }
-        \t}
-        }
-        """;
-    String open =
-        closed.replace(
-            "flags timeout\n", "flags timeout\n\t\telements = { 5432 timeout 1s expires 900ms }\n");
-    assertThat(Ruleset.withoutElements(open)).isEqualTo(Ruleset.withoutElements(closed));
-    String adopted = closed.replace("regent {", "regent { # progname nft");
-    assertThat(Ruleset.withoutElements(adopted)).isEqualTo(Ruleset.withoutElements(closed));
-    assertThat(Ruleset.withoutElements(closed.replace("0.2", "0.3")))
-        .isNotEqualTo(Ruleset.withoutElements(closed));
+  void listingsAreComparedWithoutTheirComments() {
+    String listing = "table inet regent {\n\tset members4 {\n\t\tsize 65535\n\t}\n}\n";
+    String commented =
+        listing.replace("regent {", "regent { # progname nft").replace("535", "535\t# count 2");
+    assertThat(Ruleset.normalized(commented)).isEqualTo(Ruleset.normalized(listing));
+    assertThat(Ruleset.normalized(listing.replace("65535", "1")))
+        .isNotEqualTo(Ruleset.normalized(listing));
   }
 }

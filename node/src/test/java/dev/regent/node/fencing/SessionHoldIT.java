@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.node.core.values.Marking;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.testing.NeedsRoot;
 import java.io.IOException;
@@ -201,7 +202,7 @@ class SessionHoldIT {
             System::nanoTime,
             rules,
             net.orphans()::find,
-            List.of(new Fence.Peer(Net.OUTSIDE, true)),
+            List.of(new Fence.Peer(List.of(Net.OUTSIDE), Marking.USUAL)),
             LONG);
     done(created.install());
     return created;

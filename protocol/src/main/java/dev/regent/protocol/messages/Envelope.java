@@ -16,7 +16,7 @@ public record Envelope(
     implements Wire {
 
   /** Creates the reply to this request. */
-  public Reply reply(MemberId me, Answer answer, boolean reservedPorts) {
-    return new Reply(cluster, me, nonce, answer, reservedPorts);
+  public Reply reply(MemberId me, Answer answer, boolean marksConnections) {
+    return new Reply(cluster, me, nonce, answer, marksConnections, true);
   }
 }

@@ -57,7 +57,7 @@ class WireTest {
     Reply reply =
         new Envelope(Samples.CLUSTER, Samples.MASTER, 7, new Request.Inquire(), replyTo)
             .reply(Samples.SLAVE, answer, true);
-    assertThat(reply).isEqualTo(new Reply(Samples.CLUSTER, Samples.SLAVE, 7, answer, true));
+    assertThat(reply).isEqualTo(new Reply(Samples.CLUSTER, Samples.SLAVE, 7, answer, true, true));
     assertThat(wire.verifySerialization(reply, true)).isEqualTo(reply);
   }
 
@@ -115,14 +115,17 @@ class WireTest {
 
   /** Older members send no such field. */
   @Test
-  void whoSaysNothingOfReservedPortsHasNone() throws JsonProcessingException {
+  void replyOfAnOlderMemberClaimsNoMarking() throws JsonProcessingException {
     ObjectMapper mapper =
         JacksonObjectMapperProvider.get(Adapter.toClassic(actors.system()))
             .getOrCreate("jackson-cbor", Optional.of(new CBORFactory()));
     ObjectNode sent =
-        mapper.valueToTree(new Reply(Samples.CLUSTER, Samples.SLAVE, 7, new Answer.Noted(), true));
+        mapper.valueToTree(
+            new Reply(Samples.CLUSTER, Samples.SLAVE, 7, new Answer.Noted(), true, true));
     assertThat(sent.remove("reservedPorts")).isNotNull();
-    assertThat(mapper.treeToValue(sent, Reply.class).reservedPorts()).isFalse();
+    assertThat(sent.remove("anyPort")).isNotNull();
+    assertThat(mapper.treeToValue(sent, Reply.class))
+        .isEqualTo(new Reply(Samples.CLUSTER, Samples.SLAVE, 7, new Answer.Noted(), false, false));
   }
 
   /** Artery's limit is 256 KiB. A larger message is never sent, so no election could succeed. */

@@ -1,6 +1,7 @@
 package dev.regent.node.cli.command;
 
 import com.typesafe.config.Config;
+import dev.regent.node.network.addresses.AddressFile;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import java.io.PrintWriter;
@@ -22,7 +23,7 @@ public abstract class ConfiguredCommand implements Callable<Integer> {
 
   /** Reads and validates the configuration. */
   protected NodeSettings settings() {
-    return SettingsReader.read(configuration.get());
+    return withAddresses(SettingsReader.read(configuration.get()));
   }
 
   /**
@@ -43,7 +44,13 @@ public abstract class ConfiguredCommand implements Callable<Integer> {
                       + " until this is fixed.");
               err.flush();
             });
-    return legible.settings();
+    return withAddresses(legible.settings());
+  }
+
+  /** Lets the command reach the members at the addresses that the local node has stored. */
+  private static NodeSettings withAddresses(NodeSettings settings) {
+    new AddressFile(settings.witnessDirectory()).restore();
+    return settings;
   }
 
   /** Prints one line: JSON for programs, or a sentence. */

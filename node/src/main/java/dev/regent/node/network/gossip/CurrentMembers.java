@@ -1,5 +1,6 @@
 package dev.regent.node.network.gossip;
 
+import dev.regent.node.core.values.Marking;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import dev.regent.protocol.values.MemberId;
@@ -7,6 +8,7 @@ import dev.regent.protocol.values.MemberList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,14 +27,8 @@ public final class CurrentMembers {
    */
   private final Map<MemberId, Member> ever = new ConcurrentHashMap<>();
 
-  /**
-   * The members whose PostgreSQL does not connect from reserved ports, because they run an older
-   * version of Regent or use another kind of fence.
-   */
-  private final Set<MemberId> withoutReservedPorts = ConcurrentHashMap.newKeySet();
-
-  private volatile Runnable onPorts = () -> {};
-
+  private final Map<MemberId, Marking> markings = new ConcurrentHashMap<>();
+  private volatile Runnable onMarking = () -> {};
   private volatile MemberList now;
 
   /** Starts with the member list from the configuration. */
@@ -100,26 +96,21 @@ public final class CurrentMembers {
     return others().stream().filter(member -> member.role() == Role.DATA).toList();
   }
 
-  /**
-   * Whether the member's PostgreSQL is believed to connect from reserved source ports (512 to
-   * 1023). If it does, the fence treats connections from that host's other ports as client
-   * connections.
-   */
-  public boolean usesReservedPorts(Member member) {
-    return !withoutReservedPorts.contains(member.name());
+  /** Returns the marking that the member has reported last, or the usual one until it answers. */
+  public Marking marking(MemberId member) {
+    return markings.getOrDefault(member, Marking.USUAL);
   }
 
-  /** Records whether a member connects from reserved ports. */
-  public void usesReservedPorts(MemberId member, boolean uses) {
-    boolean changed = uses ? withoutReservedPorts.remove(member) : withoutReservedPorts.add(member);
-    if (changed && otherData().stream().anyMatch(other -> other.name().equals(member))) {
-      onPorts.run();
+  public void setMarking(MemberId member, Marking marking) {
+    Marking before = Objects.requireNonNullElse(markings.put(member, marking), Marking.USUAL);
+    if (!marking.equals(before) && otherData().stream().anyMatch(it -> it.name().equals(member))) {
+      onMarking.run();
     }
   }
 
-  /** Runs the listener whenever {@link #usesReservedPorts} has changed for a data member. */
-  public void onReservedPorts(Runnable listener) {
-    onPorts = listener;
+  /** Runs the listener whenever the {@link #marking} of another data member has changed. */
+  public void onMarking(Runnable listener) {
+    onMarking = listener;
   }
 
   /** Looks up a current or former member. Returns empty if the name was never a member. */

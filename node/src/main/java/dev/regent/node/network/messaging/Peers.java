@@ -1,5 +1,6 @@
 package dev.regent.node.network.messaging;
 
+import dev.regent.node.core.values.Marking;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;
@@ -28,24 +29,24 @@ public final class Peers {
   private final ActorSystem<?> system;
   private final ClusterHash cluster;
   private final CurrentMembers currentMembers;
-  private final boolean reservedPorts;
+  private final boolean marksConnections;
   private final Map<String, ActorRef<Envelope>> addresses = new ConcurrentHashMap<>();
 
   /**
    * Creates a sender that always uses the current member list.
    *
-   * @param reservedPorts whether this member's PostgreSQL connects from reserved source ports;
+   * @param marksConnections whether this member marks its connections to other PostgreSQL servers;
    *     every {@link Reply} reports this to the other members
    */
   public Peers(
       ActorSystem<?> system,
       ClusterHash cluster,
       CurrentMembers currentMembers,
-      boolean reservedPorts) {
+      boolean marksConnections) {
     this.system = system;
     this.cluster = cluster;
     this.currentMembers = currentMembers;
-    this.reservedPorts = reservedPorts;
+    this.marksConnections = marksConnections;
   }
 
   /** Sends a request without waiting. Delivery is not guaranteed, so the caller must retry. */
@@ -60,7 +61,7 @@ public final class Peers {
 
   /** Sends the answer to a request. */
   void answer(Envelope envelope, Answer answer) {
-    envelope.replyTo().tell(envelope.reply(me(), answer, reservedPorts));
+    envelope.replyTo().tell(envelope.reply(me(), answer, marksConnections));
   }
 
   private ActorRef<Envelope> address(Member member) {
@@ -95,13 +96,13 @@ public final class Peers {
   }
 
   /**
-   * Whether the reply comes from a member of this cluster. If so, records whether its sender uses
-   * reserved ports.
+   * Whether the reply comes from a member of this cluster. If so, records how its sender marks
+   * connections.
    */
   public boolean isOurs(Reply reply) {
     boolean ours = reply.cluster().equals(cluster) && isKnown(reply.from());
     if (ours) {
-      currentMembers.usesReservedPorts(reply.from(), reply.reservedPorts());
+      currentMembers.setMarking(reply.from(), new Marking(reply.reservedPorts(), !reply.anyPort()));
     }
     return ours;
   }

@@ -54,7 +54,11 @@ public record ActorSystems(
                 "pekko.remote.artery.canonical.hostname",
                 me.hostInAddress(),
                 "pekko.remote.artery.canonical.port",
-                port))
+                port,
+                "pekko.actor.deployment.\"/IO-TCP\".mailbox",
+                "socket-mailbox",
+                "socket-mailbox.mailbox-type",
+                SocketMailbox.class.getName()))
         .withFallback(overrides)
         .withFallback(resource(file))
         .withFallback(node)

@@ -1,20 +1,22 @@
 package dev.regent.node.network.pekko;
 
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.MemberSockets;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SelectStrategy;
+import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.IntSupplier;
 import io.netty.util.ReferenceCountUtil;
+import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -62,8 +64,12 @@ record NettyLoop(Optional<SSLEngineProvider> tls, Executor actors) {
   void prepare(
       Channel channel, Function<SSLEngineProvider, SSLEngine> engine, ChannelHandler... handlers) {
     channel.config().setRecvByteBufAllocator(READS.maxMessagesPerRead(1));
-    // Keepalive detects a peer that lost power and never closed the connection.
-    channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+    SocketChannel socket = (SocketChannel) ((NioUnsafe) channel.unsafe()).ch();
+    if (channel.parent() == null) {
+      MemberSockets.outgoing(socket);
+    } else {
+      MemberSockets.incoming(socket);
+    }
     tls.map(it -> new SslHandler(engine.apply(it), actors))
         .ifPresent(it -> channel.pipeline().addLast(new HandshakeLimit(it), it));
     channel.pipeline().addLast(handlers).addLast(new CloseOnFailure());

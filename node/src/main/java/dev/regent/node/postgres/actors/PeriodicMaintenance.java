@@ -59,7 +59,7 @@ public final class PeriodicMaintenance {
         others == null
             ? CompletableFuture.completedStage(null)
             : peers.apply(others).handle((done, failure) -> onPeersSet(others, failure));
-    // The jobs run even if a member's host name cannot be resolved.
+    // The jobs run even if pg_hba.conf cannot be written.
     return peersSet
         .thenCompose(any -> maintenance.get())
         .exceptionally(PeriodicMaintenance::failed);

@@ -409,10 +409,7 @@ public interface Postgres {
    */
   Map<String, Duration> confirmationDelays();
 
-  /**
-   * Sets the other data members. Only they may replicate from this server and have slots on it.
-   * Fails if a host name cannot be resolved, but still admits the other members.
-   */
+  /** Sets the other data members. Only they may replicate from this server and have slots on it. */
   CompletionStage<Void> peers(List<Upstream> others);
 
   /**

@@ -10,8 +10,6 @@ import dev.regent.node.settings.syntax.ParameterValues;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,8 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -53,7 +49,6 @@ public final class Configuration {
   private static final String REMOTE_WRITE = "remote_write";
 
   private final MemberId me;
-  private final Lock lookups = new ReentrantLock();
 
   private volatile PostgresSettings settings;
 
@@ -92,9 +87,6 @@ public final class Configuration {
 
   private volatile List<Upstream> peers;
   private volatile String socketDirectories = "";
-
-  /** The last resolved addresses, so that a change of client access does not wait for DNS. */
-  private volatile List<HostAuthentication.Peer> peerAddresses = List.of();
 
   public Configuration(MemberId me, PostgresSettings settings, List<Upstream> peers) {
     ServerSettings.check(settings);
@@ -231,7 +223,6 @@ public final class Configuration {
           String.join(", ", slots));
     }
     generateSettings(directory, majorVersion, limits, "");
-    lookUp();
     writeHostAuthentication(directory, settings.startsOpen());
 
     // PostgreSQL reads postgresql.auto.conf last, so its settings would override all others.
@@ -312,32 +303,13 @@ public final class Configuration {
     peers = List.copyOf(others);
   }
 
-  /**
-   * Resolves the peers' names.
-   *
-   * @return the members whose names cannot be resolved
-   */
-  public List<String> lookUp() {
-    // Only one lookup runs at a time, so a slow lookup for an old list of peers cannot overwrite a
-    // newer result.
-    lookups.lock();
-    try {
-      List<Upstream> others = peers;
-      List<String> unknown = new ArrayList<>();
-      List<HostAuthentication.Peer> found = new ArrayList<>();
-      for (Upstream other : others) {
-        List<String> addresses = addresses(other.host()).toList();
-        boolean membersOnly = settings.startsOpen() && !other.reservedPorts();
-        addresses.forEach(it -> found.add(new HostAuthentication.Peer(it, membersOnly)));
-        if (addresses.isEmpty()) {
-          unknown.add(other.host());
-        }
-      }
-      peerAddresses = found.stream().distinct().toList();
-      return unknown;
-    } finally {
-      lookups.unlock();
+  private List<HostAuthentication.Peer> peerAddresses() {
+    List<HostAuthentication.Peer> found = new ArrayList<>();
+    for (Upstream other : peers) {
+      boolean membersOnly = settings.startsOpen() && !other.marksConnections();
+      other.addresses().forEach(it -> found.add(new HostAuthentication.Peer(it, membersOnly)));
     }
+    return found;
   }
 
   private static ServerSettings.Place place(
@@ -477,7 +449,7 @@ public final class Configuration {
   }
 
   private String hostAuthentication(Path directory, boolean clients) throws IOException {
-    String own = HostAuthentication.render(peerAddresses, settings.tls().enabled());
+    String own = HostAuthentication.render(peerAddresses(), settings.tls().enabled());
     return clients ? own + clientLines(directory) : own;
   }
 
@@ -539,19 +511,5 @@ public final class Configuration {
 
   public int port() {
     return settings.port();
-  }
-
-  private static Stream<String> addresses(String host) {
-    try {
-      return Stream.of(InetAddress.getAllByName(host))
-          .map(InetAddress::getHostAddress)
-          .map(address -> address.replaceAll("%.*", ""));
-    } catch (UnknownHostException e) {
-      LOG.warn(
-          "cannot resolve the host name {}, so that member cannot replicate from this "
-              + "server: check DNS or /etc/hosts",
-          host);
-      return Stream.empty();
-    }
   }
 }

@@ -1,12 +1,16 @@
 package dev.regent.node.postgres.config;
 
 import static dev.regent.node.postgres.config.HostAuthentication.MEMBERS_DATABASE;
+import static dev.regent.node.settings.ConnectionTimeouts.OF_MEMBERS_SESSIONS;
 
 import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.Tls;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -84,9 +88,8 @@ public final class Conninfo {
    */
   public String of(Upstream upstream, String applicationName) throws IOException {
     return as("replicator", upstream, applicationName)
-        + " options='-c wal_sender_timeout="
-        + timeouts.get().walTimeoutSeconds()
-        + "s'";
+        + " options='%s -c wal_sender_timeout=%ds'"
+            .formatted(OF_MEMBERS_SESSIONS, timeouts.get().walTimeoutSeconds());
   }
 
   /**
@@ -100,18 +103,36 @@ public final class Conninfo {
   /** A connection string for {@code pg_rewind}. */
   public String ofRewind(Upstream upstream, String database, String applicationName)
       throws IOException {
-    return as("rewind", upstream, applicationName) + RuntimeSettings.DATABASE + quoted(database);
+    return as("rewind", upstream, applicationName)
+        + " options="
+        + quoted(OF_MEMBERS_SESSIONS)
+        + RuntimeSettings.DATABASE
+        + quoted(database);
   }
 
   private String as(String role, Upstream upstream, String applicationName) throws IOException {
-    return "host=%s port=%d user=%s passfile=%s application_name=%s"
+    return "%s port=%d user=%s passfile=%s application_name=%s"
             .formatted(
-                quoted(upstream.host()),
+                location(upstream),
                 upstream.port(),
                 role,
                 quoted(secrets.passwordFile().toString()),
                 quoted(applicationName))
         + reloadable();
+  }
+
+  /**
+   * With {@code hostaddr}, libpq needs no name server, and verifies the certificate by the name.
+   */
+  private static String location(Upstream upstream) {
+    List<String> addresses = upstream.addresses();
+    if (AddressBook.isAddress(upstream.host()) || addresses.isEmpty()) {
+      return "host=" + quoted(upstream.host());
+    }
+    return "hostaddr=%s host=%s"
+        .formatted(
+            quoted(String.join(",", addresses)),
+            quoted(String.join(",", Collections.nCopies(addresses.size(), upstream.host()))));
   }
 
   private static String quoted(String value) {

@@ -63,7 +63,7 @@ public final class HostAuthentication {
    * @param address its IP address. A host name is not used, because PostgreSQL would need a reverse
    *     DNS lookup
    * @param membersOnly whether {@code pg_hba.conf} must reject clients from this address. That is
-   *     necessary if the member does not connect from reserved ports. The firewall then admits all
+   *     necessary if the member does not mark its connections. The firewall then admits all
    *     connections from the member's machine, and cannot block the clients there
    */
   public record Peer(String address, boolean membersOnly) {}

@@ -56,7 +56,7 @@ public record RuntimeSettings(
   private static final String COMMIT_LEVEL = "synchronous_commit";
   private static final String RESTORE = "restore_command";
   private static final Pattern ADDRESS =
-      Pattern.compile("host='([0-9.]+|[0-9a-fA-F]*:[0-9a-fA-F:.]*)' ");
+      Pattern.compile("hostaddr=|host='([0-9.]+|[0-9a-fA-F]*:[0-9a-fA-F:.]*)' ");
   private static final Pattern SENDER_TIMEOUT = Pattern.compile("wal_sender_timeout=(\\d+s)");
   private static final String HEADER = "# Written by Regent while PostgreSQL runs: do not edit.\n";
 

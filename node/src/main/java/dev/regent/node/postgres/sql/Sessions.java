@@ -5,6 +5,7 @@ import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.config.Secrets;
+import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.Tls;
 import dev.regent.protocol.status.Finding;
@@ -432,7 +433,6 @@ public final class Sessions {
     Properties properties = properties(timeout);
     properties.setProperty("user", "replicator");
     properties.setProperty("password", secrets.password("replicator"));
-    properties.setProperty("options", OPTIONS);
     properties.setProperty("replication", kind);
     properties.setProperty("preferQueryMode", "simple");
     return properties;
@@ -456,7 +456,6 @@ public final class Sessions {
     properties.setProperty("user", "rewind");
     properties.setProperty("password", secrets.password("rewind"));
     properties.setProperty("ApplicationName", name);
-    properties.setProperty("options", OPTIONS);
     properties.setProperty("prepareThreshold", "-1");
     properties.setProperty(DATABASE, HostAuthentication.MEMBERS_DATABASE);
     try {
@@ -472,6 +471,8 @@ public final class Sessions {
 
   private Session remote(Upstream upstream, Properties properties)
       throws SQLException, IOException {
+    properties.setProperty("options", OPTIONS + " " + ConnectionTimeouts.OF_MEMBERS_SESSIONS);
+    properties.setProperty("socketFactory", RemoteSocketFactory.class.getName());
     Tls tls = settings.tls();
     if (tls.enabled()) {
       // Conninfo.encryption explains the two ways to verify the server.

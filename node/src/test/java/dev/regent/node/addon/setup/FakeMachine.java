@@ -5,6 +5,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalPrograms;
 import dev.regent.node.addon.setup.host.Network;
 import dev.regent.node.addon.setup.host.Programs;
+import dev.regent.node.runtime.AddressBook;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,6 +44,15 @@ public final class FakeMachine implements Programs, Network {
 
   /** The other members that are running, by address. */
   public final Map<String, Response> members = new HashMap<>();
+
+  /** The addresses of host names. */
+  public final Map<String, List<String>> names = new HashMap<>();
+
+  /** The ports that a firewall blocks, as HOST:PORT. */
+  public final Set<String> blocked = new HashSet<>();
+
+  /** The hosts that large packets do not reach. */
+  public final Set<String> behindSmallMtu = new HashSet<>();
 
   public final Map<String, String> environment = new HashMap<>();
 
@@ -144,8 +154,23 @@ public final class FakeMachine implements Programs, Network {
   }
 
   @Override
-  public boolean isOwn(String host) {
-    return host.equals(address);
+  public List<String> resolve(String host) {
+    return AddressBook.isAddress(host) ? List.of(host) : names.getOrDefault(host, List.of());
+  }
+
+  @Override
+  public boolean isNeighbor(String other) {
+    return other.startsWith(address.replaceFirst("\\d+$", ""));
+  }
+
+  @Override
+  public boolean isBlocked(String host, int port) {
+    return blocked.contains(host + ":" + port);
+  }
+
+  @Override
+  public Optional<String> lostLargePackets(String host, int port) {
+    return Optional.of("to").filter(direction -> behindSmallMtu.contains(host));
   }
 
   @Override

@@ -156,7 +156,7 @@ public final class MessagingFixture implements AutoCloseable {
 
   /** Sends an answer that claims to come from the given cluster. */
   public void answer(Envelope envelope, ClusterHash cluster, MemberId from, Answer answer) {
-    envelope.replyTo().tell(new Reply(cluster, from, envelope.nonce(), answer, true));
+    envelope.replyTo().tell(new Reply(cluster, from, envelope.nonce(), answer, true, true));
   }
 
   @Override

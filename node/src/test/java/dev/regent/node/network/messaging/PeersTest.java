@@ -5,12 +5,12 @@ import static dev.regent.node.network.messaging.MessagingFixture.MASTER;
 import static dev.regent.node.network.messaging.MessagingFixture.SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.core.values.Marking;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;
 import dev.regent.protocol.messages.Reply;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterHash;
-import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,25 +56,28 @@ class PeersTest {
   @Test
   void anOlderMemberIsNoticedByItsAnswers() {
     try (MessagingFixture stage = new MessagingFixture()) {
-      List<Boolean> noticed = new ArrayList<>();
-      Member slave = stage.currentMembers().member(SLAVE).orElseThrow();
-      stage
-          .currentMembers()
-          .onReservedPorts(() -> noticed.add(stage.currentMembers().usesReservedPorts(slave)));
-      for (boolean reservedPorts : new boolean[] {true, false, false, true, true}) {
-        answer(stage, SLAVE, reservedPorts);
-        answer(stage, ARBITER, false);
+      List<Marking> noticed = new ArrayList<>();
+      stage.currentMembers().onMarking(() -> noticed.add(stage.currentMembers().marking(SLAVE)));
+      Marking of030 = new Marking(false, true);
+      Marking of040 = new Marking(true, true);
+      for (Marking marking : List.of(Marking.USUAL, of030, of030, of040, Marking.USUAL)) {
+        answer(stage, SLAVE, marking);
+        answer(stage, ARBITER, of030);
       }
-      assertThat(noticed).containsExactly(false, true);
+      assertThat(noticed).containsExactly(of030, of040, Marking.USUAL);
     }
   }
 
-  private static void answer(MessagingFixture stage, MemberId from, boolean reservedPorts) {
-    assertThat(
-            stage
-                .peers()
-                .isOurs(envelope(stage, MASTER).reply(from, new Answer.Noted(), reservedPorts)))
-        .isTrue();
+  private static void answer(MessagingFixture stage, MemberId from, Marking marking) {
+    Reply reply =
+        new Reply(
+            stage.peers().cluster(),
+            from,
+            1,
+            new Answer.Noted(),
+            marking.marksConnections(),
+            !marking.needsReservedPorts());
+    assertThat(stage.peers().isOurs(reply)).isTrue();
   }
 
   private static void send(MessagingFixture stage, MemberId to) {

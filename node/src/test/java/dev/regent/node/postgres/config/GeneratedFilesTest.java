@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.Tls;
@@ -11,6 +12,7 @@ import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,10 +117,27 @@ class GeneratedFilesTest {
                     .formatted(folder)
                 + " application_name='a_0123456789abcdef' connect_timeout=2 ")
         .contains(" sslmode=verify-full sslrootcert='/tls/authority.crt'")
-        .endsWith(" options='-c wal_sender_timeout=4s'")
+        .endsWith(" options='-c tcp_user_timeout=2min -c wal_sender_timeout=4s'")
         .doesNotContain("secret");
     assertThat(new Conninfo(secrets, PLAIN).of(upstream, "a_0123456789abcdef"))
         .doesNotContain("ssl");
+  }
+
+  @Test
+  void conninfoOfANameNeedsNoNameServer(@TempDir Path folder) throws IOException {
+    Files.writeString(folder.resolve("replicator"), "secret");
+    Files.writeString(folder.resolve("rewind"), "secret");
+    List<InetAddress> addresses =
+        List.of(InetAddress.getByName("192.0.2.2"), InetAddress.getByName("192.0.2.22"));
+    AddressBook.ofProcess().restore("b.invalid", new AddressBook.Entry(addresses, false));
+
+    String conninfo =
+        new Conninfo(new Secrets(folder, folder.resolve("data")), TLS)
+            .of(new Upstream(new MemberId("b"), "b.invalid", 5433), "a");
+
+    assertThat(conninfo)
+        .startsWith("hostaddr='192.0.2.2,192.0.2.22' host='b.invalid,b.invalid' port=5433 ");
+    assertThat(RuntimeSettings.EMPTY.streaming(conninfo, "").looksUpName()).isFalse();
   }
 
   @Test

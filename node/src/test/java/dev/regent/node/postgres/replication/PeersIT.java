@@ -54,16 +54,12 @@ class PeersIT {
   }
 
   @Test
-  void whoCannotBeLookedUpIsNamedAndTheOthersMayReplicate() throws Exception {
+  void nameThatDoesNotResolveKeepsNoOtherMemberFromReplicating() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       removes(one);
       Upstream unknown = new Upstream(new MemberId("four"), "nobody.invalid", 5432);
-      assertThatThrownBy(
-              () ->
-                  one.postgres.peers(List.of(unknown, two.upstream())).toCompletableFuture().join())
-          .hasMessageContaining("nobody.invalid");
-      one.ask("slots", one.postgres.runMaintenance());
+      serve(one, unknown, two.upstream());
       one.awaitStreaming(two);
     }
   }

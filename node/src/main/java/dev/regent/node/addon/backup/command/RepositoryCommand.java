@@ -12,6 +12,7 @@ import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.disk.Ownership;
+import dev.regent.node.network.addresses.AddressFile;
 import dev.regent.protocol.values.Member;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -38,6 +39,7 @@ abstract class RepositoryCommand extends ResultCommand {
       // Files that root creates would be unreadable for the node, and archiving would fail.
       throw new BackupException("run this command as the user that runs the node, not as root");
     }
+    new AddressFile(settings.node().witnessDirectory()).restore();
     return settings;
   }
 

@@ -14,6 +14,7 @@ import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
+import dev.regent.node.addon.backup.repository.PgBackRestNetwork;
 import dev.regent.node.addon.backup.repository.PgBackRestOptions;
 import dev.regent.node.addon.backup.repository.PrimaryTask;
 import dev.regent.node.addon.backup.repository.Repository;
@@ -70,6 +71,9 @@ public final class BackupExtension implements MemberExtension {
 
   /** Empty on an arbiter, and unless Regent takes backups. */
   private volatile Optional<Repository> repository = Optional.empty();
+
+  /** The {@link #serverHosts} at the time that pgBackRest's configuration was written. */
+  private List<String> openedFor = List.of();
 
   private BackupExtension(MemberContext member) {
     this.member = member;
@@ -153,7 +157,8 @@ public final class BackupExtension implements MemberExtension {
 
   @Override
   public List<Check> checks() {
-    return List.of(new IgnoredOptions(() -> repository));
+    return List.of(
+        new IgnoredOptions(() -> repository), new BackupPort(this::servers, () -> settings.port()));
   }
 
   @Override
@@ -179,14 +184,25 @@ public final class BackupExtension implements MemberExtension {
       }
       settings = next;
       openRepository();
-    } else if (repository.isEmpty()) {
+    } else if (repository.isEmpty() || !serverHosts().equals(openedFor)) {
       openRepository();
     }
     List<MemberId> clients = member.members().memberList().names(Member.Role.DATA);
     server.update(settings, clients.stream().map(MemberId::name).toList());
   }
 
+  private List<Member> servers() {
+    return member.server().isPresent()
+        ? PgBackRestNetwork.servers(settings, member.members().others())
+        : List.of();
+  }
+
+  private List<String> serverHosts() {
+    return servers().stream().map(it -> PgBackRestNetwork.host(it.host())).toList();
+  }
+
   private void openRepository() {
+    openedFor = serverHosts();
     try {
       repository =
           settings.takesBackups() && member.server().isPresent()

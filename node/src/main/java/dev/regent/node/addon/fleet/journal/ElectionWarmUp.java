@@ -124,7 +124,7 @@ public final class ElectionWarmUp {
       }
       record = result.record();
       memory = result.memory();
-      send(new Reply(CLUSTER, ARBITER, won, result.answer(), false), system);
+      send(new Reply(CLUSTER, ARBITER, won, result.answer(), false, true), system);
       won += result.answer() instanceof Answer.ClusterStateRecorded ? 1 : 0;
     }
   }

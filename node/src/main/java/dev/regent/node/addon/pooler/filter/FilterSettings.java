@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * to a file, which the filter reads for each new connection. Do not rename the file's keys: after a
  * package upgrade, a filter of the earlier release may still be running and reading the file.
  *
+ * @param address the last known address of the host, so that connecting needs no name server
  * @param sslMode PgBouncer's {@code server_tls_sslmode}
  * @param authority PgBouncer's {@code server_tls_ca_file}; empty for the system's authorities
  * @param allowed the parameters that clients may set, in lower case
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  */
 public record FilterSettings(
     String host,
+    String address,
     int port,
     String sslMode,
     String authority,
@@ -57,6 +59,7 @@ public record FilterSettings(
     }
     return new FilterSettings(
         file.getProperty("host", ""),
+        file.getProperty("address", file.getProperty("host", "")),
         number(file, "port"),
         file.getProperty("sslmode", ""),
         file.getProperty("authority", ""),
@@ -76,6 +79,7 @@ public record FilterSettings(
   public String render() {
     return """
         host=%s
+        address=%s
         port=%d
         sslmode=%s
         authority=%s
@@ -87,6 +91,7 @@ public record FilterSettings(
         """
         .formatted(
             host,
+            address,
             port,
             sslMode,
             authority.replace("\\", "\\\\"),

@@ -44,7 +44,8 @@ record ServerConnection(Socket tcp, Socket stream) implements Closeable {
       set(tcp, ExtendedSocketOptions.TCP_KEEPIDLE, settings.keepalive().idle());
       set(tcp, ExtendedSocketOptions.TCP_KEEPINTERVAL, settings.keepalive().interval());
       set(tcp, ExtendedSocketOptions.TCP_KEEPCOUNT, settings.keepalive().count());
-      tcp.connect(new InetSocketAddress(settings.host(), settings.port()), CONNECT_TIMEOUT_MILLIS);
+      tcp.connect(
+          new InetSocketAddress(settings.address(), settings.port()), CONNECT_TIMEOUT_MILLIS);
       tcp.setSoTimeout(HANDSHAKE_TIMEOUT_MILLIS);
       Socket stream = UNENCRYPTED.contains(settings.sslMode()) ? tcp : negotiate(tcp, settings);
       stream.setSoTimeout(0);

@@ -119,7 +119,7 @@ record EffectiveSettings(Map<String, String> values) {
   }
 
   FilterSettings filterSettings(
-      Endpoint server, PgBouncerVersion version, Set<String> sessionUsers) {
+      Endpoint server, String address, PgBouncerVersion version, Set<String> sessionUsers) {
     Set<String> allowed = new HashSet<>(ALWAYS_ALLOWED);
     Stream.of(
             get("ignore_startup_parameters"),
@@ -129,6 +129,7 @@ record EffectiveSettings(Map<String, String> values) {
         .forEach(name -> allowed.add(name.toLowerCase(Locale.ROOT)));
     return new FilterSettings(
         server.host(),
+        address,
         server.postgresPort(),
         sslMode(),
         authority(),

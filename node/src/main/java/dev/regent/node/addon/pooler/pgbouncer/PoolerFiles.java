@@ -5,6 +5,7 @@ import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.runtime.SecretFile;
 import dev.regent.node.settings.ConnectionTimeouts;
 import java.io.IOException;
@@ -52,6 +53,9 @@ final class PoolerFiles {
   private Optional<Endpoint> lastServer = Optional.empty();
   private volatile EffectiveSettings effective = EffectiveSettings.of("");
 
+  /** The address of {@link #lastServer} in the files. */
+  private String lastAddress = "";
+
   PoolerFiles(PoolerSettings settings, PgBouncerVersion version) {
     this.settings = settings;
     this.version = version;
@@ -62,18 +66,24 @@ final class PoolerFiles {
    * PgBouncer connects through the filter, except for databases in session mode.
    */
   void writeServer(Endpoint server) throws IOException {
-    String destination = usesFilter() ? throughFilter(server) : connectionString(server);
+    String address = AddressBook.ofProcess().addressOrName(server.host());
+    // PgBouncer verifies the certificate by the host that it connects to.
+    String direct =
+        connectionString(
+            effective.sslMode().equals("verify-full")
+                ? server
+                : new Endpoint(address, server.postgresPort(), server.managementPort()));
+    String destination = usesFilter() ? throughFilter(server, address) : direct;
     StringBuilder text =
         new StringBuilder(
             "; The primary is at %s\n[databases]\n* = %s\n"
                 .formatted(connectionString(server), destination));
     for (PoolEntry database : operator.databases()) {
-      text.append(
-          database.line(
-              operator.hasOnlySessions(database) ? connectionString(server) : destination));
+      text.append(database.line(operator.hasOnlySessions(database) ? direct : destination));
     }
     Files.writeString(settings.server(), text);
     lastServer = Optional.of(server);
+    lastAddress = address;
   }
 
   /**
@@ -81,11 +91,11 @@ final class PoolerFiles {
    * in the string contains a hash of the settings. When the settings change, PgBouncer therefore
    * sees a different host at the next reload, and replaces its server connections.
    */
-  private String throughFilter(Endpoint server) throws IOException {
+  private String throughFilter(Endpoint server, String address) throws IOException {
     String text =
         effective
             .asRunning(settings)
-            .filterSettings(server, version, operator.sessionUsers())
+            .filterSettings(server, address, version, operator.sessionUsers())
             .render();
     OwnerOnly.makeFolder(settings.filter());
     Durable.write(settings.filter().resolve(FilterSettings.FILE), text);
@@ -191,8 +201,8 @@ final class PoolerFiles {
   }
 
   /**
-   * Writes PgBouncer's configuration and password file if their content or the certificates have
-   * changed.
+   * Writes PgBouncer's configuration and password file if their content, the certificates or the
+   * primary's address have changed.
    *
    * @return whether PgBouncer must reload, which it never does automatically
    */
@@ -207,7 +217,11 @@ final class PoolerFiles {
             modified("authority.crt"),
             modified("member.crt"),
             modified("member.key"));
-    if (state.equals(written)) {
+    boolean hasMoved =
+        lastServer
+            .filter(it -> !AddressBook.ofProcess().addressOrName(it.host()).equals(lastAddress))
+            .isPresent();
+    if (state.equals(written) && !hasMoved) {
       return false;
     }
     Durable.write(settings.users(), users);

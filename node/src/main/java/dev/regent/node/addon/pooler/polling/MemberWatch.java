@@ -1,5 +1,6 @@
 package dev.regent.node.addon.pooler.polling;
 
+import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.settings.ConnectionTimeouts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -235,6 +236,8 @@ public final class MemberWatch implements AutoCloseable {
   }
 
   private void poll(Endpoint member) {
+    // From now on, this process needs no name server to reach the member.
+    var unused = AddressBook.ofProcess().of(member.host());
     try {
       while (!Thread.interrupted()) {
         boolean waiting = paused;

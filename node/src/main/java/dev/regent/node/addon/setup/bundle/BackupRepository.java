@@ -70,6 +70,12 @@ public record BackupRepository(String location) {
     new Units(host).allowRepository(folder.get());
   }
 
+  /** Whether the data members connect to a pgBackRest server on this member. */
+  public boolean isServedBy(Member member) {
+    return folder(member).isPresent()
+        || (location.startsWith("s3://") && member.role() == Member.Role.DATA);
+  }
+
   private Optional<String> folder(Member me) {
     String prefix = me.role() == Member.Role.DATA ? "" : me.name().name() + ":";
     return location.startsWith(prefix + "/")

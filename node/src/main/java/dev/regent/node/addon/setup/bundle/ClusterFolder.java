@@ -2,21 +2,25 @@ package dev.regent.node.addon.setup.bundle;
 
 import com.typesafe.config.Config;
 import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.Network;
 import dev.regent.node.addon.setup.host.Programs;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.TemporaryFolder;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.network.certificates.Authority;
 import dev.regent.node.network.tls.Credentials;
+import dev.regent.node.runtime.AddressBook;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -99,7 +103,7 @@ public record ClusterFolder(Host host, Path path) {
           .issue(
               content.resolve(MemberFiles.TLS),
               new MemberId(member.name()),
-              member.host() + ",localhost",
+              String.join(",", certifiedHosts(member.host())),
               now);
       if (earlier.isPresent()) {
         keepCredentials(earlier.get(), content.resolve(MemberFiles.TLS));
@@ -113,6 +117,17 @@ public record ClusterFolder(Host host, Path path) {
     } catch (GeneralSecurityException e) {
       throw new IOException(e);
     }
+  }
+
+  /** With the addresses of a name in its certificate, backups continue while DNS is down. */
+  private Set<String> certifiedHosts(String configured) throws IOException {
+    Set<String> hosts = new LinkedHashSet<>(List.of(configured, "localhost"));
+    if (!AddressBook.isAddress(configured)) {
+      List<String> resolved = host.network().resolve(configured);
+      boolean isThisMachine = resolved.stream().anyMatch(Network::isLoopback);
+      hosts.addAll(isThisMachine ? host.network().addresses() : resolved);
+    }
+    return hosts;
   }
 
   private void keepCredentials(Path bundle, Path target) throws IOException {

@@ -1,12 +1,15 @@
 package dev.regent.node.addon.setup.host;
 
+import dev.regent.node.network.addresses.PathProbe;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.math.BigInteger;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.Proxy;
 import java.net.ServerSocket;
@@ -20,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** This machine's real network. */
 public final class LocalNetwork implements Network {
@@ -33,7 +37,11 @@ public final class LocalNetwork implements Network {
 
   @Override
   public List<String> addresses() throws IOException {
-    return own().stream().map(each -> each.getHostAddress().replaceFirst("%.*", "")).toList();
+    return own().stream().map(LocalNetwork::text).toList();
+  }
+
+  private static String text(InetAddress address) {
+    return address.getHostAddress().replaceFirst("%.*", "");
   }
 
   /** Returns the addresses with IPv4 first, in the order of the network interfaces. */
@@ -47,12 +55,37 @@ public final class LocalNetwork implements Network {
   }
 
   @Override
-  public boolean isOwn(String host) throws IOException {
+  public List<String> resolve(String host) {
     try {
-      return own().contains(InetAddress.getAllByName(host)[0]);
+      return Stream.of(InetAddress.getAllByName(host)).map(LocalNetwork::text).toList();
     } catch (UnknownHostException e) {
-      return false;
+      return List.of();
     }
+  }
+
+  @Override
+  public boolean isNeighbor(String address) throws IOException {
+    byte[] other = InetAddress.getByName(address).getAddress();
+    return NetworkInterface.networkInterfaces()
+        .flatMap(each -> each.getInterfaceAddresses().stream())
+        .anyMatch(own -> isInSubnet(other, own));
+  }
+
+  private static boolean isInSubnet(byte[] other, InterfaceAddress own) {
+    byte[] bytes = own.getAddress().getAddress();
+    int hostBits = bytes.length * Byte.SIZE - own.getNetworkPrefixLength();
+    return bytes.length == other.length
+        && new BigInteger(1, bytes).xor(new BigInteger(1, other)).bitLength() <= hostBits;
+  }
+
+  @Override
+  public boolean isBlocked(String host, int port) {
+    return PathProbe.connect(host, port) == PathProbe.Port.UNREACHABLE;
+  }
+
+  @Override
+  public Optional<String> lostLargePackets(String host, int port) {
+    return PathProbe.lostLargePackets(host, port);
   }
 
   @Override

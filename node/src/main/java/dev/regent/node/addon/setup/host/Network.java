@@ -12,8 +12,22 @@ public interface Network {
   /** Returns this machine's addresses, except for loopback and link-local ones. */
   List<String> addresses() throws IOException;
 
-  /** Whether the host name or address refers to one of {@link #addresses}. */
-  boolean isOwn(String host) throws IOException;
+  /** Returns the addresses of a host name or address; empty if it cannot be resolved. */
+  List<String> resolve(String host);
+
+  /** Whether this result of {@link #resolve} is a loopback address. */
+  static boolean isLoopback(String address) {
+    return address.startsWith("127.") || address.equals("0:0:0:0:0:0:0:1");
+  }
+
+  /** Whether the address is in the subnet of one of {@link #addresses}. */
+  boolean isNeighbor(String address) throws IOException;
+
+  /** Whether connections to the port get no response, not even a refusal. */
+  boolean isBlocked(String host, int port);
+
+  /** Returns the direction in which the path to a member's management port loses large packets. */
+  Optional<String> lostLargePackets(String host, int port);
 
   /** Whether the port accepts a connection within a few seconds. */
   boolean answers(String host, int port);

@@ -119,7 +119,7 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
       boolean acceptChanges)
       throws IOException {
     MachineChecks checks = new MachineChecks(host, ports);
-    checks.ofNode(founder.host());
+    checks.ofNode(founder.host(), members.stream().map(ListedMember::host).toList());
     Optional<DebianCluster> existing = checks.ofDatabase(true);
     String binaries = binaries(existing);
     ClusterConfiguration file =

@@ -104,13 +104,13 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     boolean isFounder = settings.founder().equals(me);
     files.repository().checkProgram(host, me);
     MachineChecks checks = new MachineChecks(host, Ports.of(me));
-    checks.ofNode(me.host());
+    checks.ofNode(me.host(), settings.members().stream().map(Member::host).toList());
     Optional<DebianCluster> existing = Optional.empty();
     if (me.role() == Member.Role.DATA) {
       checkSettings(settings);
       existing = checks.ofDatabase(isFounder);
     }
-    new PeerChecks(host, me).run(settings.members(), isFounder);
+    new PeerChecks(host, me, files).run(settings.members(), isFounder);
 
     if (host.isContainer()) {
       install(files);

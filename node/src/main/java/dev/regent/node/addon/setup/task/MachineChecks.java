@@ -8,18 +8,18 @@ import dev.regent.node.addon.setup.host.Programs;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.Units;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** Checks that a member can run on this machine. The checks change nothing. */
 record MachineChecks(Host host, Ports ports) {
-  /** Checks the member's address and the ports of its node. */
-  void ofNode(String address) throws IOException {
-    if (!host.network().isOwn(address)) {
-      throw new SetupException(
-          "%s is not an address of this machine, which has %s: check that you used this machine's"
-              + " address and bundle",
-          address, String.join(" ", host.network().addresses()));
-    }
+  /**
+   * Checks the member's address and the ports of its node.
+   *
+   * @param all the hosts of all members
+   */
+  void ofNode(String configured, List<String> all) throws IOException {
+    String address = new AddressCheck(host).run(configured, all, ports.http());
     for (int port : ports.ofNode()) {
       requireFree(address, port);
     }

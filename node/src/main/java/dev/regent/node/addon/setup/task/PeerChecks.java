@@ -2,24 +2,28 @@ package dev.regent.node.addon.setup.task;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.node.addon.setup.bundle.MemberFiles;
 import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.Network;
 import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.network.addresses.PathProbe;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
 import dev.regent.protocol.values.Member;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Checks the clock of each running member, and the connections to it in both directions. */
-record PeerChecks(Host host, Member me) {
+record PeerChecks(Host host, Member me, MemberFiles files) {
   private static final Duration MAX_CLOCK_OFFSET = Duration.ofSeconds(5);
 
   /** A member that has just started needs a few seconds to open its ports. */
@@ -81,15 +85,41 @@ record PeerChecks(Host host, Member me) {
           other.name(), seconds);
     }
     for (int port : Ports.of(other).ofNode()) {
-      if (network
-          .retry(STARTUP, () -> Optional.of(port).filter(it -> network.answers(other.host(), it)))
-          .isEmpty()) {
-        throw new SetupException(
-            "port %d of %s cannot be reached: open the port in the firewall", port, title);
-      }
+      requireReachable(title, port, () -> network.answers(other.host(), port));
+    }
+    for (int port : dataPorts(other)) {
+      requireReachable(title, port, () -> !network.isBlocked(other.host(), port));
+    }
+    Optional<String> lost = network.lostLargePackets(other.host(), other.managementPort());
+    if (lost.isPresent()) {
+      throw new SetupException(
+          "large packets %s %s are lost, although small ones arrive; %s",
+          lost.get(), title, PathProbe.MTU_REMEDY);
     }
     checkReachedBy(other, title);
     return true;
+  }
+
+  /** Returns the ports for replication and backups, on which nothing may be listening yet. */
+  private List<Integer> dataPorts(Member other) {
+    List<Integer> ports = new ArrayList<>();
+    if (me.role() == Member.Role.DATA && other.role() == Member.Role.DATA) {
+      ports.add(other.postgresPort());
+    }
+    int backupPort = files.configuration().getInt("regent.backup.port");
+    if (me.role() == Member.Role.DATA && backupPort > 0 && files.repository().isServedBy(other)) {
+      ports.add(backupPort);
+    }
+    return ports;
+  }
+
+  private void requireReachable(String title, int port, BooleanSupplier test) throws IOException {
+    if (host.network()
+        .retry(STARTUP, () -> Optional.of(port).filter(it -> test.getAsBoolean()))
+        .isEmpty()) {
+      throw new SetupException(
+          "port %d of %s cannot be reached: open the port in the firewall", port, title);
+    }
   }
 
   private void checkReachedBy(Member other, String title) throws IOException {

@@ -2,6 +2,7 @@ package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.settings.NodeSettings.Hooks;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -17,20 +18,31 @@ import java.util.stream.Stream;
 public record HostNames(CurrentMembers members, Hooks hooks) implements Check {
   @Override
   public List<Finding> findings() {
-    return Stream.concat(
-            members.others().stream().map(other -> other.host()),
-            hooks.hooks().values().stream()
-                .filter(hook -> hook.matches("https?://.*"))
-                .flatMap(hook -> host(hook).stream()))
-        .distinct()
-        .filter(host -> !resolves(host))
-        .map(
-            host ->
-                Finding.warning(
-                    ProblemCode.HOST_NOT_RESOLVED,
-                    "the host name %s cannot be resolved".formatted(host),
-                    "correct it in application.conf, or in this machine's DNS or /etc/hosts"))
-        .toList();
+    Stream<Finding> ofMembers =
+        members.others().stream().flatMap(other -> ofMember(other.host()).stream());
+    Stream<Finding> ofHooks =
+        hooks.hooks().values().stream()
+            .filter(hook -> hook.matches("https?://.*"))
+            .flatMap(hook -> host(hook).stream())
+            .filter(host -> !resolves(host))
+            .map(host -> finding(host, ""));
+    return Stream.concat(ofMembers, ofHooks).distinct().toList();
+  }
+
+  private static Optional<Finding> ofMember(String host) {
+    AddressBook.Entry known = AddressBook.ofProcess().of(host);
+    String fallback =
+        known.addresses().isEmpty()
+            ? ""
+            : ", so Regent uses its last address, " + String.join(", ", known.texts());
+    return known.failing() ? Optional.of(finding(host, fallback)) : Optional.empty();
+  }
+
+  private static Finding finding(String host, String consequence) {
+    return Finding.warning(
+        ProblemCode.HOST_NOT_RESOLVED,
+        "the host name %s cannot be resolved%s".formatted(host, consequence),
+        "correct it in application.conf, or in this machine's DNS or /etc/hosts");
   }
 
   private static Optional<String> host(String hook) {

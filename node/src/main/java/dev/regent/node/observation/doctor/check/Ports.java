@@ -1,22 +1,20 @@
 package dev.regent.node.observation.doctor.check;
 
+import dev.regent.node.network.addresses.PathProbe;
+import dev.regent.node.network.addresses.PathProbe.Port;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.observation.report.Observation;
+import dev.regent.node.runtime.AddressBook;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,37 +22,45 @@ import java.util.stream.Stream;
 /**
  * Checks that this member can reach the other members' ports. Their own checks cover the opposite
  * direction.
+ *
+ * @param replicationPort returns the port that replication uses to reach a given PostgreSQL port
  */
-public record Ports(Supplier<Observation> member, CurrentMembers members) implements Check {
-  private static final int CONNECT_TIMEOUT_MILLIS = 1500;
-
+public record Ports(
+    Supplier<Observation> member, CurrentMembers members, IntUnaryOperator replicationPort)
+    implements Check {
   /** A connection attempt to one port of another member. */
   private record Attempt(Member to, int port, CompletableFuture<Boolean> open) {
-    static Attempt to(Member other, InetAddress address, int port, boolean mayRefuse) {
-      InetSocketAddress end = new InetSocketAddress(address, port);
+    static Attempt to(Member other, int port, boolean mayRefuse) {
+      return through(port, other, port, mayRefuse);
+    }
+
+    static Attempt through(int dialed, Member other, int port, boolean mayRefuse) {
       return new Attempt(
           other,
           port,
           CompletableFuture.supplyAsync(
-              () -> connects(end, mayRefuse), Thread::startVirtualThread));
-    }
-
-    private static boolean connects(InetSocketAddress end, boolean mayRefuse) {
-      try (Socket socket = new Socket()) {
-        socket.connect(end, CONNECT_TIMEOUT_MILLIS);
-        return true;
-      } catch (ConnectException e) {
-        return mayRefuse;
-      } catch (IOException e) {
-        return false;
-      }
+                  () -> PathProbe.connect(other.host(), dialed), Thread::startVirtualThread)
+              .thenApply(it -> it == Port.OPEN || (mayRefuse && it == Port.REFUSED)));
     }
   }
 
   @Override
   public List<Finding> findings() {
-    return members.others().stream()
-        .flatMap(this::attempts)
+    return closed(members.others().stream().filter(Ports::hasAddress).flatMap(this::attempts));
+  }
+
+  /** Checks a port on which these members need not be listening at the moment. */
+  public static List<Finding> blocked(List<Member> others, int port) {
+    return closed(others.stream().filter(Ports::hasAddress).map(it -> Attempt.to(it, port, true)));
+  }
+
+  /** {@link HostNames} reports a member without an address. */
+  static boolean hasAddress(Member other) {
+    return !AddressBook.ofProcess().of(other.host()).addresses().isEmpty();
+  }
+
+  private static List<Finding> closed(Stream<Attempt> attempts) {
+    return attempts
         .toList() // Start all attempts before waiting for any.
         .stream()
         .filter(attempt -> !attempt.open().join())
@@ -70,22 +76,20 @@ public record Ports(Supplier<Observation> member, CurrentMembers members) implem
   }
 
   private Stream<Attempt> attempts(Member other) {
-    InetAddress address;
-    try {
-      address = InetAddress.getByName(other.host());
-    } catch (UnknownHostException e) {
-      return Stream.of(); // HostNames reports this.
-    }
     // Gossip starts a few seconds after the node; until then its port refuses connections.
     Stream<Attempt> always =
         Stream.of(other.port(), other.ringPort(), other.managementPort())
-            .map(port -> Attempt.to(other, address, port, port == other.ringPort()));
+            .map(port -> Attempt.to(other, port, port == other.ringPort()));
     boolean replicates =
         members.member(members.me()).filter(me -> me.role() == Role.DATA).isPresent();
-    return replicates && other.role() == Role.DATA
-        ? Stream.concat(
-            always, Stream.of(Attempt.to(other, address, other.postgresPort(), !isPrimary(other))))
-        : always;
+    if (!replicates || other.role() != Role.DATA) {
+      return always;
+    }
+    int port = other.postgresPort();
+    return Stream.concat(
+        always,
+        Stream.of(
+            Attempt.through(replicationPort.applyAsInt(port), other, port, !isPrimary(other))));
   }
 
   /**

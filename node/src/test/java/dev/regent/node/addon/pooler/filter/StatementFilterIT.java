@@ -63,6 +63,7 @@ class StatementFilterIT {
     Files.writeString(
         folder.resolve(FilterSettings.FILE),
         new FilterSettings(
+                "primary.invalid",
                 "127.0.0.1",
                 port,
                 "disable",

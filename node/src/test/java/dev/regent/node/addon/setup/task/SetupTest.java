@@ -146,6 +146,22 @@ class SetupTest {
   }
 
   @Test
+  void joinNamesABlockedPortOfReplicationOrBackupsAndAPathThatLosesLargePackets()
+      throws IOException {
+    create(Ports.DEFAULT, "arbiter:/var/lib/pgbackrest");
+    first.install("usr/bin/pgbackrest");
+    first.blocked.addAll(List.of("192.0.2.2:5432", "192.0.2.2:7627", "192.0.2.3:7627"));
+    assertThatThrownBy(() -> join(first, "pg-1")).hasMessageContaining("port 5432 of pg-2");
+    first.blocked.remove("192.0.2.2:5432");
+    assertThatThrownBy(() -> join(first, "pg-1")).hasMessageContaining("port 7627 of arbiter");
+    first.blocked.clear();
+    first.behindSmallMtu.add("192.0.2.3");
+    assertThatThrownBy(() -> join(first, "pg-1"))
+        .hasMessageContainingAll("large packets to arbiter", "MTU");
+    assertThat(first.root.resolve("etc/regent")).doesNotExist();
+  }
+
+  @Test
   void joiningAndLeavingCanBeRepeated() throws IOException {
     create(Ports.DEFAULT, "");
     join(first, "pg-1");

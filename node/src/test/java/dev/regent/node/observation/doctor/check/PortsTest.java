@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** The cluster has the primary P, the standby S and an arbiter. */
@@ -46,6 +47,17 @@ class PortsTest {
     }
   }
 
+  @Test
+  void postgresIsTestedAsReplicationConnectsAndReportedByItsRealPort() throws IOException {
+    try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      Member reached = at(primary, open.getLocalPort(), open.getLocalPort());
+
+      assertThat(findings(standby, reached, port -> NOBODYS))
+          .extracting(Finding::problem)
+          .containsExactly("cannot connect to p (127.0.0.1), port " + open.getLocalPort());
+    }
+  }
+
   /** The gossip port is closed for a moment after a member's start. */
   @Test
   void theGossipPortMayRefuse() throws IOException {
@@ -75,8 +87,12 @@ class PortsTest {
   }
 
   private static List<Finding> findings(Member me, Member other) {
+    return findings(me, other, port -> port);
+  }
+
+  private static List<Finding> findings(Member me, Member other, IntUnaryOperator replicationPort) {
     Observation now = Observations.primary(true);
     CurrentMembers members = new CurrentMembers(me, new MemberList(List.of(me, other)));
-    return new Ports(() -> now, members).findings();
+    return new Ports(() -> now, members, replicationPort).findings();
   }
 }

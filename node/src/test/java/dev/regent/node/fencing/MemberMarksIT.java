@@ -1,0 +1,140 @@
+package dev.regent.node.fencing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.regent.node.core.values.Marking;
+import dev.regent.testing.NeedsRoot;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * S10 on a real kernel. The namespace is its own peer, so one table marks each connection and
+ * recognizes it. Clients are blocked throughout.
+ */
+@NeedsRoot
+@ResourceLock(Net.NAME)
+class MemberMarksIT {
+  @TempDir Path folder;
+  private Net net;
+  private Fence fence;
+  private int entrance;
+
+  @BeforeEach
+  void installTheFence() throws Exception {
+    net = Net.make(folder);
+    Ruleset rules = new Ruleset(Net.PORT, 0);
+    fence =
+        new NftablesFence(
+            new Nft(net.nft(""), rules.adopt())::apply,
+            System::nanoTime,
+            rules,
+            Set::of,
+            List.of(new Fence.Peer(List.of(Net.INSIDE, Net.INSIDE6), Marking.USUAL)),
+            Duration.ofSeconds(1));
+    fence.install().toCompletableFuture().join();
+    entrance = fence.portTo(Net.PORT);
+  }
+
+  @AfterEach
+  void removeTheNamespace() throws Exception {
+    if (net != null) {
+      Net.endNft();
+      net.close();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {Net.INSIDE, Net.INSIDE6})
+  void memberPassesAndAClientOnItsMachineDoesNot(String address) throws Exception {
+    assumeTrue(address.equals(Net.INSIDE) || Net.addIpv6(), "SKIPPED: the kernel has no IPv6");
+
+    assertThat(echoes(address, entrance)).isTrue();
+    assertThat(echoes(address, Net.PORT)).isFalse();
+    assertThat(fence.verify().toCompletableFuture().join()).isTrue();
+  }
+
+  @Test
+  void memberPassesAStatelessFirewallWithoutConnectionTracking() throws Exception {
+    String firewall =
+        """
+        table inet acl {
+          chain arriving {
+            type filter hook prerouting priority -400;
+            notrack;
+            tcp dport %1$d accept;
+            tcp sport %1$d tcp dport 32768-60999 accept;
+            meta l4proto tcp drop;
+          };
+          chain leaving { type filter hook output priority -400; notrack; };
+        }"""
+            .formatted(Net.PORT);
+    assertThat(Net.inside("nft", firewall.replace('\n', ' '))).isTrue();
+
+    assertThat(echoes(Net.INSIDE, entrance)).isTrue();
+    assertThat(echoes(Net.INSIDE, Net.PORT)).isFalse();
+  }
+
+  @Test
+  void clientDoesNotInheritTheSourcePortOfAMember() throws Exception {
+    admit(Net.OUTSIDE);
+    markEveryConnection();
+    int port;
+    try (Socket member = Net.connect()) {
+      Net.echo(member);
+      port = member.getLocalPort();
+      member.setSoLinger(true, 0);
+    }
+    assertThat(Net.inside("nft", "delete table inet marking")).isTrue();
+
+    assertThatThrownBy(() -> Net.connect(port)).isInstanceOf(ConnectException.class);
+  }
+
+  @Test
+  void markCountsOnlyWhileTheMachineIsAMembers() throws Exception {
+    markEveryConnection();
+    assertThatThrownBy(Net::connect).isInstanceOf(ConnectException.class);
+    admit(Net.OUTSIDE);
+    try (Socket member = Net.connect()) {
+      Net.echo(member);
+
+      admit("192.0.2.77");
+
+      assertThatThrownBy(() -> Net.echo(member)).isInstanceOf(SocketException.class);
+    }
+  }
+
+  private void admit(String address) {
+    fence
+        .peers(List.of(new Fence.Peer(List.of(address), Marking.USUAL)))
+        .toCompletableFuture()
+        .join();
+  }
+
+  /** Stands in for the fence of the machine that connects. */
+  private static void markEveryConnection() throws InterruptedException {
+    String table =
+        "table inet marking { chain arriving { type filter hook prerouting priority 0;"
+            + " tcp flags & syn == syn tcp window set 509; }; }";
+    assertThat(Net.inside("nft", table)).isTrue();
+  }
+
+  private static boolean echoes(String address, int port) throws InterruptedException {
+    String client =
+        "exec 3<>/dev/tcp/%s/%d && printf a >&3 && read -n 1 <&3".formatted(address, port);
+    return Net.inside("timeout", "30", "bash", "-c", client);
+  }
+}
