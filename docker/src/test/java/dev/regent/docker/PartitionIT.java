@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  * throughout.
  */
 @OnContainers
-@Area("networks")
+@Area("partitions")
 final class PartitionIT {
   private static final Duration FENCE_LIMIT = Duration.ofSeconds(2);
 

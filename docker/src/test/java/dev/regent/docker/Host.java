@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -34,20 +35,16 @@ record Host(String name, int number, String cluster, int statusPort) {
     }
     Program.docker(
         "network", "create", "--subnet=" + SUBNET + "0/24", "--gateway=" + SUBNET + "254", NETWORK);
-    all.forEach(each -> each.make(image));
+    all.forEach(each -> each.make(image, "--network=" + NETWORK, "--ip=" + each.address()));
   }
 
-  private void make(String image) {
-    Program.docker(
-        "run",
-        "--detach",
-        "--name=" + container(),
-        "--network=" + NETWORK,
-        "--ip=" + address(),
-        "--volume=" + folder().getParent() + ":/hosts",
-        "--entrypoint=sleep",
-        image,
-        "infinity");
+  /** Starts the host with these options of {@code docker run}. */
+  void make(String image, String... network) {
+    List<String> command = new ArrayList<>(List.of("run", "--detach", "--name=" + container()));
+    command.addAll(List.of(network));
+    command.add("--volume=" + folder().getParent() + ":/hosts");
+    command.addAll(List.of("--entrypoint=sleep", image, "infinity"));
+    Program.docker(command.toArray(String[]::new));
     prepare();
   }
 
@@ -100,7 +97,7 @@ record Host(String name, int number, String cluster, int statusPort) {
     return address() + ":" + statusPort;
   }
 
-  private String container() {
+  String container() {
     return Compose.PROJECT + "-" + name;
   }
 
