@@ -11,6 +11,7 @@
 
   <modules>
     <module>protocol</module>
+    <module>core</module>
     <module>node</module>
     <module>writer</module>
     <module>playground</module>
@@ -105,6 +106,11 @@
       <dependency>
         <groupId>dev.regent</groupId>
         <artifactId>regent-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.regent</groupId>
+        <artifactId>regent-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

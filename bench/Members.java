@@ -1,8 +1,8 @@
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
 import dev.regent.node.addon.fleet.process.WithoutManifests;
-import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.witness.LocalRecord;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.core.witness.WitnessIdentity;

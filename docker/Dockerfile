@@ -14,12 +14,14 @@ RUN --mount=type=cache,id=regent-apt,target=/var/cache/apt,sharing=locked \
 WORKDIR /src
 COPY pom.xml ./
 COPY protocol/pom.xml protocol/
+COPY core/pom.xml core/
 COPY node/pom.xml node/
 COPY writer/pom.xml writer/
 COPY playground/pom.xml playground/
 COPY machines/pom.xml machines/
 COPY docker/pom.xml docker/
 COPY protocol/src/main protocol/src/main
+COPY core/src/main core/src/main
 COPY node/src/main node/src/main
 COPY docs/troubleshooting docs/troubleshooting
 COPY writer/src/main writer/src/main
@@ -33,7 +35,7 @@ RUN --mount=type=secret,id=extra_ca --mount=type=cache,id=regent-m2,target=/root
       update-ca-certificates >/dev/null; \
     fi; \
     export MAVEN_OPTS="-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow"; \
-    mvn -B -q -ntp -pl protocol,node,writer -Dmaven.test.skip=true -Dspotless.check.skip -Dunchecked -Psbom package \
+    mvn -B -q -ntp -pl protocol,core,node,writer -Dmaven.test.skip=true -Dspotless.check.skip -Dunchecked -Psbom package \
       || { echo "Maven failed. Behind a proxy that re-signs TLS: EXTRA_CA=FILE docker compose build" >&2; exit 1; }
 COPY docker/NewerClasses.java docker/
 RUN java docker/NewerClasses.java */target/lib/picocli-*.jar

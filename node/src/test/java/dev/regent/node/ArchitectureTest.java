@@ -9,14 +9,10 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import com.tngtech.archunit.lang.syntax.elements.ClassesShouldConjunction;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.regent.node.network.pekko.ControlProvider;
 import dev.regent.node.network.pekko.RingProvider;
 import dev.regent.node.network.pekko.SharedCbor;
@@ -37,22 +33,11 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.Date;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 
 @AnalyzeClasses(packages = "dev.regent.node", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
   private static final List<String> SENSORS_AND_ACTUATORS =
       List.of("network.gossip", "core.heartbeat", "fencing", "postgres.actors");
-
-  /** The classes that decide how a witness answers. */
-  private static final DescribedPredicate<JavaClass> OF_THE_VOTER =
-      DescribedPredicate.describe(
-          "of the voter",
-          it ->
-              it.getName()
-                  .matches(
-                      "dev\\.regent\\.node\\.core\\.witness\\.(Voter|GrantedLease|MemoryBuilder|RecordRecovery|WitnessRecord(Builder)?)(\\$.*)?"));
 
   /** The classes that run in the guard process. */
   private static final DescribedPredicate<JavaClass> OF_THE_GUARD =
@@ -89,83 +74,6 @@ class ArchitectureTest {
   private static final DescribedPredicate<JavaClass> ADD_ON_API =
       JavaClass.Predicates.resideInAPackage("..node.addon.api");
 
-  private static final DescribedPredicate<JavaClass> PURE =
-      OF_THE_VOTER.or(
-          JavaClass.Predicates.resideInAnyPackage(
-              "..node.core.decision..", "..node.core.values..", "..node.observation.report.."));
-
-  private static SliceAssignment each(String kind, Function<JavaClass, String> name) {
-    return new SliceAssignment() {
-      @Override
-      public SliceIdentifier getIdentifierOf(JavaClass javaClass) {
-        return SliceIdentifier.of(name.apply(javaClass));
-      }
-
-      @Override
-      public String getDescription() {
-        return "each " + kind;
-      }
-    };
-  }
-
-  /** Returns the enclosing top-level class. For a generated builder, returns that of its record. */
-  private static JavaClass writtenClassOf(JavaClass any) {
-    JavaClass outermost = any;
-    while (outermost.getEnclosingClass().isPresent()) {
-      outermost = outermost.getEnclosingClass().get();
-    }
-    Optional<JavaMethod> build = outermost.tryGetMethod("build");
-    return outermost.getSimpleName().endsWith("Builder") && build.isPresent()
-        ? writtenClassOf(build.get().getRawReturnType())
-        : outermost;
-  }
-
-  @ArchTest
-  static final ArchRule theDecisionStandsAlone =
-      knowsTheDecisionOnly("..node.core.decision..")
-          .because("the very same code runs in the simulator");
-
-  @ArchTest
-  static final ArchRule reportsKnowTheDecisionOnly =
-      knowsTheDecisionOnly("..node.observation.report..")
-          .because("members of the simulator report their status by the same code");
-
-  private static ClassesShouldConjunction knowsTheDecisionOnly(String own) {
-    return classes()
-        .that()
-        .resideInAPackage(own)
-        .should()
-        .onlyDependOnClassesThat()
-        .resideInAnyPackage(
-            "java..",
-            "org.jspecify.annotations",
-            "dev.regent.protocol..",
-            "dev.regent.node.core.values..",
-            "dev.regent.node.core.decision..",
-            own);
-  }
-
-  @ArchTest
-  static final ArchRule theVoterStandsAlone =
-      classes()
-          .that(are(OF_THE_VOTER))
-          .should()
-          .onlyDependOnClassesThat(
-              are(OF_THE_VOTER)
-                  .or(JavaClass.Predicates.resideInAnyPackage("java..", "dev.regent.protocol.."))
-                  .or(JavaClass.Predicates.resideInAPackage("org.jspecify.annotations")))
-          .because("a vote must not depend on what an actor or a disk does");
-
-  @ArchTest
-  static final ArchRule theDecisionIsPure =
-      SharedRules.pure(are(PURE))
-          .orShould()
-          .dependOnClassesThat()
-          .resideInAnyPackage("java.io..", "java.nio..", "java.net..")
-          .because(
-              "equal arguments must give equal decisions: on a member, in the golden table, in the"
-                  + " simulator");
-
   @ArchTest
   static final ArchRule onlyPostgresKnowsJdbc =
       noClasses()
@@ -186,21 +94,8 @@ class ArchitectureTest {
                   .and(not(ENTRY_POINTS)))
           .because("how a server is run may change without those who give it orders");
 
-  @ArchTest
-  static final ArchRule packagesBuildOnOneAnother =
-      slices()
-          .assignedFrom(each("package", JavaClass::getPackageName))
-          .should()
-          .beFreeOfCycles()
-          .because("each can then be read with only those below it");
-
-  @ArchTest
-  static final ArchRule classesBuildOnOneAnother =
-      slices()
-          .assignedFrom(each("class", it -> writtenClassOf(it).getName()))
-          .should()
-          .beFreeOfCycles()
-          .because("a row of the decision can then be followed downwards, and ends");
+  @ArchTest static final ArchRule packagesHaveNoCycles = SharedRules.packagesHaveNoCycles();
+  @ArchTest static final ArchRule classesHaveNoCycles = SharedRules.classesHaveNoCycles();
 
   @ArchTest
   static final ArchRule fewRunProcesses =
@@ -310,7 +205,6 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideInAnyPackage(
-              "..node.core.decision..",
               "..node.core.coordinator..",
               "..node.core.witness..",
               "..node.core.heartbeat..",

@@ -93,7 +93,7 @@ class DocumentationTest {
   private static List<Path> pages() throws IOException {
     try (Stream<Path> top = Files.list(ROOT);
         Stream<Path> docs = Files.walk(ROOT.resolve("docs"));
-        Stream<Path> tests = Files.walk(ROOT.resolve("node/src/test/java"))) {
+        Stream<Path> tests = Files.walk(ROOT.resolve("core/src/test/java"))) {
       return Stream.of(top, docs, tests)
           .flatMap(files -> files)
           .filter(file -> file.toString().endsWith(".md"))

@@ -116,17 +116,18 @@ final class Offered {
    * Lists the interface for programs that start a node, and the interfaces of the other modules.
    */
   private void programs() throws IOException {
+    String node = NODE + "java/dev/regent/node/";
     for (String source :
         List.of(
-            "wiring/Node",
-            "wiring/Guardian",
-            "core/decision/StartPolicy",
-            "cli/command/ExitStatus")) {
+            node + "wiring/Node",
+            node + "wiring/Guardian",
+            node + "cli/command/ExitStatus",
+            "core/src/main/java/dev/regent/core/decision/StartPolicy")) {
       add(
           "regent node exits",
           find(
               "static final int (?:CANNOT_START|EXIT_INTERNAL_ERROR|EXIT_REFUSED|CONFIGURATION) = (\\d+);",
-              read(NODE + "java/dev/regent/node/" + source + ".java")));
+              read(source + ".java")));
     }
     for (String source : List.of("ClusterOptions", "WriteCommand", "VerifyCommand")) {
       String text = read("writer/src/main/java/dev/regent/writer/" + source + ".java");

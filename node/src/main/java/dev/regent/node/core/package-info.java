@@ -1,4 +1,4 @@
-/** Decides which member is the primary: the failover logic, the votes and the lease. */
+/** The actors that run the module {@code core}: the coordinator, the witness and the heartbeat. */
 @NullMarked
 package dev.regent.node.core;
 

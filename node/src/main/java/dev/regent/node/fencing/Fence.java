@@ -1,6 +1,6 @@
 package dev.regent.node.fencing;
 
-import dev.regent.node.core.values.Marking;
+import dev.regent.core.values.Marking;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.regent.node.fencing;
 
-import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.Moment;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Moment;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.regent.node.http;
 
-import dev.regent.node.observation.report.Change;
+import dev.regent.core.report.Change;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.regent.node.postgres;
 
+import dev.regent.core.values.Health;
 import dev.regent.node.addon.api.ServerExtension;
-import dev.regent.node.core.values.Health;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.process.Calls;

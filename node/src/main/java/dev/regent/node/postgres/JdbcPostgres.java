@@ -1,11 +1,11 @@
 package dev.regent.node.postgres;
 
+import dev.regent.core.values.FetchedWal;
+import dev.regent.core.values.Health;
+import dev.regent.core.values.ProcessFailure;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.api.ServerExtension;
-import dev.regent.node.core.values.FetchedWal;
-import dev.regent.node.core.values.Health;
-import dev.regent.node.core.values.ProcessFailure;
-import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.postgres.api.Postgres;

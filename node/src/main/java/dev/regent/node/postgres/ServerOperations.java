@@ -1,8 +1,8 @@
 package dev.regent.node.postgres;
 
+import dev.regent.core.values.FetchedWal;
+import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.addon.api.ServerExtension;
-import dev.regent.node.core.values.FetchedWal;
-import dev.regent.node.core.values.ProcessFailure;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Running;
 import dev.regent.node.postgres.api.Upstream;

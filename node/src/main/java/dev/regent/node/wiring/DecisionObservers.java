@@ -1,19 +1,19 @@
 package dev.regent.node.wiring;
 
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Rules;
+import dev.regent.core.decision.state.State;
+import dev.regent.core.report.Change;
+import dev.regent.core.report.ChangeRecorder;
 import dev.regent.node.core.coordinator.AsyncObserver;
 import dev.regent.node.core.coordinator.Coordinator;
 import dev.regent.node.core.coordinator.CurrentState;
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.Rules;
-import dev.regent.node.core.decision.state.State;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.environment.LeaseRenewals;
 import dev.regent.node.observation.history.History;
 import dev.regent.node.observation.hooks.Hooks;
 import dev.regent.node.observation.hooks.Systemd;
 import dev.regent.node.observation.metrics.Tally;
-import dev.regent.node.observation.report.Change;
-import dev.regent.node.observation.report.ChangeRecorder;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.settings.NodeSettings;
 import java.time.Duration;

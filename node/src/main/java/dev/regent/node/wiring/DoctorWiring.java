@@ -1,5 +1,6 @@
 package dev.regent.node.wiring;
 
+import dev.regent.core.report.Observation;
 import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.LocalDisk;
@@ -46,7 +47,6 @@ import dev.regent.node.observation.doctor.slots.MissingSlots;
 import dev.regent.node.observation.doctor.slots.SlotConsumers;
 import dev.regent.node.observation.doctor.slots.UnreadSlots;
 import dev.regent.node.observation.environment.Environment;
-import dev.regent.node.observation.report.Observation;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.catalog.Extensions;

@@ -1,10 +1,11 @@
 package dev.regent.node.wiring;
 
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Rules;
+import dev.regent.core.decision.state.TimingBuilder;
+import dev.regent.core.report.MemberFindings;
 import dev.regent.node.core.coordinator.Coordinator;
-import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.Rules;
-import dev.regent.node.core.decision.state.TimingBuilder;
 import dev.regent.node.core.heartbeat.Heartbeat;
 import dev.regent.node.core.witness.DurableRecord;
 import dev.regent.node.core.witness.Witness;
@@ -25,7 +26,6 @@ import dev.regent.node.network.messaging.ScatterGather;
 import dev.regent.node.network.settings.SettingsReplica;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.observation.environment.Environment;
-import dev.regent.node.observation.report.MemberFindings;
 import dev.regent.node.postgres.actors.CaveatProbe;
 import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.settings.NodeSettings;

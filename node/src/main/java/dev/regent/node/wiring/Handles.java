@@ -1,6 +1,6 @@
 package dev.regent.node.wiring;
 
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Event;
 import dev.regent.node.network.gossip.Membership;
 import dev.regent.protocol.status.ClusterStatus;
 import java.util.concurrent.CompletionStage;

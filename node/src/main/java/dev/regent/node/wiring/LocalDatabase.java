@@ -1,10 +1,11 @@
 package dev.regent.node.wiring;
 
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Pace;
+import dev.regent.core.report.StatusBuilder;
+import dev.regent.core.values.Marking;
 import dev.regent.node.core.coordinator.Coordinator;
-import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.Pace;
-import dev.regent.node.core.values.Marking;
 import dev.regent.node.fencing.Fence;
 import dev.regent.node.fencing.FencedServer;
 import dev.regent.node.fencing.Fencing;
@@ -14,7 +15,6 @@ import dev.regent.node.fencing.ProcessFence;
 import dev.regent.node.fencing.VirtualAddress;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.observation.doctor.check.Archiving;
-import dev.regent.node.observation.report.StatusBuilder;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.actors.CaveatProbe;
 import dev.regent.node.postgres.actors.DatabaseProbe;

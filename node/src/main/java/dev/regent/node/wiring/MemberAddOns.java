@@ -1,10 +1,10 @@
 package dev.regent.node.wiring;
 
 import com.typesafe.config.Config;
+import dev.regent.core.decision.state.Effect;
 import dev.regent.node.addon.api.Job;
 import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.api.MemberExtension;
-import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.http.CommandRouter;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.Answer;

@@ -1,11 +1,11 @@
 package dev.regent.node.wiring;
 
 import com.typesafe.config.Config;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
 import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Event;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.disk.StoredFormat;
 import dev.regent.node.network.addresses.AddressFile;

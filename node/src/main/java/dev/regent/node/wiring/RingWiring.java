@@ -1,6 +1,6 @@
 package dev.regent.node.wiring;
 
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Event;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.http.CommandRouter;
 import dev.regent.node.http.ReloadSummary;

@@ -1,8 +1,8 @@
 package dev.regent.node.wiring;
 
 import com.typesafe.config.Config;
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.Rules;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Rules;
 import dev.regent.node.network.messaging.PendingReplies;
 import dev.regent.node.network.messaging.ScatterGather;
 import dev.regent.node.postgres.api.PendingSetting;

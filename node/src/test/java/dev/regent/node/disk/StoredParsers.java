@@ -2,9 +2,9 @@ package dev.regent.node.disk;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.core.witness.Checksum;
 import dev.regent.node.core.witness.RecordFormat;
-import dev.regent.node.core.witness.WitnessRecord;
 import dev.regent.node.network.certificates.Pem;
 import dev.regent.node.postgres.config.LastStart;
 import dev.regent.node.postgres.directory.ConfirmedWal;

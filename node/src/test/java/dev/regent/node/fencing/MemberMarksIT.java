@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.regent.node.core.values.Marking;
+import dev.regent.core.values.Marking;
 import dev.regent.testing.NeedsRoot;
 import java.net.ConnectException;
 import java.net.Socket;

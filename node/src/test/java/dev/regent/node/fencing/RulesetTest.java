@@ -2,7 +2,7 @@ package dev.regent.node.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.values.Marking;
+import dev.regent.core.values.Marking;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.core.report.Change;
 import dev.regent.node.observation.history.History;
-import dev.regent.node.observation.report.Change;
 import dev.regent.node.observation.status.Statuses;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

@@ -1,7 +1,7 @@
 package dev.regent.node.http;
 
-import dev.regent.node.observation.report.Observation;
-import dev.regent.node.observation.report.Observation.Lag;
+import dev.regent.core.report.Observation;
+import dev.regent.core.report.Observation.Lag;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.protocol.messages.MemberStatus;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.regent.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.observation.report.Change;
+import dev.regent.core.report.Change;
 import dev.regent.node.settings.NodeSettings.Management.Reading;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;

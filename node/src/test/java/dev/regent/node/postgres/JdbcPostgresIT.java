@@ -3,8 +3,8 @@ package dev.regent.node.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.core.values.Health;
-import dev.regent.node.core.values.ReplicationView;
+import dev.regent.core.values.Health;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.process.Calls;

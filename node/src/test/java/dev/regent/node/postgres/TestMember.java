@@ -3,8 +3,8 @@ package dev.regent.node.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.core.values.ReplicationView;
 import dev.regent.node.addon.upgrade.server.UpgradeSteps;
-import dev.regent.node.core.values.ReplicationView;
 import dev.regent.node.network.tls.TestCertificates;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.PostgresException;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.core.decision.state.Effect;
 import dev.regent.node.addon.api.Job;
 import dev.regent.node.addon.api.MemberExtension;
-import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.settings.AddOnSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.protocol.messages.Answer;

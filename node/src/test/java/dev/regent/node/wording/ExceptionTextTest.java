@@ -33,7 +33,7 @@ class ExceptionTextTest {
   @Test
   void noSourceFileConvertsAnExceptionToAString() throws IOException {
     List<String> findings = new ArrayList<>();
-    for (String module : List.of("protocol", "node", "writer", "playground")) {
+    for (String module : List.of("protocol", "core", "node", "writer", "playground")) {
       try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           if (!file.endsWith("Failures.java")) {

@@ -23,6 +23,7 @@ class WordingTest {
       List.of(
           "docs",
           "protocol/src/main",
+          "core/src/main",
           "node/src/main",
           "writer/src/main",
           "playground/src/main",

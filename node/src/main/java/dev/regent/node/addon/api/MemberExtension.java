@@ -1,7 +1,7 @@
 package dev.regent.node.addon.api;
 
 import com.typesafe.config.Config;
-import dev.regent.node.core.decision.state.Effect;
+import dev.regent.core.decision.state.Effect;
 import dev.regent.node.observation.doctor.Check;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.upgrade;
 
+import dev.regent.core.decision.state.Effect;
 import dev.regent.node.addon.api.Job;
 import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.api.MemberExtension;
@@ -13,7 +14,6 @@ import dev.regent.node.addon.upgrade.report.UpgradeWatch;
 import dev.regent.node.addon.upgrade.server.FormerCopy;
 import dev.regent.node.addon.upgrade.server.UpgradeCheck;
 import dev.regent.node.addon.upgrade.server.UpgradeSteps;
-import dev.regent.node.core.decision.state.Effect;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.messages.Answer;

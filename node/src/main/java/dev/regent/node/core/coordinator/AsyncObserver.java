@@ -1,7 +1,7 @@
 package dev.regent.node.core.coordinator;
 
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.State;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.State;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -1,14 +1,14 @@
 package dev.regent.node.core.coordinator;
 
-import dev.regent.node.core.decision.FailoverPolicy;
-import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.Moment;
-import dev.regent.node.core.decision.state.Pace;
-import dev.regent.node.core.decision.state.Rules;
-import dev.regent.node.core.decision.state.State;
-import dev.regent.node.core.decision.state.Transition;
-import dev.regent.node.observation.report.StatusBuilder;
+import dev.regent.core.decision.FailoverPolicy;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Moment;
+import dev.regent.core.decision.state.Pace;
+import dev.regent.core.decision.state.Rules;
+import dev.regent.core.decision.state.State;
+import dev.regent.core.decision.state.Transition;
+import dev.regent.core.report.StatusBuilder;
 import dev.regent.protocol.messages.MemberStatus;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;

@@ -1,14 +1,14 @@
 package dev.regent.node.core.coordinator;
 
-import dev.regent.node.core.decision.SnapshotPolicy;
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.ForcedPromotion;
-import dev.regent.node.core.decision.state.Moment;
-import dev.regent.node.core.decision.state.Phase.HandingOver;
-import dev.regent.node.core.decision.state.Phase.Promoting;
-import dev.regent.node.core.decision.state.Rules;
-import dev.regent.node.core.decision.state.State;
-import dev.regent.node.observation.report.Observation;
+import dev.regent.core.decision.SnapshotPolicy;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.ForcedPromotion;
+import dev.regent.core.decision.state.Moment;
+import dev.regent.core.decision.state.Phase.HandingOver;
+import dev.regent.core.decision.state.Phase.Promoting;
+import dev.regent.core.decision.state.Rules;
+import dev.regent.core.decision.state.State;
+import dev.regent.core.report.Observation;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.ClusterState;
 import java.util.Optional;

@@ -1,8 +1,10 @@
 package dev.regent.node.core.heartbeat;
 
-import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.Moment;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Moment;
+import dev.regent.core.lease.PendingHeartbeats;
+import dev.regent.core.lease.WitnessLiveness;
 import dev.regent.node.network.messaging.Peers;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Reply;

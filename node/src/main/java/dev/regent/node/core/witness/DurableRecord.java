@@ -1,5 +1,6 @@
 package dev.regent.node.core.witness;
 
+import dev.regent.core.voter.WitnessRecord;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

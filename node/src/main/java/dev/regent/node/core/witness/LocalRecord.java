@@ -1,5 +1,6 @@
 package dev.regent.node.core.witness;
 
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.runtime.DiskThreads;
 import java.nio.file.NoSuchFileException;

@@ -1,5 +1,6 @@
 package dev.regent.node.core.witness;
 
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.runtime.Failures;

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.ClusterState;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.regent.node.core.witness;
 
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.runtime.ClusterLog;
 import dev.regent.node.runtime.Timings;
 import dev.regent.protocol.values.ClusterHash;

@@ -1,5 +1,7 @@
 package dev.regent.node.core.witness;
 
+import dev.regent.core.voter.RecordRecovery;
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.network.messaging.Peers;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.protocol.messages.Answer;

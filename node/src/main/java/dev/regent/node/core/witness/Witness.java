@@ -1,6 +1,8 @@
 package dev.regent.node.core.witness;
 
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.voter.Voter;
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.network.messaging.Peers;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.protocol.messages.Answer;

@@ -1,7 +1,7 @@
 package dev.regent.node.http.health;
 
-import dev.regent.node.observation.report.Observation;
-import dev.regent.node.observation.report.Observation.Lag;
+import dev.regent.core.report.Observation;
+import dev.regent.core.report.Observation.Lag;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;

@@ -10,8 +10,8 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.pathEndOrSingleSlash;
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
 
+import dev.regent.core.report.Observation;
 import dev.regent.node.http.JsonResponse;
-import dev.regent.node.observation.report.Observation;
 import dev.regent.node.settings.FormerNames;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
-import dev.regent.node.observation.report.Observation;
+import dev.regent.core.report.Observation;
 import java.util.Optional;
 
 /** The response of a health check, with Patroni's keys and values. */

@@ -1,6 +1,6 @@
 package dev.regent.node.network.gossip;
 
-import dev.regent.node.core.values.Marking;
+import dev.regent.core.values.Marking;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import dev.regent.protocol.values.MemberId;

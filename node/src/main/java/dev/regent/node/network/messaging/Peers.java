@@ -1,6 +1,6 @@
 package dev.regent.node.network.messaging;
 
-import dev.regent.node.core.values.Marking;
+import dev.regent.core.values.Marking;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;

@@ -1,6 +1,6 @@
 package dev.regent.node.network.messaging;
 
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Event;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;
 import dev.regent.protocol.messages.MemberStatus;

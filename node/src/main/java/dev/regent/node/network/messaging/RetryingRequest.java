@@ -1,7 +1,7 @@
 package dev.regent.node.network.messaging;
 
-import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Reply;
 import dev.regent.protocol.values.MemberId;

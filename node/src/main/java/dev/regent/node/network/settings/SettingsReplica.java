@@ -1,6 +1,6 @@
 package dev.regent.node.network.settings;
 
-import dev.regent.node.observation.report.Change;
+import dev.regent.core.report.Change;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.cluster.ClusterSettings;
 import dev.regent.node.settings.cluster.ClusterSettingsFile;

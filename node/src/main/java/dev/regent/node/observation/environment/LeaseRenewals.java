@@ -1,8 +1,8 @@
 package dev.regent.node.observation.environment;
 
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.Phase;
-import dev.regent.node.core.decision.state.State;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Phase;
+import dev.regent.core.decision.state.State;
 import dev.regent.node.observation.environment.PauseDetector.Pause;
 import dev.regent.protocol.values.ClusterState;
 import java.time.Duration;

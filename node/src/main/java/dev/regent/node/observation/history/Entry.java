@@ -3,7 +3,7 @@ package dev.regent.node.observation.history;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.regent.node.observation.report.Change;
+import dev.regent.core.report.Change;
 import dev.regent.protocol.text.PlainJson;
 import dev.regent.protocol.text.PlainText;
 import dev.regent.protocol.values.MemberId;

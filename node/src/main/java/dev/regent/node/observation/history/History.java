@@ -1,6 +1,6 @@
 package dev.regent.node.observation.history;
 
-import dev.regent.node.observation.report.Change;
+import dev.regent.core.report.Change;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package dev.regent.node.observation.hooks;
 
+import dev.regent.core.report.Change;
 import dev.regent.node.observation.history.Entry;
 import dev.regent.node.observation.history.History;
 import dev.regent.node.observation.history.SerialExecutor;
-import dev.regent.node.observation.report.Change;
 import dev.regent.node.settings.NodeSettings;
 import java.time.Duration;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.regent.node.observation.metrics;
 
-import dev.regent.node.observation.report.Observation;
+import dev.regent.core.report.Observation;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ClusterStatus.Tone;

@@ -1,9 +1,9 @@
 package dev.regent.node.observation.metrics;
 
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.observation.report.Change;
-import dev.regent.node.observation.report.Change.Kind;
-import dev.regent.node.observation.report.ChangeRecorder;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.report.Change;
+import dev.regent.core.report.Change.Kind;
+import dev.regent.core.report.ChangeRecorder;
 import dev.regent.protocol.messages.Answer;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;

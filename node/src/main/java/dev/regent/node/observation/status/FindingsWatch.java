@@ -1,6 +1,6 @@
 package dev.regent.node.observation.status;
 
-import dev.regent.node.observation.report.Change;
+import dev.regent.core.report.Change;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;

@@ -2,8 +2,8 @@ package dev.regent.node.postgres.actors;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.values.Health;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.values.Health;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.runtime.Failures;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.actors;
 
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Event;
 import dev.regent.node.postgres.server.TriggerFile;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;

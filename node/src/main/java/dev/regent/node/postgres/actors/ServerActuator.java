@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.actors;
 
-import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.Event.Operation;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Event.Operation;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.api.Upstream;

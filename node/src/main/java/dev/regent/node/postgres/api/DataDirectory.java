@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.api;
 
-import dev.regent.node.core.values.BegunPromotion;
+import dev.regent.core.values.BegunPromotion;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Lsn;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.api;
 
-import dev.regent.node.core.values.FetchedWal;
-import dev.regent.node.core.values.Health;
-import dev.regent.node.core.values.ProcessFailure;
-import dev.regent.node.core.values.ReplicationView;
+import dev.regent.core.values.FetchedWal;
+import dev.regent.core.values.Health;
+import dev.regent.core.values.ProcessFailure;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;

@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.health;
 
-import dev.regent.node.core.values.Health;
+import dev.regent.core.values.Health;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.directory.ControlFile;

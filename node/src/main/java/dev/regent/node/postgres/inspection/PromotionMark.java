@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.inspection;
 
-import dev.regent.node.core.values.BegunPromotion;
+import dev.regent.core.values.BegunPromotion;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.protocol.values.Epoch;

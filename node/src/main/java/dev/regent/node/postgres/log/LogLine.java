@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.log;
 
-import dev.regent.node.core.values.ProcessFailure;
+import dev.regent.core.values.ProcessFailure;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

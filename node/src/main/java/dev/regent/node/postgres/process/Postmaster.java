@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.process;
 
-import dev.regent.node.core.values.ProcessFailure;
+import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.SupersededException;
 import dev.regent.node.postgres.log.LogLine;

@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.core.values.ReplicationView;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.process.Calls;

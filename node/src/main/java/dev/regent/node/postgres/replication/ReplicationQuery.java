@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.core.values.ReplicationView;
+import dev.regent.core.replication.ReplayLag;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.ServerWatch;

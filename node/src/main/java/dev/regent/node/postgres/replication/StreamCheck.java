@@ -1,7 +1,7 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.core.values.ProcessFailure;
-import dev.regent.node.core.values.ReplicationView;
+import dev.regent.core.values.ProcessFailure;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.directory.ControlFile;

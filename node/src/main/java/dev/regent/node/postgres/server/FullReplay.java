@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.core.values.FetchedWal;
+import dev.regent.core.values.FetchedWal;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Postmaster;

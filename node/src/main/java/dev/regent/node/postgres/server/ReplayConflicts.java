@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.core.values.ReplicationView;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessTitles;

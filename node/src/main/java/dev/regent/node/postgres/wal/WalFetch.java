@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.wal;
 
-import dev.regent.node.core.values.FetchedWal;
+import dev.regent.core.values.FetchedWal;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.SupersededException;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.core.report.Change;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.http.HistoryRoutes;
 import dev.regent.node.http.Pages;
 import dev.regent.node.http.TimeLineRoutes.TimeLine;
 import dev.regent.node.observation.history.History;
-import dev.regent.node.observation.report.Change;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.regent.node.cli.view;
 import static dev.regent.node.observation.status.Statuses.COPY_OF_S;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.observation.report.MemberFindings;
+import dev.regent.core.report.MemberFindings;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatus.Slot;

@@ -2,9 +2,9 @@ package dev.regent.node.core.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.Moment;
-import dev.regent.node.core.decision.state.State;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Moment;
+import dev.regent.core.decision.state.State;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

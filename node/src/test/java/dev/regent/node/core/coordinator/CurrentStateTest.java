@@ -1,17 +1,17 @@
 package dev.regent.node.core.coordinator;
 
-import static dev.regent.node.core.decision.Fixtures.ARBITER;
-import static dev.regent.node.core.decision.Fixtures.MASTER;
-import static dev.regent.node.core.decision.Fixtures.ONLY_SLAVE;
-import static dev.regent.node.core.decision.Fixtures.SLAVE;
+import static dev.regent.core.decision.Fixtures.ARBITER;
+import static dev.regent.core.decision.Fixtures.MASTER;
+import static dev.regent.core.decision.Fixtures.ONLY_SLAVE;
+import static dev.regent.core.decision.Fixtures.SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.decision.Fixtures;
-import dev.regent.node.core.decision.TestNode;
-import dev.regent.node.core.decision.state.ClusterStateUpdate;
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.Phase.Promoting;
-import dev.regent.node.core.decision.state.State;
+import dev.regent.core.decision.Fixtures;
+import dev.regent.core.decision.TestNode;
+import dev.regent.core.decision.state.ClusterStateUpdate;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Phase.Promoting;
+import dev.regent.core.decision.state.State;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Lsn;

@@ -2,8 +2,9 @@ package dev.regent.node.core.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.lease.PendingHeartbeats;
 import dev.regent.node.network.messaging.MessagingFixture;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;

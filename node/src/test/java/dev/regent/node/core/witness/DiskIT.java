@@ -3,6 +3,7 @@ package dev.regent.node.core.witness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.core.voter.Records;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.testing.NeedsRoot;
 import java.io.IOException;

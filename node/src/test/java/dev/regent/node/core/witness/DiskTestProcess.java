@@ -2,6 +2,7 @@ package dev.regent.node.core.witness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.core.voter.Records;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,7 +100,7 @@ final class DiskTestProcess {
     assertThat(troubles).singleElement().asString().contains(why);
     assertThat(folder.resolve("record.json.tmp")).doesNotExist();
     assertThat(Files.readAllBytes(folder.resolve("record.json")))
-        .isEqualTo(Records.render(Records.empty()));
+        .isEqualTo(RecordFiles.render(Records.empty()));
   }
 
   private void takenAgain() {

@@ -3,6 +3,8 @@ package dev.regent.node.core.witness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.core.voter.Records;
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.disk.CarelessDisk;
 import dev.regent.node.disk.CarelessDisk.Omission;
 import dev.regent.node.disk.Disk;

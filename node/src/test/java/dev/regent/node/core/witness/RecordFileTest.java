@@ -3,6 +3,7 @@ package dev.regent.node.core.witness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.core.voter.Records;
 import dev.regent.node.disk.LocalDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;

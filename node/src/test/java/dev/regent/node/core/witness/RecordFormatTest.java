@@ -3,6 +3,8 @@ package dev.regent.node.core.witness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.core.voter.Records;
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.ClusterStateBuilder;
 import dev.regent.protocol.values.Lsn;
@@ -25,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecordFormatTest {
 
   private static byte[] whole() {
-    return Records.render(Records.full());
+    return RecordFiles.render(Records.full());
   }
 
   private static WitnessRecord parse(byte[] content) throws RecordFormat.UnusableException {
@@ -42,7 +44,7 @@ class RecordFormatTest {
   @Test
   void whatIsWrittenIsRead() throws Exception {
     assertThat(parse(whole())).isEqualTo(Records.full());
-    assertThat(parse(Records.render(Records.empty()))).isEqualTo(Records.empty());
+    assertThat(parse(RecordFiles.render(Records.empty()))).isEqualTo(Records.empty());
   }
 
   @Test
@@ -70,7 +72,7 @@ class RecordFormatTest {
   @Test
   void s2TwoRecordsMixedAreRefused() throws Exception {
     byte[] first = whole();
-    byte[] second = Records.render(Records.full().ring(9, Records.full().ringFounder()));
+    byte[] second = RecordFiles.render(Records.full().ring(9, Records.full().ringFounder()));
     assertThat(second).hasSameSizeAs(first);
     int differs = Arrays.mismatch(first, second);
     for (int at = differs + 1; at < first.length - 4; at++) {
@@ -92,7 +94,7 @@ class RecordFormatTest {
   void theFormatIsAsItWas() throws Exception {
     WitnessRecord record =
         Records.full().recording(Records.clusterState().withMemberList(Records.memberList()));
-    assertThat(Records.render(record)).isEqualTo(written());
+    assertThat(RecordFiles.render(record)).isEqualTo(written());
     assertThat(parse(written())).isEqualTo(record);
   }
 
@@ -112,7 +114,7 @@ class RecordFormatTest {
         new MemberList(
             Records.memberList().members().stream().map(member -> member.in("b")).toList());
     WitnessRecord record = Records.full().recording(Records.clusterState().withMemberList(sites));
-    assertThat(parse(Records.render(record))).isEqualTo(record);
+    assertThat(parse(RecordFiles.render(record))).isEqualTo(record);
   }
 
   /** Release 0.1.0 wrote format 5; what it did not record yet is filled in. */
@@ -150,13 +152,13 @@ class RecordFormatTest {
     WitnessRecord verified = Records.full().recording(state.withPromotion(promotion, 200));
     WitnessRecord unverified =
         Records.full().recording(state.withPromotion(promotion.asUnverified(), 200));
-    assertThat(Records.render(verified))
+    assertThat(RecordFiles.render(verified))
         .asString(StandardCharsets.UTF_8)
         .doesNotContain("unverified");
-    assertThat(Records.render(unverified))
+    assertThat(RecordFiles.render(unverified))
         .asString(StandardCharsets.UTF_8)
         .contains("\"format\" : 9");
-    assertThat(parse(Records.render(unverified))).isEqualTo(unverified);
+    assertThat(parse(RecordFiles.render(unverified))).isEqualTo(unverified);
   }
 
   private static byte[] written() throws IOException {

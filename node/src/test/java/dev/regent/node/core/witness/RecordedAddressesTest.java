@@ -3,6 +3,7 @@ package dev.regent.node.core.witness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.core.voter.Records;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Member;

@@ -2,6 +2,8 @@ package dev.regent.node.core.witness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.core.voter.Records;
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.addon.fleet.journal.JournaledRecord;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.ClusterStateBuilder;

@@ -3,7 +3,9 @@ package dev.regent.node.core.witness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.voter.Records;
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.network.messaging.MessagingFixture;
 import dev.regent.protocol.messages.Answer;

@@ -2,9 +2,9 @@ package dev.regent.node.http.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.core.report.Observation;
 import dev.regent.node.http.Observations;
 import dev.regent.node.http.Pages;
-import dev.regent.node.observation.report.Observation;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -5,7 +5,7 @@ import static dev.regent.node.network.messaging.MessagingFixture.MASTER;
 import static dev.regent.node.network.messaging.MessagingFixture.SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.values.Marking;
+import dev.regent.core.values.Marking;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;
 import dev.regent.protocol.messages.Reply;

@@ -4,7 +4,7 @@ import static dev.regent.node.network.messaging.MessagingFixture.ARBITER;
 import static dev.regent.node.network.messaging.MessagingFixture.SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Event;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;

@@ -2,8 +2,8 @@ package dev.regent.node.network.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;
 import dev.regent.protocol.messages.Request;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.core.report.Change;
 import dev.regent.node.http.ApiDocument;
-import dev.regent.node.observation.report.Change;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.cluster.ClusterSettings;

@@ -2,10 +2,10 @@ package dev.regent.node.observation.environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.decision.Fixtures;
-import dev.regent.node.core.decision.PrimaryFixtures;
-import dev.regent.node.core.decision.TestNode;
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.Fixtures;
+import dev.regent.core.decision.PrimaryFixtures;
+import dev.regent.core.decision.TestNode;
+import dev.regent.core.decision.state.Event;
 import dev.regent.node.observation.environment.PauseDetector.Pause;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.regent.node.observation.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.observation.report.Change;
+import dev.regent.core.report.Change;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.nio.file.Files;

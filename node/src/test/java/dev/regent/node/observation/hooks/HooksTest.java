@@ -3,9 +3,9 @@ package dev.regent.node.observation.hooks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.regent.core.report.Change;
 import dev.regent.node.observation.history.Entry;
 import dev.regent.node.observation.history.History;
-import dev.regent.node.observation.report.Change;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;

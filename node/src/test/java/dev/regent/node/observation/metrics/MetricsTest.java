@@ -2,12 +2,12 @@ package dev.regent.node.observation.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.decision.state.Moment;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Moment;
+import dev.regent.core.report.Change;
 import dev.regent.node.http.MetricsRoutes;
 import dev.regent.node.http.Observations;
 import dev.regent.node.http.Pages;
-import dev.regent.node.observation.report.Change;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.protocol.values.Epoch;
 import java.net.http.HttpResponse;

@@ -2,7 +2,7 @@ package dev.regent.node.observation.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.observation.report.Change;
+import dev.regent.core.report.Change;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatusBuilder;
 import dev.regent.protocol.status.Finding;

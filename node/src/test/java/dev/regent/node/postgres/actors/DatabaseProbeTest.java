@@ -2,8 +2,8 @@ package dev.regent.node.postgres.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.decision.state.Event;
-import dev.regent.node.core.values.ReplicationView;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.protocol.values.Lsn;
 import java.lang.reflect.Proxy;

@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.actors;
 
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Event;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.regent.node.postgres.actors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Event;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

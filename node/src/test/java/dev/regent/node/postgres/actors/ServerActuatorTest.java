@@ -2,8 +2,8 @@ package dev.regent.node.postgres.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.decision.state.Effect;
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.protocol.values.Copy;

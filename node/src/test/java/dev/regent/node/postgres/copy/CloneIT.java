@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.regent.node.core.values.ProcessFailure;
+import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.config.HostAuthentication;

@@ -2,7 +2,7 @@ package dev.regent.node.postgres.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.values.Health;
+import dev.regent.core.values.Health;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;

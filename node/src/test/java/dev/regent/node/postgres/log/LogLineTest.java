@@ -2,7 +2,7 @@ package dev.regent.node.postgres.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.values.ProcessFailure;
+import dev.regent.core.values.ProcessFailure;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,7 +2,7 @@ package dev.regent.node.postgres.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.values.ReplicationView;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Polling;

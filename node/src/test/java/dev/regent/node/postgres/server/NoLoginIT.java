@@ -3,8 +3,8 @@ package dev.regent.node.postgres.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.core.values.Health;
-import dev.regent.node.core.values.ReplicationView;
+import dev.regent.core.values.Health;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Polling;

@@ -3,7 +3,7 @@ package dev.regent.node.postgres.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.core.values.Health;
+import dev.regent.core.values.Health;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.SupersededException;

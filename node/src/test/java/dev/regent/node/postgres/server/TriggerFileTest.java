@@ -2,7 +2,7 @@ package dev.regent.node.postgres.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.decision.state.Event;
+import dev.regent.core.decision.state.Event;
 import dev.regent.node.postgres.actors.PromotionRequests;
 import java.io.IOException;
 import java.nio.file.Files;

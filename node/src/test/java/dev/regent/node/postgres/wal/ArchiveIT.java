@@ -2,7 +2,7 @@ package dev.regent.node.postgres.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.core.values.FetchedWal;
+import dev.regent.core.values.FetchedWal;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.WalUsage.Archive;
 import dev.regent.node.postgres.process.Polling;

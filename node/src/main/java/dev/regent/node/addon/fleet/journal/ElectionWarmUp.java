@@ -1,7 +1,7 @@
 package dev.regent.node.addon.fleet.journal;
 
-import dev.regent.node.core.witness.Voter;
-import dev.regent.node.core.witness.WitnessRecord;
+import dev.regent.core.voter.Voter;
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.LocalDisk;

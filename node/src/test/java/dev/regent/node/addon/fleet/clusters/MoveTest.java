@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.fleet.journal.Journals;
-import dev.regent.node.core.witness.Records;
+import dev.regent.node.core.witness.RecordFiles;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.SettingsException;
 import java.io.BufferedReader;
@@ -55,7 +55,7 @@ class MoveTest {
         }
         """
             .formatted(cluster, port, port + 1, port + 2));
-    Records.keep(here.home(cluster).resolve("witness"));
+    RecordFiles.keep(here.home(cluster).resolve("witness"));
   }
 
   private MoveReceiver arrivals(ClusterFolder folder) {
@@ -88,7 +88,7 @@ class MoveTest {
   }
 
   private void hasMoved() throws IOException {
-    assertThat(path.resolve("there").resolve(RECORD)).hasBinaryContent(Records.file());
+    assertThat(path.resolve("there").resolve(RECORD)).hasBinaryContent(RecordFiles.file());
     assertThat(there.read("acme").settings().me().host()).isEqualTo("new");
     assertThat(there.read("acme").settings().timing().lease()).hasSeconds(3);
     assertThat(here.versions()).isEmpty();
@@ -120,7 +120,7 @@ class MoveTest {
     assertThatThrownBy(() -> move(arrivals(there))).hasMessage("its vote is needed now");
 
     assertThat(here.versions()).containsOnlyKeys("acme");
-    assertThat(path.resolve("here").resolve(RECORD)).hasBinaryContent(Records.file());
+    assertThat(path.resolve("here").resolve(RECORD)).hasBinaryContent(RecordFiles.file());
     assertThat(there.versions()).isEmpty();
   }
 
@@ -231,7 +231,7 @@ class MoveTest {
 
     move(arrivals(there));
 
-    assertThat(there.path().resolve(RECORD)).hasBinaryContent(Records.file());
+    assertThat(there.path().resolve(RECORD)).hasBinaryContent(RecordFiles.file());
   }
 
   @Test

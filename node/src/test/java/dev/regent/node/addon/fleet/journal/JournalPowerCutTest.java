@@ -3,10 +3,10 @@ package dev.regent.node.addon.fleet.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.core.voter.Records;
+import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.core.witness.RecordFile;
 import dev.regent.node.core.witness.RecordFormat;
-import dev.regent.node.core.witness.Records;
-import dev.regent.node.core.witness.WitnessRecord;
 import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.ForgetfulDisk;
 import dev.regent.node.disk.ForgetfulDisk.Fate;

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.fleet.journal;
 
-import dev.regent.node.core.witness.Records;
+import dev.regent.core.voter.Records;
 import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.LocalDisk;
 import java.io.IOException;

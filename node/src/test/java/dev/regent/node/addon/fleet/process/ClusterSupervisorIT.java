@@ -7,7 +7,7 @@ import dev.regent.node.addon.fleet.clusters.ClusterFile;
 import dev.regent.node.addon.fleet.clusters.ClusterFolder;
 import dev.regent.node.addon.fleet.journal.Journal;
 import dev.regent.node.addon.fleet.journal.Journals;
-import dev.regent.node.core.witness.Records;
+import dev.regent.node.core.witness.RecordFiles;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.messaging.Peers;
 import dev.regent.node.network.pekko.ActorSystems;
@@ -234,7 +234,7 @@ class ClusterSupervisorIT {
     assertThat(witness.resolve("record.json")).content().contains("\"bookmark\"");
 
     Objects.requireNonNull(seats.get("regent")).close();
-    assertThat(witness.resolve("record.json")).hasBinaryContent(Records.file());
+    assertThat(witness.resolve("record.json")).hasBinaryContent(RecordFiles.file());
   }
 
   /** The answer of the cluster's arbiter, or why there is none. */

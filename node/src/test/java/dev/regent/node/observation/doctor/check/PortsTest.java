@@ -2,9 +2,9 @@ package dev.regent.node.observation.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.core.report.Observation;
 import dev.regent.node.http.Observations;
 import dev.regent.node.network.gossip.CurrentMembers;
-import dev.regent.node.observation.report.Observation;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Member;

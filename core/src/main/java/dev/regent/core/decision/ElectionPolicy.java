@@ -1,0 +1,356 @@
+package dev.regent.core.decision;
+
+import dev.regent.core.decision.primary.PrimaryCopy;
+import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.DetachingBuilder;
+import dev.regent.core.decision.state.Durations;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Phase;
+import dev.regent.core.decision.state.Phase.Candidate;
+import dev.regent.core.decision.state.Phase.Detaching;
+import dev.regent.core.decision.state.Phase.Elected;
+import dev.regent.core.decision.state.Phase.Standby;
+import dev.regent.core.decision.state.VoteRound;
+import dev.regent.core.decision.state.WitnessKnowledge;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.Resignation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * How a standby is elected: it collects votes, detaches the in-sync set from the old primary, and
+ * records the new cluster state.
+ */
+final class ElectionPolicy {
+  private ElectionPolicy() {}
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(40);
+
+  /**
+   * How much longer an elected member waits for its own detachment than for that of others. A new
+   * election would only repeat the same reads and writes.
+   */
+  private static final Duration SLOW_DISK = Duration.ofSeconds(20);
+
+  static Phase candidate(Candidate phase, Event event, DecisionContext context) {
+    if (context.facts().stopping()) {
+      return DemotionPolicy.stop(true, context);
+    }
+    if (event instanceof Event.Exited) {
+      return phase.base().server(Phase.ServerState.FAILED, context.now());
+    }
+    Standby base =
+        switch (event) {
+          case Event.Followed e -> phase.base().moved(true, context.now());
+          case Event.Failed e when e.operation() == Event.Operation.FOLLOW ->
+              phase.base().moved(false, context.now());
+          case Event.Ticked due -> phase.base();
+          case Event.FromMembers other -> phase.base();
+          case Event.FromDatabase other -> phase.base();
+          case Event.FromOperator other -> phase.base();
+        };
+    if (SnapshotPolicy.mustWait(base, context.facts().clusterState().orElseThrow(), context)) {
+      return base;
+    }
+    VoteRound voteRound = phase.voteRound();
+    if (event instanceof Event.PrimaryProbed(boolean responds)
+        && voteRound.stage() == VoteRound.Stage.PROBING_PRIMARY) {
+      if (responds) {
+        ElectionDelayPolicy.awaitHeartbeat(context);
+        return base;
+      }
+      voteRound = voteRound.withoutPrimary(context);
+    } else if (event instanceof Event.Answered answer) {
+      voteRound = voteRound.answered(answer, context);
+    } else {
+      voteRound = voteRound.again(context);
+    }
+    if (voteRound.isLostToRival(context)) {
+      ElectionDelayPolicy.yieldToRival(context);
+    }
+    if (voteRound.stage() == VoteRound.Stage.ELECTED
+        && voteRound
+            .newestClusterState()
+            .filter(bound -> OldPrimary.isAwaited(bound, context))
+            .isEmpty()) {
+      return won(base, voteRound, context);
+    }
+    return voteRound.isAbandoned(context) || hasAskedTooFew(voteRound, context)
+        ? backOff(base, retryDelay(voteRound, context), context)
+        : new Candidate(base, voteRound);
+  }
+
+  /**
+   * Whether the member list has just changed. The vote round then starts again, because the
+   * candidate may need the vote of a new member that it has not asked.
+   */
+  private static boolean hasAskedTooFew(VoteRound voteRound, DecisionContext context) {
+    return voteRound.stage() != VoteRound.Stage.ELECTED
+        && context.effects().stream().anyMatch(Effect.SetMembers.class::isInstance);
+  }
+
+  private static Duration retryDelay(VoteRound voteRound, DecisionContext context) {
+    int place = context.rules().place();
+    boolean contested = voteRound.stage() != VoteRound.Stage.ASKING_WOULD_YOU;
+    return Durations.times(1 + (contested ? 4L : 1L) * place, RETRY_DELAY);
+  }
+
+  private static String voters(VoteRound voteRound) {
+    return voteRound.granted().keySet().stream()
+        .sorted()
+        .map(MemberId::name)
+        .collect(Collectors.joining(", "));
+  }
+
+  private static Phase backOff(Standby base, Duration retryDelay, DecisionContext context) {
+    return base.withCandidateAt(context.now().plus(retryDelay));
+  }
+
+  /**
+   * Continues after a majority has voted for this member. The next step depends on the newest
+   * cluster state among the votes, which may be newer than the state that this member knew (S4).
+   */
+  private static Phase won(Standby base, VoteRound voteRound, DecisionContext context) {
+    ClusterState bound =
+        voteRound
+            .newestClusterState()
+            .orElseThrow(() -> new IllegalStateException("a candidate without a cluster state"));
+    if (!StandbyPolicy.mayBeCandidate(base, bound, context)) {
+      context.log(
+          "elected for epoch %s, but not promoted: this standby is not in sync in cluster state %s",
+          voteRound.epoch(), bound.version());
+      return backOff(base, context.rules().lease(), context);
+    }
+    SnapshotPolicy.checkVoters(voteRound, context);
+    if (PrimaryCopy.isHere(bound, context)) {
+      // The primary was re-elected with its own data directory. The in-sync set stays as it is, and
+      // no standby has to detach.
+      context.log(
+          "re-elected primary for epoch %s by the votes of %s",
+          voteRound.epoch(), voters(voteRound));
+      ClusterState next = bound.succeededBy(voteRound.epoch(), context.me(), bound.inSync());
+      return PromotionPolicy.begin(
+          PrimaryCopy.isUpgraded(bound, context.facts()) ? next : next.withoutNextSystem(),
+          context);
+    }
+    boolean ended = OldPrimary.hasEnded(bound, context);
+    String elected =
+        "elected primary for epoch %s by the votes of %s; "
+            + (ended ? "old primary %s has stopped" : "disconnecting from old primary %s");
+    if (OldPrimary.wasShutDown(bound, context)) {
+      context.log(elected, voteRound.epoch(), voters(voteRound), bound.primary());
+    } else {
+      context.warn(elected, voteRound.epoch(), voters(voteRound), bound.primary());
+    }
+    if (ended) {
+      return PromotionPolicy.begin(
+          bound.succeededBy(voteRound.epoch(), context.me(), InSyncSet.EMPTY), context);
+    }
+    Set<MemberId> others =
+        bound.inSync().copies().stream()
+            .map(Copy::member)
+            .filter(member -> !member.equals(context.me()))
+            .collect(Collectors.toSet());
+    long round = context.ask(others, new Request.Detach(voteRound.epoch()));
+    context.emit(
+        new Effect.BlockUpstream(Optional.of(bound.primary())),
+        new Effect.Detach(voteRound.epoch()));
+    return new Elected(
+        base.withoutUpstream(context.now()),
+        voteRound.epoch(),
+        bound,
+        round,
+        Optional.empty(),
+        Map.of(),
+        context.now().plus(context.rules().detachTimeout()));
+  }
+
+  static Phase elected(Elected phase, Event event, DecisionContext context) {
+    if (context.facts().stopping()) {
+      return DemotionPolicy.stop(true, context);
+    }
+    return switch (event) {
+      case Event.Detached(var epoch, Position position) when epoch.equals(phase.epoch()) ->
+          context.emit(new Effect.RecordDetachment(phase.epoch())).to(phase.detached(position));
+      case Event.DetachmentRecorded(var epoch)
+          when epoch.equals(phase.epoch()) && phase.own().isPresent() -> {
+        Copy copy = context.facts().copy().orElseThrow();
+        yield winnerAmongDetached(
+            phase.detachedStandbys(
+                context.me(), new Answer.Detached(epoch, copy, phase.own().get())),
+            context);
+      }
+      case Event.Answered(long round, MemberId from, Answer.Detached told)
+          when round == phase.round() && told.epoch().equals(phase.epoch()) ->
+          winnerAmongDetached(phase.detachedStandbys(from, told), context);
+      case Event.Failed(Event.Operation operation, String reason)
+          when operation == Event.Operation.DETACH -> {
+        context.warn("disconnecting from the old primary failed: %s", reason);
+        yield backOff(phase.base(), context.rules().lease(), context);
+      }
+      case Event.Exited e -> phase.base().server(Phase.ServerState.FAILED, context.now());
+      case Event.DetachRequested later when later.epoch().isAfter(phase.epoch()) ->
+          StandbyPolicy.detachFor(phase.base(), later, context);
+      case Event.Ticked due -> orGiveUp(phase, context);
+      case Event.FromMembers other -> orGiveUp(phase, context);
+      case Event.FromDatabase other -> orGiveUp(phase, context);
+      case Event.FromOperator other -> orGiveUp(phase, context);
+    };
+  }
+
+  private static Phase orGiveUp(Elected phase, DecisionContext context) {
+    boolean hasDetached = phase.detachedStandbys().containsKey(context.me());
+    Optional<ClusterState> successor =
+        context.facts().clusterState().filter(it -> it.epoch().isAfter(phase.epoch()));
+    if (hasDetached && successor.isPresent()) {
+      // The commits of the new primary may be waiting for this standby.
+      context.log(
+          "not promoted: %s was elected for epoch %s",
+          successor.get().primary(), successor.get().epoch());
+      return backOff(phase.base(), context.rules().lease(), context);
+    }
+    if (context.now().isBefore(hasDetached ? phase.until() : phase.until().plus(SLOW_DISK))) {
+      return phase;
+    }
+    context.warn(
+        "not promoted: %d in-sync standbys reported how much WAL they have, but %d are needed",
+        phase.detachedStandbys().size(), phase.newestClusterState().inSync().votersNeeded());
+    return backOff(phase.base(), context.rules().lease(), context);
+  }
+
+  /**
+   * Chooses the member to promote once enough in-sync standbys have detached (S4). If the in-sync
+   * set has n standbys and each commit needs k confirmations, at least n-k+1 of them must report
+   * their WAL position. The standby with the most WAL wins.
+   */
+  private static Phase winnerAmongDetached(Elected phase, DecisionContext context) {
+    InSyncSet set = phase.newestClusterState().inSync();
+    List<Answer.Detached> counted =
+        phase.detachedStandbys().entrySet().stream()
+            .filter(each -> each.getValue().copy().member().equals(each.getKey()))
+            .map(Map.Entry::getValue)
+            .filter(told -> set.contains(told.copy()))
+            .toList();
+    Optional<Position> own =
+        counted.stream()
+            .filter(told -> told.copy().member().equals(context.me()))
+            .map(Answer.Detached::position)
+            .findFirst();
+    if (counted.size() < set.votersNeeded() || own.isEmpty()) {
+      return phase;
+    }
+    Position mine = own.get();
+    Answer.Detached winner =
+        CandidatePriorityPolicy.winner(counted, phase.base(), phase.newestClusterState(), context);
+    MemberId best = winner.copy().member();
+    if (!best.equals(context.me())) {
+      boolean more = winner.position().isAfter(mine);
+      context.log(
+          "not promoted: %s %s, and is asked to take over",
+          best, more ? "has more WAL" : "has as much WAL and a higher priority");
+      context.ask(Set.of(best), new Request.BecomeCandidate(phase.epoch()));
+      return backOff(phase.base(), context.rules().lease(), context);
+    }
+    if (lacksWalOfResigned(phase.newestClusterState(), mine, context)) {
+      return backOff(phase.base(), Durations.fraction(context.rules().lease(), 1, 4), context);
+    }
+    List<Copy> equals =
+        counted.stream()
+            .filter(told -> !told.copy().member().equals(context.me()))
+            .filter(told -> told.position().equals(mine))
+            .map(Answer.Detached::copy)
+            .sorted()
+            .toList();
+    return PromotionPolicy.begin(
+        phase
+            .newestClusterState()
+            .succeededBy(
+                phase.epoch(),
+                context.me(),
+                InSyncSet.of(equals, Math.min(set.acks(), equals.size()))),
+        context);
+  }
+
+  /**
+   * Whether this member delays its promotion because its WAL ends before the final position that
+   * the old primary reported in its resignation (S14).
+   */
+  private static boolean lacksWalOfResigned(
+      ClusterState bound, Position mine, DecisionContext context) {
+    WitnessKnowledge witnesses = context.facts().witnesses();
+    Optional<Position> end =
+        context.facts().resignation(bound.epoch()).flatMap(Resignation::finalPosition);
+    boolean held =
+        end.isPresent()
+            && end.get().isAfter(mine)
+            && witnesses
+                .resignedAt()
+                .isNewerThan(context.rules().timing().resignHold(), context.now());
+    if (held) {
+      context.warn(
+          "not promoted: old primary %s stopped at %s, this standby has WAL up to %s only; waiting for %1$s",
+          bound.primary(), end.get(), mine);
+    }
+    return held;
+  }
+
+  static Phase detaching(Detaching phase, Event event, DecisionContext context) {
+    if (context.facts().stopping()) {
+      return DemotionPolicy.stop(true, context);
+    }
+    return switch (event) {
+      case Event.Detached(var epoch, Position position) when epoch.equals(phase.epoch()) ->
+          context
+              .emit(new Effect.RecordDetachment(phase.epoch()))
+              .to(DetachingBuilder.from(phase).position(Optional.of(position)).build());
+      case Event.DetachmentRecorded(var epoch)
+          when epoch.equals(phase.epoch()) && phase.position().isPresent() -> {
+        Copy copy = context.facts().copy().orElseThrow();
+        yield context
+            .emit(
+                new Effect.Reply(
+                    phase.replyId(), new Answer.Detached(epoch, copy, phase.position().get())))
+            .to(
+                phase.requested()
+                    ? released(phase, context)
+                    : phase.base().withCandidateAt(context.now().plus(context.rules().lease())));
+      }
+      case Event.CandidacyRequested asked when !phase.epoch().isAfter(asked.epoch()) ->
+          DetachingBuilder.from(phase).requested(true).build();
+      case Event.Failed(Event.Operation operation, String reason)
+          when operation == Event.Operation.DETACH -> {
+        context.warn("disconnecting from the old primary failed: %s", reason);
+        yield released(phase, context);
+      }
+      case Event.DetachRequested later when later.epoch().isAfter(phase.epoch()) ->
+          StandbyPolicy.detachFor(phase.base(), later, context);
+      case Event.DetachRequested again when again.epoch().equals(phase.epoch()) ->
+          DetachingBuilder.from(phase).replyId(again.replyId()).build();
+      case Event.Exited e -> phase.base().server(Phase.ServerState.FAILED, context.now());
+      case Event.Ticked due -> orGiveUp(phase, context);
+      case Event.FromMembers other -> orGiveUp(phase, context);
+      case Event.FromDatabase other -> orGiveUp(phase, context);
+      case Event.FromOperator other -> orGiveUp(phase, context);
+    };
+  }
+
+  private static Phase orGiveUp(Detaching phase, DecisionContext context) {
+    return context.now().isBefore(phase.until()) ? phase : released(phase, context);
+  }
+
+  /** Becomes a standby again, or a candidate if another member asked for that meanwhile. */
+  private static Standby released(Detaching phase, DecisionContext context) {
+    return phase.requested() ? StandbyPolicy.requested(phase.base(), context) : phase.base();
+  }
+}

@@ -1,0 +1,395 @@
+package dev.regent.core.decision;
+
+import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Durations;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Facts;
+import dev.regent.core.decision.state.Phase;
+import dev.regent.core.decision.state.Rules;
+import dev.regent.core.decision.state.SnapshotCheck;
+import dev.regent.core.decision.state.SnapshotCheck.Report;
+import dev.regent.core.decision.state.Standbys;
+import dev.regent.core.decision.state.State;
+import dev.regent.core.decision.state.SyncReplication;
+import dev.regent.core.decision.state.VoteRound;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.protocol.values.Resignation;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Gives priority to the data directory with the most WAL if members may have been restored from
+ * snapshots (S16).
+ *
+ * <p>A member whose {@link SnapshotCheck} has not passed compares its WAL with that of the
+ * reachable members before it becomes a candidate. A standby that has been streaming has passed the
+ * check, so an ordinary failover never waits here. A member that is known to have been restored
+ * also waits for the data members that do not answer.
+ */
+public final class SnapshotPolicy {
+  /** How soon a member that has answered without a WAL position is asked again. */
+  private static final Duration FOLLOW_UP = Duration.ofMillis(100);
+
+  /**
+   * How long a member waits for another member whose PostgreSQL is starting, as a multiple of
+   * {@code replication.patience}.
+   */
+  private static final int START_TIMEOUTS = 6;
+
+  private SnapshotPolicy() {}
+
+  /** Updates this member's {@code SnapshotCheck} from the event. */
+  static void learn(State before, Event event, DecisionContext context) {
+    boolean holdsData = !context.rules().isArbiter();
+    SnapshotCheck check =
+        context
+            .facts()
+            .snapshotCheck()
+            .learn(event, before.facts().data().source().map(Facts.Source::end), context.now())
+            .withFollowed(ReusedEpochPolicy.followed(event, context.facts()));
+    if (before.phase() instanceof Phase.Writable) {
+      // The member has won its election, or an operator has accepted the loss.
+      check = check.withRestored(false);
+    }
+    if (before.phase() instanceof Phase.Primary) {
+      check = check.withPassed(true);
+    }
+    if (holdsData
+        && SnapshotEvidence.hasForgottenState(
+            before.facts(), event, context.facts(), context.me())) {
+      check = check.withPassed(false).withRestored(true);
+    }
+    if (!check.passed()
+        && holdsData
+        && event instanceof Event.Answered(long round, MemberId from, Answer answer)
+        && !from.equals(context.me())) {
+      check = check.contacted(context.now());
+      if (context.rules().data().contains(from)) {
+        check = check.answered(from, answer, context.now());
+      }
+    }
+    context.recordSnapshotCheck(check);
+    // While PostgreSQL is starting, the known position may be in the middle of the local WAL.
+    boolean replayed =
+        before.phase() instanceof Phase.InRecovery standby
+            && (standby.isRunning() || event instanceof Event.Started);
+    if (!check.passed() && replayed && hasLostWal(context)) {
+      context.recordSnapshotCheck(check.withRestored(true));
+    }
+  }
+
+  private static boolean hasLostWal(DecisionContext context) {
+    Facts facts = context.facts();
+    return facts
+        .clusterState()
+        .filter(
+            state ->
+                SnapshotEvidence.primaryLacksWal(state, facts, context.me())
+                    || (wasLastPrimary(state, facts, context.me())
+                        && !ahead(state, facts.snapshotCheck()).isEmpty()))
+        .isPresent();
+  }
+
+  /** Adds this member's WAL position to its answer to an inquiry. */
+  public static Answer.Known describe(Answer.Known known, State state) {
+    if (state.phase() instanceof Phase.Standby standby
+        && standby.server() == Phase.ServerState.ABSENT) {
+      return known.withWal(Optional.of(Position.NONE), false);
+    }
+    Position reached = state.facts().snapshotCheck().reached();
+    boolean running = state.phase() instanceof Phase.InRecovery standby && standby.isRunning();
+    boolean starting =
+        state.phase() instanceof Phase.Standby standby
+            ? standby.server() == Phase.ServerState.STARTING
+            : state.phase() instanceof Phase.Starting && known.holdsData();
+    return known.withWal(
+        Optional.of(reached).filter(it -> running && !it.equals(Position.NONE)), starting);
+  }
+
+  /** Whether this member must not be a candidate yet, because another member may have more WAL. */
+  static boolean mustWait(Phase.Standby phase, ClusterState state, DecisionContext context) {
+    Facts facts = context.facts();
+    SnapshotCheck check = facts.snapshotCheck();
+    if (check.busy() || problem(context.rules(), facts).isPresent()) {
+      return true;
+    }
+    if (wasLastPrimary(state, facts, context.me())) {
+      return isReportAwaited(state, context);
+    }
+    if (isInvited(phase, state, facts)) {
+      return false;
+    }
+    Report primary = check.reports().get(state.primary());
+    // Let the old primary be re-elected first. If it lacks WAL, it fetches that WAL from the other
+    // members before it becomes a candidate.
+    boolean yields =
+        primary != null
+            && isAwaited(primary, context)
+            && (primary.expected()
+                || (primary.end().filter(it -> !it.equals(Position.NONE)).isPresent()
+                    && !ahead(state, check).isEmpty()));
+    return yields || (isRecorded(check.reached(), state) && isReportAwaited(state, context));
+  }
+
+  private static boolean isInvited(Phase.Standby phase, ClusterState state, Facts facts) {
+    return phase.candidacyRequest().isPresent()
+        || facts.resignation(state.epoch()).filter(Resignation::isPlanned).isPresent();
+  }
+
+  /**
+   * Whether another member is about to report its WAL position. The old primary and the in-sync
+   * standbys have one lease for their first answer. That time begins with the first answer of any
+   * member, because a slow machine may need many seconds to open its connections.
+   */
+  private static boolean isReportAwaited(ClusterState state, DecisionContext context) {
+    SnapshotCheck check = context.facts().snapshotCheck();
+    boolean connecting =
+        check
+                .contactAt()
+                .filter(at -> at.isNewerThan(context.rules().lease(), context.now()))
+                .isPresent()
+            && Stream.concat(
+                    Stream.of(state.primary()), state.inSync().copies().stream().map(Copy::member))
+                .anyMatch(it -> !it.equals(context.me()) && !check.reports().containsKey(it));
+    return connecting
+        || check.reports().values().stream()
+            .anyMatch(it -> it.expected() && isAwaited(it, context));
+  }
+
+  /**
+   * Makes a restarted standby fetch WAL from the reachable members that have more, before the
+   * standby becomes a candidate. Returns the next phase, or empty if there is nothing to fetch.
+   *
+   * <p>Unless it is known to have been restored, a standby becomes a candidate even if the fetch
+   * has failed. The failover is then unverified, so the other members do not discard their extra
+   * WAL.
+   */
+  static Optional<Phase.Standby> fetchBeforeCandidacy(
+      Phase.Standby phase, ClusterState state, DecisionContext context) {
+    Facts facts = context.facts();
+    SnapshotCheck check = facts.snapshotCheck();
+    List<MemberId> sources =
+        ahead(state, check).stream()
+            .filter(it -> Objects.requireNonNull(check.reports().get(it)).isRecent(context.now()))
+            .toList();
+    if (sources.isEmpty()
+        || !check.mayWork(context.now())
+        || !isRecorded(check.reached(), state)
+        || (isInvited(phase, state, facts) && !mustFetch(context))
+        || state.isUpgrading()
+        // S5: a standby that has reported its final position to an election receives no more WAL.
+        || facts.witnesses().detached().isAfter(state.epoch())) {
+      return Optional.empty();
+    }
+    if (phase.moving()) {
+      return Optional.of(phase);
+    }
+    context
+        .log("%s has more WAL: fetching it before the election", sources.getFirst())
+        .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.FetchWal(sources))
+        .recordSnapshotCheck(check.working(Optional.empty()));
+    return Optional.of(phase.withoutUpstream(context.now()));
+  }
+
+  /**
+   * Whether this member still waits for the member that sent this report. The wait is limited,
+   * because PostgreSQL may take a very long time to start on that member.
+   */
+  private static boolean isAwaited(Report report, DecisionContext context) {
+    Duration limit =
+        Durations.times(report.expected() ? START_TIMEOUTS : 1, context.rules().timing().timeout());
+    return report.isRecent(context.now()) && report.since().isNewerThan(limit, context.now());
+  }
+
+  /**
+   * Whether to repeat the inquiry now, because an awaited member has answered the last inquiry
+   * without its WAL position.
+   */
+  static boolean isFollowUpDue(Phase.Standby phase, DecisionContext context) {
+    return phase.inquiredAt().isOlderThan(FOLLOW_UP, context.now())
+        && context.facts().snapshotCheck().reports().values().stream()
+            .anyMatch(
+                it ->
+                    it.expected() && isAwaited(it, context) && it.at().isAfter(phase.inquiredAt()));
+  }
+
+  /** Makes a primary that has lost WAL fetch it from the members that still have it. */
+  static void catchUp(ClusterState state, DecisionContext context) {
+    SnapshotCheck check = context.facts().snapshotCheck();
+    if (!state.primary().equals(context.me()) || !check.mayWork(context.now())) {
+      return;
+    }
+    List<MemberId> ahead = ahead(state, check);
+    Optional<String> problem = problem(context.rules(), context.facts());
+    if (!ahead.isEmpty() && problem.isPresent()) {
+      context
+          .warn("%s: fetching the missing WAL", problem.get())
+          .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.FetchWal(ahead))
+          .recordSnapshotCheck(check.working(Optional.empty()));
+    }
+  }
+
+  /**
+   * Describes why this member cannot be elected although the cluster state allows it: the member
+   * has gone back in time, and another data member has more WAL or has not reported its WAL
+   * position. Returns empty if there is no such problem.
+   */
+  public static Optional<String> problem(Rules rules, Facts facts) {
+    SnapshotCheck check = facts.snapshotCheck();
+    if (check.passed() || check.reached().equals(Position.NONE) || facts.clusterState().isEmpty()) {
+      return Optional.empty();
+    }
+    ClusterState state = facts.clusterState().orElseThrow();
+    boolean electable = facts.isNamedIn(state) || state.primaryCopy().equals(facts.copy());
+    boolean restored = check.restored() || SnapshotEvidence.standbyLacksWal(state, facts);
+    if (!restored || !electable || state.isUpgrading()) {
+      return Optional.empty();
+    }
+    String prefix = "its data has gone back in time: its WAL ends at " + check.reached();
+    List<MemberId> ahead = ahead(state, check);
+    if (!ahead.isEmpty()) {
+      return Optional.of("%s, and %s has more WAL".formatted(prefix, ahead.getFirst()));
+    }
+    return unreported(rules, facts)
+        .map(
+            member ->
+                "%s, and %s may have more but has not reported its WAL position"
+                    .formatted(prefix, member));
+  }
+
+  /**
+   * Whether this restored member waits only because it lacks the WAL of other members. It does not
+   * fetch earlier, because the fetched WAL could remove the evidence of the restore.
+   */
+  static boolean mustFetch(DecisionContext context) {
+    return problem(context.rules(), context.facts()).isPresent()
+        && unreported(context.rules(), context.facts()).isEmpty();
+  }
+
+  /**
+   * Finds a data member that has not reported its WAL position. All data members count, because a
+   * standby leaves the in-sync set when it is stopped, and may nevertheless have every commit.
+   */
+  private static Optional<MemberId> unreported(Rules rules, Facts facts) {
+    if (facts.clusterState().filter(ClusterState::isForcedPromotionPending).isPresent()) {
+      return Optional.empty();
+    }
+    return rules.of(facts.clusterState()).data().stream()
+        .filter(
+            member -> !member.equals(rules.me()) && end(member, facts.snapshotCheck()).isEmpty())
+        .findFirst();
+  }
+
+  /**
+   * Whether this member was the primary of the newest timeline, and has not passed the snapshot
+   * check yet. A primary has all WAL of its own timeline. So if another member has more WAL of that
+   * timeline, this member's disk must have been restored to an earlier state.
+   */
+  private static boolean wasLastPrimary(ClusterState state, Facts facts, MemberId me) {
+    SnapshotCheck check = facts.snapshotCheck();
+    return !check.passed()
+        && state.primary().equals(me)
+        && state.primaryCopy().equals(facts.copy())
+        && !state.isUpgrading()
+        && isRecorded(check.reached(), state)
+        && state.history().getLast().primary().equals(me);
+  }
+
+  /**
+   * The members that have more WAL than this member on the cluster's timeline history. The member
+   * with the most WAL comes first.
+   */
+  private static List<MemberId> ahead(ClusterState state, SnapshotCheck check) {
+    return check.reports().keySet().stream()
+        .filter(
+            member ->
+                end(member, check)
+                    .filter(
+                        end -> isRecorded(end, state) && end.lsn().isAfter(check.reached().lsn()))
+                    .isPresent())
+        .sorted(
+            Comparator.comparing((MemberId member) -> end(member, check).orElseThrow().lsn())
+                .reversed()
+                .thenComparing(Comparator.naturalOrder()))
+        .toList();
+  }
+
+  private static Optional<Position> end(MemberId member, SnapshotCheck check) {
+    return Optional.ofNullable(check.reports().get(member)).flatMap(Report::end);
+  }
+
+  /**
+   * Whether the position is part of the cluster's timeline history. That is false if its timeline
+   * is unknown, or if a later timeline branched off before the position.
+   */
+  private static boolean isRecorded(Position position, ClusterState state) {
+    return state.history().stream().anyMatch(it -> it.timeline() == position.timeline())
+        && state.history().stream().noneMatch(it -> it.abandons(position));
+  }
+
+  /**
+   * Marks the snapshot check as not passed if a member that voted for this member has just
+   * restarted. That voter may have been restored from a snapshot. Its outdated cluster state could
+   * then list this member as in sync although this member has left the in-sync set.
+   */
+  static void checkVoters(VoteRound votes, DecisionContext context) {
+    if (votes.granted().values().stream().anyMatch(Answer.VoteGranted::restarted)) {
+      context.recordSnapshotCheck(context.facts().snapshotCheck().withPassed(false));
+    }
+  }
+
+  /**
+   * Marks a failover as unverified if the snapshot check has not passed. The flag makes the old
+   * primary save any WAL that the new primary lacks before the old primary is rewound or cloned.
+   */
+  static PromotionRecord marked(PromotionRecord promotion, ClusterState state, Facts facts) {
+    boolean failover =
+        !state.history().isEmpty()
+            && !state.history().getLast().primary().equals(promotion.primary())
+            && !state.isForcedPromotionPending();
+    return failover && !facts.snapshotCheck().passed() ? promotion.asUnverified() : promotion;
+  }
+
+  /**
+   * Stores the confirmed position in the data directory whenever that position advances. Every
+   * member that could be elected next has the WAL up to that position.
+   */
+  static void recordConfirmed(Phase.Primary before, Phase.Primary now, DecisionContext context) {
+    Lsn confirmed = confirmed(now);
+    if (confirmed.isAfter(confirmed(before)) && confirmed.isAfter(now.promotion().switchLsn())) {
+      context.emit(new Effect.RecordConfirmed(new Position(now.promotion().timeline(), confirmed)));
+    }
+  }
+
+  /**
+   * Returns the confirmed position: the LSN that all in-sync standbys have replayed. Their flushed
+   * positions are not used, because a flushed position may be inside an incomplete WAL record,
+   * which a promotion discards.
+   *
+   * <p>A primary without in-sync standbys returns the end of its own WAL. No standby can join the
+   * in-sync set, and so be elected, before it has confirmed that WAL (S7).
+   */
+  private static Lsn confirmed(Phase.Primary phase) {
+    SyncReplication replication = phase.replication();
+    Standbys standbys = replication.standbys();
+    if (phase.isAlone()) {
+      boolean settled = replication.syncStandbys().isEmpty() && replication.pending().isEmpty();
+      return settled ? standbys.lsn() : Lsn.ZERO;
+    }
+    return phase.committed().inSync().copies().stream()
+        .map(standbys::replayed)
+        .min(Lsn::compareTo)
+        .orElse(Lsn.ZERO);
+  }
+}

@@ -1,0 +1,381 @@
+package dev.regent.core.decision;
+
+import dev.regent.core.decision.primary.MembershipPolicy;
+import dev.regent.core.decision.primary.PrimaryCopy;
+import dev.regent.core.decision.state.Crashes;
+import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Facts;
+import dev.regent.core.decision.state.Moment;
+import dev.regent.core.decision.state.Phase;
+import dev.regent.core.decision.state.Phase.CandidacyRequest;
+import dev.regent.core.decision.state.Phase.Candidate;
+import dev.regent.core.decision.state.Phase.Detaching;
+import dev.regent.core.decision.state.Phase.ServerState;
+import dev.regent.core.decision.state.Phase.Standby;
+import dev.regent.core.decision.state.VoteRound;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.Refusal;
+import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.values.ClusterState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a standby does: it follows the primary named in the cluster state, and becomes a candidate
+ * when that primary is lost.
+ */
+public final class StandbyPolicy {
+  private StandbyPolicy() {}
+
+  private static final Duration FULL_DISK_RETRY_DELAY = Duration.ofSeconds(10);
+  private static final Duration INQUIRY_INTERVAL = Duration.ofMillis(500);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
+
+  /**
+   * The lifetime of a candidacy request from a trigger file. It allows only a single round of
+   * votes, so that a healthy primary is not challenged repeatedly.
+   */
+  private static final Duration SINGLE_ROUND = Duration.ofNanos(1);
+
+  static Phase standby(Standby before, Event event, DecisionContext context) {
+    Moment now = context.now();
+    Standby phase =
+        switch (event) {
+          case Event.Started e -> before.server(ServerState.RUNNING, now);
+          case Event.Stopped e when before.server() == ServerState.STOPPING ->
+              before.server(ServerState.FAILED, now);
+          case Event.Followed e -> before.moved(true, now);
+          case Event.Failed(var operation, String reason) ->
+              failed(before, operation, reason, context);
+          case Event.Exited e -> {
+            Crashes crashes = context.facts().health().crashes();
+            context.warn(
+                isLeftDown(before, context)
+                    ? "PostgreSQL exited and stays down while the cluster is paused: run regent resume to start PostgreSQL"
+                    : "PostgreSQL exited; restarting in %d s, attempt %d"
+                        .formatted(Math.max(1, crashes.delay().toSeconds()), crashes.inARow()));
+            yield before.server(
+                isLeftDown(before, context) ? ServerState.LEFT_STOPPED : ServerState.FAILED, now);
+          }
+          case Event.CandidacyRequested e
+              when context
+                  .facts()
+                  .clusterState()
+                  .filter(m -> !e.epoch().isAfter(m.epoch()))
+                  .isEmpty() ->
+              requested(before, context);
+          case Event.PromotionRequested e when context.facts().paused() -> {
+            context.log("promotion requested, but the cluster is paused: run regent resume first");
+            yield before;
+          }
+          case Event.PromotionRequested e -> {
+            context.log("promotion requested: asking the witnesses for their votes");
+            yield before.candidacyRequest(now, new CandidacyRequest(now.plus(SINGLE_ROUND), true));
+          }
+          case Event.Ticked due -> before;
+          case Event.FromMembers other -> before;
+          case Event.FromDatabase other -> before;
+          case Event.FromOperator other -> before;
+        };
+    FullDiskPolicy.askToLeaveInSyncSet(phase, event, context);
+    boolean out = MembershipPolicy.isRemovalComplete(context);
+    boolean ends = context.facts().stopping() || out;
+    if (!ends && phase.leaving().isPresent() && isNeeded(phase, event, context)) {
+      context.log(
+          "the restart of PostgreSQL is cancelled, because this standby may have to take over");
+      phase = phase.staying();
+    }
+    if (event instanceof Event.DetachRequested asked) {
+      return detachFor(phase, asked, context);
+    }
+    if (out) {
+      context.warn("this member was removed from the cluster: stopping");
+    }
+    return ends || phase.leaving().isPresent() ? leave(phase, context) : next(phase, context);
+  }
+
+  /** Whether this standby may have to take over, so that it must not restart now. */
+  private static boolean isNeeded(Standby phase, Event event, DecisionContext context) {
+    return event instanceof Event.DetachRequested
+        || context
+            .facts()
+            .clusterState()
+            .filter(known -> context.facts().witnesses().hears(known, context.now()))
+            .filter(known -> !isSuspected(known, phase, context))
+            .isEmpty();
+  }
+
+  private static Standby failed(
+      Standby phase, Event.Operation operation, String reason, DecisionContext context) {
+    if (operation == Event.Operation.START && context.facts().copy().isEmpty()) {
+      context.warn("PostgreSQL does not start, because its data directory has disappeared");
+      return phase.server(ServerState.ABSENT, context.now());
+    }
+    if (operation == Event.Operation.START) {
+      context.warn(
+          "PostgreSQL does not start, next attempt in %d s: %s",
+          restartDelay(context.facts()).toSeconds(), reason);
+      return phase.server(ServerState.FAILED, context.now());
+    }
+    context.warn("%s failed: %s", operation.description(), reason);
+    return switch (operation) {
+      case FOLLOW -> phase.moved(false, context.now());
+      case SAVE_WAL -> {
+        KeptDataPolicy.report(
+            "it has WAL that the primary lacks", "that WAL cannot be saved: " + reason, context);
+        if (context.facts().data().readers()) {
+          context.emit(new Effect.AdmitReaders(false));
+        }
+        yield phase;
+      }
+      case INITIALIZE,
+          START,
+          FETCH_WAL,
+          DETACH,
+          SET_SYNC_STANDBYS,
+          PROMOTE,
+          STOP,
+          REWIND,
+          CLONE,
+          UPGRADE ->
+          phase;
+    };
+  }
+
+  /**
+   * How long to wait before the next start of PostgreSQL. With a full disk a start usually fails,
+   * but it is still tried occasionally, because starting PostgreSQL may free disk space.
+   */
+  private static Duration restartDelay(Facts facts) {
+    return facts.data().shortage().isPresent()
+        ? FULL_DISK_RETRY_DELAY
+        : facts.data().rejoinAttempts().startDelay();
+  }
+
+  /**
+   * Whether Regent leaves PostgreSQL alone because the cluster is paused. A request to become a
+   * candidate overrides the pause.
+   */
+  private static boolean isPaused(Standby phase, DecisionContext context) {
+    return context.facts().paused() && !phase.isCandidacyRequested(context.now());
+  }
+
+  /**
+   * Whether PostgreSQL stays down because it exited unexpectedly during a pause. If Regent itself
+   * stopped PostgreSQL, it restarts PostgreSQL even during a pause.
+   */
+  private static boolean isLeftDown(Standby phase, DecisionContext context) {
+    return isPaused(phase, context) && context.facts().health().exitedUnexpectedly();
+  }
+
+  private static Phase next(Standby before, DecisionContext context) {
+    Facts facts = context.facts();
+    Moment now = context.now();
+    Standby phase = before.isCandidacyRequested(now) ? before : before.withoutCandidacyRequest();
+    boolean left = isLeftDown(phase, context);
+    boolean ended =
+        phase.server() == ServerState.FAILED
+            || (phase.server() == ServerState.LEFT_STOPPED && !left);
+    boolean rests = facts.health().crashes().isRestartDelayed(now);
+    if (ended && phase.since().isOlderThan(restartDelay(facts), now) && !rests) {
+      return context.emit(new Effect.Start()).to(phase.server(ServerState.STARTING, now));
+    }
+    boolean unhealthy = facts.health().isFatalAfter(context.rules().timing().unresponsive());
+    if (phase.server() == ServerState.RUNNING && unhealthy && !isPaused(phase, context)) {
+      context.warn("PostgreSQL does not answer, restarting it: %s", facts.health().reason());
+      return context
+          .emit(new Effect.AdmitReaders(false), new Effect.Kill())
+          .to(phase.server(ServerState.STOPPING, now));
+    }
+    Optional<ClusterState> clusterState = facts.clusterState();
+    if (clusterState.isEmpty()) {
+      return phase;
+    }
+    if (RejoinPolicy.needsRollback(clusterState.get(), context)
+        && phase.server() != ServerState.STOPPING
+        && !phase.moving()) {
+      return RejoinPolicy.rollBack(context);
+    }
+    if (isSuspected(clusterState.get(), phase, context)) {
+      return suspect(phase, clusterState.get(), context);
+    }
+    return clusterState.get().primary().equals(context.me())
+        ? phase
+        : StreamingPolicy.follow(phase, clusterState.get(), context);
+  }
+
+  /**
+   * S3: whether the primary seems lost: gossip cannot reach it, its heartbeats are missing, or it
+   * has resigned.
+   */
+  private static boolean isSuspected(
+      ClusterState clusterState, Standby phase, DecisionContext context) {
+    Facts facts = context.facts();
+    return clusterState.primary().equals(context.me())
+        || phase.isCandidacyRequested(context.now())
+        || facts.hasResigned(clusterState.epoch())
+        || facts.lost().contains(clusterState.primary())
+        || context.now().isAfter(facts.witnesses().leaseEnd(context.rules().lease()));
+  }
+
+  private static Phase suspect(Standby phase, ClusterState clusterState, DecisionContext context) {
+    Moment now = context.now();
+    boolean waits = SiteRestartPolicy.isWaiting(context) && !phase.isCandidacyRequested(now);
+    if (!waits && mayBeCandidate(phase, clusterState, context)) {
+      SnapshotPolicy.catchUp(clusterState, context);
+      boolean early =
+          now.isBefore(phase.candidateAt())
+              || CandidatePriorityPolicy.yieldsToAnother(phase, clusterState, context)
+              || ElectionDelayPolicy.mustWait(phase, clusterState, context)
+              || SnapshotPolicy.mustWait(phase, clusterState, context);
+      Optional<Standby> fetching =
+          !early || SnapshotPolicy.mustFetch(context)
+              ? SnapshotPolicy.fetchBeforeCandidacy(phase, clusterState, context)
+              : Optional.empty();
+      if (fetching.isPresent()) {
+        return fetching.get();
+      }
+      if (!early) {
+        return new Candidate(phase, VoteRound.begin(clusterState, context));
+      }
+      return context.facts().snapshotCheck().passed()
+          ? phase
+          : inquire(phase, SnapshotPolicy.isFollowUpDue(phase, context), context);
+    }
+    Standby idle = phase;
+    if (phase.isCandidacyRequested(now)) {
+      context.log(
+          "not a candidate: this standby is not ready, or not in sync in cluster state %s",
+          clusterState.version());
+      idle = idle.withoutCandidacyRequest();
+    }
+    idle = inquire(idle, false, context);
+    return clusterState.primary().equals(context.me())
+        ? idle
+        : StreamingPolicy.follow(idle, clusterState, context);
+  }
+
+  /**
+   * Periodically asks the other members what they know, because this member's cluster state may be
+   * outdated.
+   */
+  private static Standby inquire(Standby phase, boolean atOnce, DecisionContext context) {
+    if (!atOnce && !phase.inquiredAt().isOlderThan(INQUIRY_INTERVAL, context.now())) {
+      return phase;
+    }
+    context.ask(context.rules().others(), new Request.Inquire());
+    return phase.withInquiredAt(context.now());
+  }
+
+  /**
+   * Whether this cluster state allows this standby to become a candidate (S4). After the election,
+   * the check is repeated with the newest cluster state among the votes.
+   *
+   * <p>While the cluster is paused, only the primary named in the cluster state may be a candidate.
+   * The exception is a standby that was explicitly asked to become a candidate, for example by
+   * {@code regent resume}.
+   */
+  public static boolean mayBeCandidate(
+      Standby phase, ClusterState clusterState, DecisionContext context) {
+    boolean ready =
+        phase.server() == ServerState.RUNNING
+            || (phase.server() == ServerState.ABSENT && clusterState.systemId().isEmpty());
+    boolean recorded =
+        context.facts().isNamedIn(clusterState) || OldPrimary.hasSentAllWal(clusterState, context);
+    boolean free = !clusterState.paused() || phase.isCandidacyRequested(context.now());
+    return ready && (PrimaryCopy.isHere(clusterState, context) || (recorded && free));
+  }
+
+  /**
+   * Stops or restarts PostgreSQL as planned. The standby first leaves the in-sync set, so that no
+   * commit waits for it.
+   */
+  static Phase leave(Standby phase, DecisionContext context) {
+    Optional<ClusterState> waitedFor =
+        context
+            .facts()
+            .clusterState()
+            .filter(context.facts()::isNamedIn)
+            .filter(m -> context.facts().witnesses().hears(m, context.now()));
+    if (phase.server() != ServerState.RUNNING || waitedFor.isEmpty()) {
+      return stopPostgres(phase, context);
+    }
+    if (phase.leaving().isEmpty()) {
+      context.log(
+          "about to stop: asking primary %s not to wait for this standby",
+          waitedFor.get().primary());
+      context.ask(Set.of(waitedFor.get().primary()), new Request.Leave());
+      return phase.leavingSince(context.now());
+    }
+    return phase.leaving().get().isOlderThan(LEAVE_TIMEOUT, context.now())
+        ? stopPostgres(phase, context)
+        : phase;
+  }
+
+  /** Stops PostgreSQL, and starts it again unless the node is stopping. */
+  private static Phase stopPostgres(Standby phase, DecisionContext context) {
+    boolean mayRun =
+        switch (phase.server()) {
+          case ABSENT, FAILED, LEFT_STOPPED -> false;
+          case STARTING, RUNNING, STOPPING -> true;
+        };
+    if (context.facts().stopping() || MembershipPolicy.isRemovalComplete(context)) {
+      return DemotionPolicy.stop(mayRun, context);
+    }
+    Standby staying = phase.staying();
+    if (phase.server() != ServerState.RUNNING) {
+      // PostgreSQL is not running, so there is nothing to stop. The method next() starts it again.
+      return next(staying, context);
+    }
+    return context
+        .log("restarting PostgreSQL, at an operator's request")
+        .emit(new Effect.AdmitReaders(false), new Effect.Stop())
+        .to(staying.server(ServerState.STOPPING, context.now()));
+  }
+
+  /** Becomes a candidate soon, because another member asked for it. */
+  static Standby requested(Standby phase, DecisionContext context) {
+    Moment now = context.now();
+    return phase.candidacyRequest(
+        now, new CandidacyRequest(now.plus(context.rules().lease()), false));
+  }
+
+  static Phase detachFor(Standby phase, Event.DetachRequested asked, DecisionContext context) {
+    Facts facts = context.facts();
+    boolean stale =
+        facts.witnesses().detached().isAfter(asked.epoch())
+            || facts.clusterState().filter(m -> !asked.epoch().isAfter(m.epoch())).isPresent();
+    // S5: the end of the WAL is not final while this standby is fetching WAL.
+    boolean fetching = facts.snapshotCheck().busy();
+    if (stale || fetching || phase.server() != ServerState.RUNNING || facts.copy().isEmpty()) {
+      return context
+          .emit(
+              new Effect.Reply(
+                  asked.replyId(),
+                  new Answer.Refused(
+                      facts.witnesses().promise(),
+                      facts.clusterState(),
+                      facts.witnesses().resignation(),
+                      Refusal.UNABLE)))
+          .to(phase);
+    }
+    return context
+        .log(
+            "%s was elected for epoch %s: disconnecting from the old primary",
+            asked.from(), asked.epoch())
+        .emit(
+            new Effect.BlockUpstream(facts.clusterState().map(ClusterState::primary)),
+            new Effect.Detach(asked.epoch()))
+        .to(
+            new Detaching(
+                phase.withoutUpstream(context.now()),
+                asked.epoch(),
+                asked.replyId(),
+                Optional.empty(),
+                false,
+                context.now().plus(context.rules().detachTimeout())));
+  }
+}

@@ -1,0 +1,205 @@
+package dev.regent.core.decision;
+
+import dev.regent.core.decision.RejoinPolicy.Mismatch;
+import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Facts;
+import dev.regent.core.decision.state.Moment;
+import dev.regent.core.decision.state.Phase;
+import dev.regent.core.decision.state.Phase.ServerState;
+import dev.regent.core.decision.state.Phase.Standby;
+import dev.regent.core.decision.state.Phase.UpstreamChange;
+import dev.regent.core.decision.state.RejoinAttempts;
+import dev.regent.core.values.ProcessFailure;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Makes a standby stream from the primary, and decides what to do if it cannot. */
+final class StreamingPolicy {
+  private StreamingPolicy() {}
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  static Phase follow(Standby phase, ClusterState clusterState, DecisionContext context) {
+    Facts.Data data = context.facts().data();
+    if (RejoinPolicy.confirmed(context).isEmpty()
+        || phase.moving()
+        || context.facts().snapshotCheck().busy()) {
+      return phase;
+    }
+    boolean due =
+        data.rejoinAttempts().isDue(context.now())
+            && !clusterState.paused()
+            && data.shortage().isEmpty();
+    if (phase.server() == ServerState.ABSENT) {
+      return due ? RejoinPolicy.copy(context) : phase;
+    }
+    boolean named = context.facts().isNamedIn(clusterState);
+    if (phase.server() == ServerState.FAILED && data.rejoinAttempts().isBroken() && due && !named) {
+      return replaceBroken(
+          phase, "PostgreSQL does not start: " + lastError(context), clusterState, context);
+    }
+    if (phase.server() != ServerState.RUNNING
+        || context.facts().witnesses().detached().isAfter(clusterState.epoch())) {
+      return phase;
+    }
+    Optional<Mismatch> mismatch =
+        RejoinPolicy.mismatch(context.facts(), clusterState, context.me());
+    Optional<String> doubt = mismatch.flatMap(Mismatch::doubt);
+    if (doubt.isPresent() && hasDiverged(mismatch.orElseThrow(), named, data)) {
+      return KeptDataPolicy.isolate(
+          phase, mismatch.orElseThrow().reason(), doubt.get(), clusterState.epoch(), context);
+    }
+    if (mismatch.isPresent() && doubt.isEmpty() && !named) {
+      return due
+              && !mayHaveDelayedWal(phase, context)
+              && SavedWalPolicy.isWalSafe(mismatch, clusterState, context)
+          ? RejoinPolicy.replace(mismatch.get(), clusterState.primary(), context)
+          : phase;
+    }
+    return stream(phase, clusterState, due && !named, context);
+  }
+
+  /**
+   * Whether this may be a delayed standby with WAL that it has not replayed yet. Such a standby is
+   * not rewound or cloned yet, because that would bypass the replay delay. Whether such WAL exists
+   * is unknown until the first poll after PostgreSQL starts. Until then, for a limited time, every
+   * standby in another site is assumed to have such WAL.
+   */
+  private static boolean mayHaveDelayedWal(Standby phase, DecisionContext context) {
+    Facts.Data data = context.facts().data();
+    return data.remote().backlog()
+        || (context.rules().isRemote(context.me())
+            && data.replayed().equals(Lsn.ZERO)
+            && phase.since().isNewerThan(context.rules().timing().timeout(), context.now()));
+  }
+
+  /**
+   * Whether the mismatch is certain to keep this standby from following the primary. WAL beyond the
+   * start of the new timeline proves a divergence only if the standby has replayed it. Unreplayed
+   * WAL may be just the first part of a record that the old primary never completed, and PostgreSQL
+   * overwrites such WAL automatically.
+   */
+  private static boolean hasDiverged(Mismatch mismatch, boolean inSync, Facts.Data data) {
+    if (!mismatch.rewindable()) {
+      return !inSync || mismatch.rival();
+    }
+    return mismatch.isReplayed(data) && !(inSync && data.receiving());
+  }
+
+  /**
+   * Replaces a data directory that PostgreSQL reports as unusable, unless it has to be kept (S16).
+   */
+  private static Phase replaceBroken(
+      Standby phase, String problem, ClusterState clusterState, DecisionContext context) {
+    Facts.Data data = context.facts().data();
+    Optional<Mismatch> mismatch =
+        RejoinPolicy.mismatch(context.facts(), clusterState, context.me());
+    Optional<String> doubt =
+        RejoinPolicy.isOfAnotherSystem(data, clusterState)
+            ? mismatch.flatMap(Mismatch::doubt)
+            : KeptDataPolicy.reasonToKeepBrokenCopy(
+                data, clusterState.history(), mismatch.flatMap(Mismatch::doubt));
+    if (doubt.isEmpty()) {
+      return SavedWalPolicy.isWalSafe(mismatch, clusterState, context)
+          ? RejoinPolicy.replace(problem, context)
+          : phase;
+    }
+    KeptDataPolicy.report(problem, doubt.get(), context);
+    return phase;
+  }
+
+  private static String lastError(DecisionContext context) {
+    return context
+        .facts()
+        .data()
+        .rejoinAttempts()
+        .lastError()
+        .map(ProcessFailure::sentence)
+        .orElse("its log does not say why");
+  }
+
+  private static Phase stream(
+      Standby phase, ClusterState clusterState, boolean mayBeReplaced, DecisionContext context) {
+    Moment now = context.now();
+    MemberId primary = clusterState.primary();
+    if (!phase.upstream().equals(Optional.of(primary))) {
+      boolean held =
+          context.facts().data().shortage().isPresent()
+              || (phase.upstreamChange() == UpstreamChange.FAILED
+                  && !phase.since().isOlderThan(RETRY_DELAY, now));
+      if (held) {
+        return phase;
+      }
+      context.recordKeptData(Optional.empty());
+      return context
+          .log(
+              "following primary %s, epoch %s (each new primary has a higher one)",
+              primary, clusterState.epoch())
+          .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.Follow(primary))
+          .to(phase.movingTo(primary, now));
+    }
+    if (context.facts().data().receiving()) {
+      boolean isDelayed = !context.facts().data().remote().delay().isZero();
+      if (!context.facts().data().readers() && !isDelayed) {
+        // S9: read-only clients are admitted only while the standby streams from the primary named
+        // in the cluster state.
+        context.admitReaders();
+      } else if (context.facts().data().readers() && isDelayed) {
+        // Readers of a delayed standby would see old rows.
+        context.emit(new Effect.AdmitReaders(false));
+      }
+      setSyncStandbysAhead(clusterState, context);
+      return phase.moved(true, now);
+    }
+    if (context.facts().data().remote().backlog()) {
+      // PostgreSQL reconnects automatically once it has replayed its delayed WAL.
+      return phase.moved(true, now);
+    }
+    if (context.facts().data().shortage().isPresent()
+        && phase.since().isOlderThan(RETRY_DELAY, now)) {
+      // Disconnect, because on a full disk the WAL receiver would fetch the same WAL ten times a
+      // second without reporting anything.
+      return context
+          .warn(
+              "the disk is full: disconnected from primary %s until there is space for" + " WAL",
+              primary)
+          .emit(new Effect.BlockUpstream(Optional.of(primary)))
+          .to(phase.withoutUpstream(now));
+    }
+    Duration timeout = context.rules().timing().timeout();
+    if (!phase.since().isOlderThan(timeout, now) || clusterState.isUpgrading()) {
+      return phase;
+    }
+    String reason =
+        "no WAL from primary %s for %d s: %s"
+            .formatted(primary, timeout.toSeconds(), lastError(context));
+    RejoinAttempts rejoinAttempts = context.facts().data().rejoinAttempts();
+    if (mayBeReplaced && rejoinAttempts.mayRestartHelp()) {
+      return context
+          .restart(
+              "%s; restarting PostgreSQL, which then reads WAL from the archive".formatted(reason))
+          .to(phase.server(ServerState.STOPPING, now));
+    }
+    if (rejoinAttempts.isCopyAtFault()) {
+      return mayBeReplaced ? replaceBroken(phase, reason, clusterState, context) : phase;
+    }
+    return context.warn("%s; reconnecting", reason).to(phase.withoutUpstream(now));
+  }
+
+  /**
+   * Sets {@code synchronous_standby_names} in advance to the list that this standby would need as
+   * primary (S7). A failure is not retried, because the promotion sets the list if necessary.
+   */
+  private static void setSyncStandbysAhead(ClusterState clusterState, DecisionContext context) {
+    InSyncSet needed =
+        context.facts().copy().map(clusterState.inSync()::without).orElse(InSyncSet.EMPTY);
+    if (!context.facts().data().syncStandbysAhead().equals(Optional.of(needed))) {
+      context.setSyncStandbysAhead(needed);
+    }
+  }
+}

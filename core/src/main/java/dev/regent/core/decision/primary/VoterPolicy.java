@@ -1,0 +1,152 @@
+package dev.regent.core.decision.primary;
+
+import dev.regent.core.decision.state.ClusterStateUpdate;
+import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Durations;
+import dev.regent.core.decision.state.Phase.Primary;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Voters;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which members are voters (S1). All reachable members in the primary's site vote, if there
+ * are at least three. If there are only two, just one of them votes, because with two voters the
+ * loss of either would leave no majority. S1 in docs/design/elections.md explains why this is safe.
+ */
+public final class VoterPolicy {
+  private VoterPolicy() {}
+
+  /** The smallest number of voters that still has a majority after losing one voter. */
+  static final int MIN_VOTERS = 3;
+
+  /** What to do about the list of voters. */
+  public sealed interface Change {
+    /** The voters stay as they are, because no change is needed or possible now. */
+    record None() implements Change {}
+
+    /** The voters change after the lease that the previous voters granted has expired. */
+    record Later() implements Change {}
+
+    /** The voters change now, by one member. */
+    record Now(Voters next) implements Change {}
+  }
+
+  /**
+   * Decides whether the voters change. At least one lease must pass between two changes (S10).
+   * After one change, every majority of the new voters still includes a voter that granted the
+   * current lease, and that voter prevents an election. After two changes, another member could be
+   * elected while the lease is still running.
+   */
+  public static Change change(Primary phase, MemberId soleVoter, DecisionContext context) {
+    if (phase.committed().paused()) {
+      return new Change.None();
+    }
+    Optional<Voters> next = next(phase.committed().voters(), soleVoter, context);
+    if (next.isEmpty()) {
+      return new Change.None();
+    }
+    return phase.hasSettledVoters(context.rules().lease(), context.now())
+        ? new Change.Now(next.get())
+        : new Change.Later();
+  }
+
+  public static Primary apply(Primary phase, Voters next, DecisionContext context) {
+    logChange(phase.committed().voters(), next, context);
+    return phase.update(ClusterStateUpdate.begin(phase.committed().withVoters(next), context));
+  }
+
+  private static void logChange(Voters before, Voters next, DecisionContext context) {
+    next.members().stream()
+        .filter(member -> !before.contains(member))
+        .forEach(member -> context.log("%s is now a voter: it is reachable", member));
+    for (MemberId member : before.members()) {
+      if (next.contains(member)) {
+        continue;
+      }
+      if (context.rules().isLeaving(member)) {
+        context.log("%s is no longer a voter: it is being removed", member);
+      } else if (context.rules().isRemote(member)) {
+        context.log("%s is no longer a voter: it is in another site than the primary", member);
+      } else if (context.facts().heard().silent().contains(member)) {
+        context.warn(
+            "%s is no longer a voter: unreachable for %d s; it will be a voter again once it answers",
+            member, context.rules().timing().witnessGone().toSeconds());
+      } else {
+        context.warn("%s is no longer a voter: only one of the last two members can vote", member);
+      }
+    }
+  }
+
+  /**
+   * Withdraws a change of voters that no majority has stored within two leases, because the pending
+   * revision blocks all other changes. A new revision proposes the current voters again. The
+   * withdrawn list and the current list differ by only one member, so the proof of S1 still holds.
+   */
+  public static Primary withdrawn(Primary phase, DecisionContext context) {
+    Voters inForce = phase.committed().voters();
+    Optional<ClusterStateUpdate> unrecorded =
+        phase
+            .update()
+            .filter(it -> !it.clusterState().voters().equals(inForce))
+            .filter(
+                it ->
+                    it.begunAt()
+                        .isOlderThan(Durations.times(2, context.rules().lease()), context.now()));
+    if (unrecorded.isEmpty()) {
+      return phase;
+    }
+    context.warn(
+        "no majority recorded the new voters %s: keeping %s",
+        unrecorded.get().clusterState().voters(), inForce);
+    return phase.update(
+        ClusterStateUpdate.begin(unrecorded.get().clusterState().withVoters(inForce), context));
+  }
+
+  /**
+   * The next list of voters, which differs from the current list by one member. Returns empty if no
+   * change is needed, or if too few members answer to record the change.
+   *
+   * @param soleVoter the only voter when just two members are left
+   */
+  public static Optional<Voters> next(Voters current, MemberId soleVoter, DecisionContext context) {
+    Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
+    answering.add(context.me());
+    Set<MemberId> eligible = eligible(current, answering, context);
+    Set<MemberId> goal = eligible.size() < MIN_VOTERS ? Set.of(soleVoter) : eligible;
+    return step(current, goal, answering, soleVoter).filter(next -> next.hasMajority(answering));
+  }
+
+  /**
+   * The members that should vote. A voter that stops answering remains a voter until the {@code
+   * witnessGone} timeout. A member that is not a voter becomes one only if it answers.
+   */
+  private static Set<MemberId> eligible(
+      Voters current, Set<MemberId> answering, DecisionContext context) {
+    Set<MemberId> eligible = context.rules().members();
+    eligible.removeIf(context.rules()::isLeaving);
+    eligible.removeIf(context.rules()::isRemote);
+    eligible.removeIf(
+        member ->
+            !answering.contains(member)
+                && (context.facts().heard().silent().contains(member)
+                    || !current.contains(member)));
+    return eligible;
+  }
+
+  private static Optional<Voters> step(
+      Voters current, Set<MemberId> goal, Set<MemberId> answering, MemberId soleVoter) {
+    return goal.stream()
+        .filter(member -> !current.contains(member))
+        .min(Comparator.naturalOrder())
+        .map(current::with)
+        .or(
+            () ->
+                current.members().stream()
+                    .filter(member -> !goal.contains(member) && !member.equals(soleVoter))
+                    .min(Comparator.comparing(answering::contains))
+                    .map(current::without));
+  }
+}

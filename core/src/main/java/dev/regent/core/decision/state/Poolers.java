@@ -1,0 +1,40 @@
+package dev.regent.core.decision.state;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The poolers that ask this member whether to pause. A handover does not wait for a pooler that has
+ * stopped asking.
+ *
+ * @param seen when each pooler last asked, and whether it has paused
+ */
+public record Poolers(Map<String, Seen> seen) {
+  public static final Poolers NONE = new Poolers(Map.of());
+
+  private static final Duration GONE_AFTER = Duration.ofSeconds(2);
+
+  /** The last request of a pooler. */
+  public record Seen(Moment at, boolean paused) {
+    boolean isGone(Moment now) {
+      return at.isOlderThan(GONE_AFTER, now);
+    }
+  }
+
+  public Poolers {
+    seen = Map.copyOf(seen);
+  }
+
+  Poolers seen(String pooler, boolean paused, Moment now) {
+    Map<String, Seen> next = new HashMap<>(seen);
+    next.values().removeIf(it -> it.isGone(now));
+    next.put(pooler, new Seen(now, paused));
+    return new Poolers(next);
+  }
+
+  /** Whether any pooler still sends transactions to this member. */
+  public boolean areOpen(Moment now) {
+    return seen.values().stream().anyMatch(it -> !it.paused() && !it.isGone(now));
+  }
+}

@@ -1,0 +1,213 @@
+package dev.regent.core.decision.state;
+
+import dev.regent.core.values.FetchedWal;
+import dev.regent.core.values.ReplicationView;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What this member knows about whether its data directory was restored from a snapshot (S16). A
+ * restored directory has the same copy id as before, so only a comparison with other members can
+ * reveal the restore.
+ *
+ * @param passed whether the directory is known to hold all WAL that this member ever confirmed. It
+ *     is false after the node starts, until the member has been primary or has caught up with a
+ *     primary
+ * @param restored whether this member is known to have gone back in time. It stays true after
+ *     missing WAL has been fetched, because another member may have still more
+ * @param contactAt when the first answer of any other member arrived before the check passed
+ * @param reached the furthest position that the local WAL is known to have reached. In recovery it
+ *     is always the end of a complete record
+ * @param confirmed the position that {@code Effect.RecordConfirmed} stored when this member was
+ *     last the primary. Every member that could have been elected next had the WAL up to that
+ *     position
+ * @param reports the answers that the other data members sent before the check passed
+ * @param busy whether WAL is being fetched or saved
+ * @param retryAt the earliest time at which WAL is fetched or saved again
+ * @param saved the end of the local WAL when it was last saved
+ * @param newestTimeline the highest timeline that the last fetch of WAL found in any source
+ * @param followed the promotion that the local WAL is taken to descend from
+ */
+@RecordBuilder
+public record SnapshotCheck(
+    boolean passed,
+    boolean restored,
+    Optional<Moment> contactAt,
+    Position reached,
+    Position confirmed,
+    Map<MemberId, Report> reports,
+    boolean busy,
+    Optional<Moment> retryAt,
+    Optional<Position> saved,
+    int newestTimeline,
+    Optional<PromotionRecord> followed) {
+  static final SnapshotCheck NONE =
+      new SnapshotCheck(
+          false,
+          false,
+          Optional.empty(),
+          Position.NONE,
+          Position.NONE,
+          Map.of(),
+          false,
+          Optional.empty(),
+          Optional.empty(),
+          0,
+          Optional.empty());
+
+  /** A member counts as reachable for this long after its last answer. */
+  private static final Duration CONTACT = Duration.ofSeconds(5);
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+
+  /**
+   * The answers of one member.
+   *
+   * @param since when the current series of answers began
+   * @param at when the member last answered
+   * @param expected whether the member is about to report the end of its WAL
+   * @param end the last reported end of its WAL; it is kept when the member stops answering
+   */
+  public record Report(Moment since, Moment at, boolean expected, Optional<Position> end) {
+    public boolean isRecent(Moment now) {
+      return at.isNewerThan(CONTACT, now);
+    }
+  }
+
+  public SnapshotCheck {
+    reports = Map.copyOf(reports);
+  }
+
+  public SnapshotCheck withPassed(boolean next) {
+    return next == passed
+        ? this
+        : SnapshotCheckBuilder.from(this)
+            .passed(next)
+            .restored(false)
+            .contactAt(Optional.empty())
+            .reports(Map.of())
+            .build();
+  }
+
+  public SnapshotCheck withRestored(boolean next) {
+    return next == restored ? this : SnapshotCheckBuilder.from(this).restored(next).build();
+  }
+
+  public SnapshotCheck withFollowed(Optional<PromotionRecord> next) {
+    return next.equals(followed) ? this : SnapshotCheckBuilder.from(this).followed(next).build();
+  }
+
+  /** Notes that another member has answered. */
+  public SnapshotCheck contacted(Moment now) {
+    return contactAt.isPresent()
+        ? this
+        : SnapshotCheckBuilder.from(this).contactAt(Optional.of(now)).build();
+  }
+
+  /**
+   * Notes that WAL is being fetched or saved. If {@code saving} is present, WAL is being saved up
+   * to that position.
+   */
+  public SnapshotCheck working(Optional<Position> saving) {
+    return SnapshotCheckBuilder.from(this).busy(true).saved(saving).build();
+  }
+
+  public boolean mayWork(Moment now) {
+    return !busy && retryAt.filter(now::isBefore).isEmpty();
+  }
+
+  /**
+   * Adds a data member's answer. Even an answer without a WAL position shows that the member is
+   * running, so its position is expected to follow.
+   */
+  public SnapshotCheck answered(MemberId from, Answer answer, Moment now) {
+    Optional<Report> before = Optional.ofNullable(reports.get(from));
+    Optional<Report> recent = before.filter(it -> it.isRecent(now));
+    Moment since = recent.map(Report::since).orElse(now);
+    Optional<Position> end = before.flatMap(Report::end);
+    Map<MemberId, Report> all = new HashMap<>(reports);
+    all.put(
+        from,
+        answer instanceof Answer.Known known
+            ? new Report(since, now, known.starting(), known.walEnd().or(() -> end))
+            : before
+                // Other answers, such as a vote that arrives late, carry no WAL position. Keep the
+                // member's previous report if it is recent or has a position. Replacing that report
+                // would make this member wait for the position again.
+                .filter(it -> it.isRecent(now) || it.end().isPresent())
+                .orElse(new Report(now, now, true, end)));
+    return SnapshotCheckBuilder.from(this).reports(all).build();
+  }
+
+  /**
+   * Updates the check from an event of the local PostgreSQL.
+   *
+   * @param source the end of the primary's WAL as of the previous poll
+   */
+  public SnapshotCheck learn(Event event, Optional<Position> source, Moment now) {
+    if (event instanceof Event.ReplicationSeen(ReplicationView view)) {
+      return seen(view, source);
+    }
+    if (event instanceof Event.DirectoryMade) {
+      return NONE.withPassed(true);
+    }
+    if (event instanceof Event.Started(Position end, Position recorded)) {
+      SnapshotCheck checked = withPassed(passed && !reached.lsn().isAfter(end.lsn()));
+      return SnapshotCheckBuilder.from(checked)
+          .reached(end)
+          .confirmed(recorded)
+          .busy(false)
+          .build();
+    }
+    if (event instanceof Event.WalFetched(FetchedWal result)) {
+      return SnapshotCheckBuilder.from(resting(now))
+          .reached(result.end())
+          .newestTimeline(result.newestTimeline())
+          .build();
+    }
+    if (event instanceof Event.WalSaved) {
+      return SnapshotCheckBuilder.from(this).busy(false).build();
+    }
+    boolean failed =
+        event instanceof Event.Failed(Event.Operation operation, String reason)
+            && (operation == Event.Operation.FETCH_WAL || operation == Event.Operation.SAVE_WAL);
+    return failed ? resting(now) : this;
+  }
+
+  private SnapshotCheck resting(Moment now) {
+    return SnapshotCheckBuilder.from(this)
+        .busy(false)
+        .saved(Optional.empty())
+        .retryAt(Optional.of(now.plus(RETRY_DELAY)))
+        .build();
+  }
+
+  /**
+   * Updates the check from a replication poll. The check passes once the standby has caught up with
+   * the primary. Under load a standby never has the primary's very latest WAL, so it is enough to
+   * reach the position that the primary had at the previous poll.
+   */
+  private SnapshotCheck seen(ReplicationView view, Optional<Position> source) {
+    Lsn whole = view.inRecovery() ? view.replayed() : view.lsn();
+    boolean caughtUp =
+        view.receiving()
+            && view.sourceEnd().isAfter(Lsn.ZERO)
+            && (!view.sourceEnd().isAfter(view.lsn())
+                || source
+                    .filter(it -> it.timeline() == view.timeline())
+                    .filter(it -> !it.lsn().isAfter(view.lsn()))
+                    .isPresent());
+    SnapshotCheck next = withPassed(passed || caughtUp);
+    return whole.isAfter(reached.lsn())
+        ? SnapshotCheckBuilder.from(next).reached(new Position(view.timeline(), whole)).build()
+        : next;
+  }
+}

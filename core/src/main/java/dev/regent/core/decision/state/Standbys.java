@@ -1,0 +1,352 @@
+package dev.regent.core.decision.state;
+
+import dev.regent.core.values.ReplicationView;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The primary's view of its standbys over time: which ones keep up, which ones are disconnected,
+ * and which ones may rejoin the in-sync set.
+ *
+ * @param standbys the progress of each standby that this primary has seen, keyed by its data
+ *     directory
+ * @param leaving members that asked to leave the in-sync set, and when
+ * @param lsn the end of the primary's own WAL at the last poll
+ * @param polledAt the time of the last poll
+ */
+@RecordBuilder
+public record Standbys(
+    Map<Copy, StandbyProgress> standbys, Map<MemberId, Moment> leaving, Lsn lsn, Moment polledAt) {
+
+  /**
+   * The longest time for which a standby that was removed from the in-sync set cannot rejoin it.
+   */
+  private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(30);
+
+  /**
+   * How long a standby cannot rejoin the in-sync set after its first removal. The time doubles with
+   * each further removal.
+   */
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(500);
+
+  /**
+   * With synchronous commits, a standby may join the in-sync set if it lags by at most this factor
+   * times {@code Rules.Commits.maximumLag}. A larger lag is acceptable here, because the standby
+   * catches up as soon as commits wait for it.
+   */
+  private static final long JOIN_FACTOR = 16;
+
+  /**
+   * A request to leave the in-sync set expires after this time, so that a standby that is still
+   * streaming can rejoin.
+   */
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
+
+  /**
+   * After this time without another removal from the in-sync set, a standby's earlier removals no
+   * longer increase its delay.
+   */
+  private static final Duration PENALTY_PERIOD = Duration.ofMinutes(1);
+
+  /** How long a lagging standby may make no progress while no commit waits for it. */
+  private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
+
+  /**
+   * The replication progress of one standby.
+   *
+   * @param streaming whether it has a streaming session now
+   * @param seenAt when it last had a streaming session
+   * @param target the LSN that it must confirm next, within {@code Rules.Timing.dropAfter}
+   * @param lateSince when a poll first showed that it had not confirmed the target; empty if it has
+   * @param advancedAt the last poll at which it had confirmed more WAL, or was not late
+   * @param excusedAt the last poll at which it was late, but delayed no commit or had just flushed
+   *     the target. Its deadline runs from then, so that it stays electable during a long
+   *     transaction, and until commits stop waiting for a slow replay
+   * @param drops how often it was dropped from the in-sync set recently
+   * @param outUntil the earliest time at which it may rejoin the in-sync set
+   */
+  @RecordBuilder
+  public record StandbyProgress(
+      boolean streaming,
+      Lsn confirmed,
+      Lsn flushed,
+      Lsn replayed,
+      Moment seenAt,
+      Lsn target,
+      Optional<Moment> lateSince,
+      Moment advancedAt,
+      Optional<Moment> excusedAt,
+      int drops,
+      Moment outUntil) {
+
+    static StandbyProgress unseen(Moment seenAt, Lsn target, Moment now) {
+      return new StandbyProgress(
+          false,
+          Lsn.ZERO,
+          Lsn.ZERO,
+          Lsn.ZERO,
+          seenAt,
+          target,
+          Optional.empty(),
+          now,
+          Optional.empty(),
+          0,
+          now);
+    }
+
+    public StandbyProgress seen(ReplicationView.Standby session, Lsn lsn, Moment now) {
+      boolean caughtUp = session.confirmed().compareTo(target) >= 0;
+      Moment advanced = caughtUp || session.confirmed().isAfter(confirmed) ? now : advancedAt;
+      boolean hasJustFlushed = target.isAfter(flushed) && !target.isAfter(session.flushed());
+      boolean isExcused =
+          hasJustFlushed || (!session.isAwaited() && advanced.isNewerThan(STALL_LIMIT, now));
+      return StandbyProgressBuilder.from(this)
+          .streaming(session.isStreaming())
+          .confirmed(session.confirmed())
+          .flushed(session.flushed())
+          .replayed(session.replayed())
+          .seenAt(session.isStreaming() ? now : seenAt)
+          .target(caughtUp ? lsn : target)
+          .lateSince(caughtUp ? Optional.empty() : lateSince.or(() -> Optional.of(now)))
+          .advancedAt(advanced)
+          .excusedAt(caughtUp ? Optional.empty() : isExcused ? Optional.of(now) : excusedAt)
+          .build();
+    }
+
+    /**
+     * Marks the standby as disconnected. The timeout {@code goneAfter} starts now rather than at
+     * the previous poll, because the standby may have been streaming for a while after that poll.
+     */
+    public StandbyProgress gone(Moment now) {
+      return StandbyProgressBuilder.from(this)
+          .streaming(false)
+          .seenAt(streaming ? now : seenAt)
+          .build();
+    }
+
+    public StandbyProgress restartDeadlines(Lsn next, Moment now) {
+      return StandbyProgressBuilder.from(this)
+          .seenAt(Moment.later(seenAt, now))
+          .target(next)
+          .lateSince(Optional.empty())
+          .excusedAt(Optional.empty())
+          .build();
+    }
+
+    public StandbyProgress dropped(Moment now) {
+      int times = outUntil.isOlderThan(PENALTY_PERIOD, now) ? 0 : drops;
+      Duration backoff = Durations.backoff(FIRST_BACKOFF, times, LONGEST_BACKOFF);
+      return StandbyProgressBuilder.from(this).drops(times + 1).outUntil(now.plus(backoff)).build();
+    }
+  }
+
+  public Standbys {
+    standbys = Map.copyOf(standbys);
+    leaving = Map.copyOf(leaving);
+  }
+
+  /**
+   * Returns the initial state for a new primary, whose in-sync standbys have not connected yet.
+   * Each standby has {@code Rules.Timing.dropAfter} to connect, which is as long as a commit may
+   * wait for it.
+   */
+  public static Standbys expecting(List<Copy> copies, Rules rules, Moment now) {
+    Rules.Timing timing = rules.timing();
+    Moment seen = now.plus(timing.dropAfter().minus(timing.goneAfter()));
+    Map<Copy, StandbyProgress> expected = new HashMap<>();
+    copies.forEach(copy -> expected.put(copy, StandbyProgress.unseen(seen, Lsn.ZERO, now)));
+    return new Standbys(expected, Map.of(), Lsn.ZERO, now);
+  }
+
+  /** Adds what {@code pg_stat_replication} shows. */
+  public Standbys seen(ReplicationView view, Rules rules, Moment now) {
+    Map<Copy, StandbyProgress> next = new HashMap<>();
+    standbys.forEach((copy, standby) -> next.put(copy, standby.gone(now)));
+    Lsn at = view.lsn();
+    Map<MemberId, Moment> stillLeaving = new HashMap<>();
+    for (ReplicationView.Standby session : view.standbys()) {
+      copyOf(session.applicationName(), rules)
+          .ifPresent(
+              copy -> {
+                // A standby in another site may delay its replay, so its progress is measured by
+                // the WAL that it has flushed.
+                ReplicationView.Standby seen =
+                    rules.isRemote(copy.member()) ? session.confirmingReceipt() : session;
+                StandbyProgress before =
+                    standbys.getOrDefault(copy, StandbyProgress.unseen(now, at, now));
+                next.put(copy, before.seen(seen, at, now));
+                Moment since = leaving.get(copy.member());
+                if (since != null && since.isNewerThan(LEAVE_TIMEOUT, now)) {
+                  stillLeaving.put(copy.member(), since);
+                }
+              });
+    }
+    return new Standbys(next, stillLeaving, at, now);
+  }
+
+  public Standbys leaving(MemberId member, Moment now) {
+    Map<MemberId, Moment> all = new HashMap<>(leaving);
+    all.put(member, now);
+    return StandbysBuilder.from(this).leaving(all).build();
+  }
+
+  /** Restarts the deadlines of these copies, because commits begin to wait for them now. */
+  public Standbys restartDeadlines(List<Copy> copies, Lsn target, Moment now) {
+    Map<Copy, StandbyProgress> next = new HashMap<>(standbys);
+    copies.forEach(
+        copy ->
+            next.computeIfPresent(copy, (same, standby) -> standby.restartDeadlines(target, now)));
+    return StandbysBuilder.from(this).standbys(next).build();
+  }
+
+  public Standbys dropped(Copy copy, Moment now) {
+    Map<Copy, StandbyProgress> next = new HashMap<>(standbys);
+    next.computeIfPresent(copy, (same, standby) -> standby.dropped(now));
+    return StandbysBuilder.from(this).standbys(next).build();
+  }
+
+  public boolean streams(Copy copy) {
+    StandbyProgress it = standbys.get(copy);
+    return it != null && it.streaming();
+  }
+
+  /** The data directory with which this member is streaming; empty if it is not streaming. */
+  public Optional<Copy> streaming(MemberId member) {
+    return standbys.keySet().stream()
+        .filter(copy -> copy.member().equals(member) && streams(copy))
+        .findFirst();
+  }
+
+  /** Whether the standby is streaming and, at the last poll, had confirmed its target LSN. */
+  public boolean keepsUp(Copy copy) {
+    StandbyProgress it = standbys.get(copy);
+    return it != null && it.streaming() && it.lateSince().isEmpty();
+  }
+
+  /** The LSN up to which the standby has confirmed WAL; zero if it never connected. */
+  public Lsn confirmed(Copy copy) {
+    StandbyProgress it = standbys.get(copy);
+    return it == null ? Lsn.ZERO : it.confirmed();
+  }
+
+  /** The LSN up to which the standby has replayed WAL; zero if it never connected. */
+  public Lsn replayed(Copy copy) {
+    StandbyProgress it = standbys.get(copy);
+    return it == null ? Lsn.ZERO : it.replayed();
+  }
+
+  /** How many bytes of WAL the standby has yet to replay; the whole WAL if it never connected. */
+  public long unreplayed(Copy copy) {
+    return lsn.bytesAfter(replayed(copy));
+  }
+
+  /** How many of these copies have confirmed WAL up to this LSN. */
+  public long confirmedPast(List<Copy> copies, Lsn position) {
+    return copies.stream()
+        .map(standbys::get)
+        .filter(each -> each != null && each.confirmed().compareTo(position) >= 0)
+        .count();
+  }
+
+  /** Why a copy has to leave the in-sync set; empty if it may stay. */
+  public Optional<String> fault(Copy copy, Rules rules) {
+    StandbyProgress it = standbys.get(copy);
+    Rules.Timing timing = rules.timing();
+    if (leaving.containsKey(copy.member())) {
+      return Optional.of("it is about to stop, or its disk is full");
+    }
+    if (rules.isLeaving(copy.member())) {
+      return Optional.of("it is being removed");
+    }
+    if (rules.isRemote(copy.member())) {
+      return Optional.of("it is in another site than the primary");
+    }
+    if (!rules.promotable().contains(copy.member())) {
+      return Optional.of("it is configured with nofailover or nosync");
+    }
+    if (it == null) {
+      return Optional.of("it never connected to this primary");
+    }
+    if (!it.streaming() && hasBeenReplaced(copy)) {
+      return Optional.of("its data directory was replaced");
+    }
+    if (!it.streaming() && it.seenAt().isOlderThan(timing.goneAfter(), polledAt)) {
+      return Optional.of("its replication connection is gone");
+    }
+    if (isOverdue(it, timing)) {
+      return Optional.of(
+          "it has not confirmed %s in time, because it has not %s that WAL"
+              .formatted(it.target(), it.target().isAfter(it.flushed()) ? "flushed" : "replayed"));
+    }
+    if (rules.commits().asynchronous()
+        && lsn.bytesAfter(it.confirmed()) > rules.commits().maximumLag()) {
+      return Optional.of("it lags by " + lsn.bytesAfter(it.confirmed()) + " bytes");
+    }
+    return Optional.empty();
+  }
+
+  private boolean hasBeenReplaced(Copy copy) {
+    return standbys.entrySet().stream()
+        .anyMatch(
+            other ->
+                other.getKey().member().equals(copy.member())
+                    && !other.getKey().equals(copy)
+                    && other.getValue().streaming());
+  }
+
+  /**
+   * The standbys that should be in the in-sync set: its current standbys that have no {@code
+   * fault}, and other standbys that are fit to join.
+   */
+  public List<Copy> wanted(InSyncSet inSync, Rules rules, Moment now) {
+    List<Copy> wanted = new ArrayList<>();
+    standbys.forEach(
+        (copy, it) -> {
+          boolean stays = inSync.contains(copy) && fault(copy, rules).isEmpty();
+          if (stays || (!inSync.contains(copy) && isFitToJoin(copy, it, rules, now))) {
+            wanted.add(copy);
+          }
+        });
+    return wanted.stream().sorted().toList();
+  }
+
+  private boolean isOverdue(StandbyProgress it, Rules.Timing timing) {
+    return it.excusedAt()
+        .or(it::lateSince)
+        .filter(since -> since.isOlderThan(timing.dropAfter(), polledAt))
+        .isPresent();
+  }
+
+  /**
+   * Whether a standby may join the in-sync set. A standby that was removed for not confirming an
+   * LSN must confirm that LSN first, or it would be removed again at once.
+   */
+  private boolean isFitToJoin(Copy copy, StandbyProgress it, Rules rules, Moment now) {
+    return it.streaming()
+        && !isOverdue(it, rules.timing())
+        && rules.promotable().contains(copy.member())
+        && !now.isBefore(it.outUntil())
+        && !leaving.containsKey(copy.member())
+        && lsn.bytesAfter(it.confirmed()) <= lagToJoin(rules.commits());
+  }
+
+  private static long lagToJoin(Rules.Commits commits) {
+    return commits.asynchronous() ? commits.maximumLag() : JOIN_FACTOR * commits.maximumLag();
+  }
+
+  private static Optional<Copy> copyOf(String applicationName, Rules rules) {
+    return rules.data().stream()
+        .filter(member -> !member.equals(rules.me()))
+        .flatMap(member -> Copy.named(applicationName, member).stream())
+        .findFirst();
+  }
+}

@@ -1,0 +1,117 @@
+package dev.regent.core.report;
+
+import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.MemberId;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The problems that keep a member from voting or replicating, with consequence and remedy. */
+public final class MemberFindings {
+  private MemberFindings() {}
+
+  /** The witness record cannot be written; the message names the file and the error. */
+  public static Finding witnessWriteFailed(String message) {
+    return warning(
+        ProblemCode.WITNESS_WRITE_FAILED,
+        message,
+        "this member cannot vote, because each vote must be written to disk",
+        "check the disk of this member: free space, permissions and I/O errors");
+  }
+
+  static Finding diskAlmostFull(String message) {
+    return warning(
+        ProblemCode.DISK_ALMOST_FULL,
+        message,
+        "a standby stops receiving WAL, and a primary switches over to a standby",
+        "enlarge the disk, or delete files that do not belong to PostgreSQL; the member then resumes automatically");
+  }
+
+  /**
+   * Reports that the primary's data is missing. The finding has no separate consequence, because
+   * the message already states it.
+   */
+  static Finding primaryDataMissing(String message) {
+    return warning(
+        ProblemCode.PRIMARY_DATA_MISSING,
+        message,
+        "",
+        "check that this member's data disk is mounted, then restart its node");
+  }
+
+  static Finding primaryDataOutdated(String message) {
+    return warning(
+        ProblemCode.PRIMARY_DATA_OUTDATED,
+        message,
+        "this member is not elected while another member may have more WAL",
+        "start that member; if its WAL is lost or cannot be fetched, choose the primary with regent promote --accept-data-loss");
+  }
+
+  static Finding dataDiverged(MemberId member, String reason) {
+    return warning(
+            ProblemCode.DATA_DIVERGED,
+            "keeps its data and does not follow the primary: " + reason,
+            "this member may have the only copy of acknowledged commits",
+            ("first read this member's data with pg_dump; then either copy the missing rows to the"
+                    + " primary, or make this member the primary. Run regent reinit %s only when"
+                    + " you no longer need this data, because that command deletes it")
+                .formatted(member))
+        .withCommand("regent explain " + ProblemCode.DATA_DIVERGED);
+  }
+
+  static Finding waitingForOtherSite(List<MemberId> silent) {
+    String names = silent.stream().map(MemberId::name).collect(Collectors.joining(", "));
+    return warning(
+            ProblemCode.WAITING_FOR_OTHER_SITE,
+            "waits for an answer from %s in another site".formatted(names),
+            "all members of this site were down, and the other site may have been promoted meanwhile",
+            "restore the network link; or, if you are sure that no other site was promoted, allow an election")
+        .withCommand("regent resume --ignore-other-site");
+  }
+
+  static Finding addressNotRecorded(String configured, String recorded) {
+    return warning(
+        ProblemCode.ADDRESS_NOT_RECORDED,
+        "is configured with the address %s, but the cluster has recorded %s"
+            .formatted(configured, recorded),
+        "the other members send their messages to the recorded address",
+        "if the whole cluster has moved, stop all members and run regent readdress on each; if only this member has moved, stop it and run regent readdress --this-member; otherwise correct the configuration");
+  }
+
+  static Finding startFailed(String reason) {
+    return warning(
+        ProblemCode.POSTGRES_START_FAILED,
+        "PostgreSQL does not start: " + reason,
+        "Regent keeps the data and retries the start",
+        "read PostgreSQL's error in this member's log, and correct the setting, port or file that it names");
+  }
+
+  static Finding cloneFailed(String reason) {
+    return warning(
+        ProblemCode.CLONE_FAILED,
+        "cannot be cloned: " + reason,
+        "this member cannot take over until a clone succeeds; Regent keeps retrying",
+        "check this member's free disk space and its connection to the primary's PostgreSQL port");
+  }
+
+  static Finding initdbFailed(String reason) {
+    return warning(
+        ProblemCode.INITDB_FAILED,
+        "cannot create the cluster's database: " + reason,
+        "the cluster cannot start until initdb succeeds; Regent keeps retrying",
+        "check the free space and the owner of this member's data directory, and the locale settings");
+  }
+
+  static Finding notStreaming(String reason) {
+    return warning(
+        ProblemCode.STANDBY_NOT_STREAMING,
+        "receives no WAL from the primary: " + reason,
+        "this standby cannot take over",
+        "check that this member reaches the primary's PostgreSQL port, and that both have the same passwords and certificate authority");
+  }
+
+  private static Finding warning(ProblemCode code, String problem, String meaning, String remedy) {
+    return Finding.of(code, Tone.WARNING, problem, meaning, remedy);
+  }
+}

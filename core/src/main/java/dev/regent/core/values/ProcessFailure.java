@@ -1,0 +1,71 @@
+package dev.regent.core.values;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.List;
+
+/**
+ * The last message of a PostgreSQL background process that failed.
+ *
+ * @param ofData whether the data directory is the cause and must be replaced. It is false for
+ *     causes that a new data directory would not fix, such as a wrong setting or password, a port
+ *     in use, a full disk or a lack of memory
+ * @param restartMayHelp whether a restart of PostgreSQL may help
+ */
+@RecordBuilder
+public record ProcessFailure(String sentence, boolean ofData, boolean restartMayHelp)
+    implements ProcessFailureBuilder.With {
+  private static final String WAL_REMOVED = "has already been removed";
+
+  /**
+   * Messages of PostgreSQL 15 to 19 that blame the data directory. {@code ServerSettings} makes the
+   * server log in English.
+   */
+  private static final List<String> DATA_ERRORS =
+      List.of(
+          // The WAL that the standby needs next no longer exists.
+          WAL_REMOVED,
+          // The standby has WAL that the primary never had.
+          "is not in this server's history",
+          "is ahead of the WAL flush position of this server",
+          "is behind recovery timeline",
+          "is not a child of this server's history",
+          "does not contain minimum recovery point",
+          // There is no checkpoint from which recovery could begin.
+          "could not locate a valid checkpoint record",
+          "could not locate required checkpoint record",
+          "could not find redo location",
+          "invalid redo in checkpoint record",
+          // The base backup is incomplete.
+          "WAL ends before",
+          // The data pages do not match the WAL.
+          "WAL contains references to invalid pages",
+          "invalid page in block",
+          "relation mapping file");
+
+  /** Whether the primary has removed the WAL that this server needs next. */
+  public boolean isWalRemoved() {
+    return sentence.contains(WAL_REMOVED);
+  }
+
+  /**
+   * Adds a hint about {@code max_slot_wal_keep_size}, which an operator can raise to prevent this
+   * failure.
+   */
+  public ProcessFailure withLimit() {
+    return withSentence(sentence + " (the primary keeps no more than its max_slot_wal_keep_size)");
+  }
+
+  /** Marks the failure as one that a restart may repair. */
+  public ProcessFailure withRestart() {
+    return withRestartMayHelp(true);
+  }
+
+  /**
+   * Classifies the last message of a process. Everything from the first double quote on is ignored,
+   * because quoted names can contain any text.
+   */
+  public static ProcessFailure of(String sentence) {
+    String own = sentence.substring(0, (sentence + '"').indexOf('"'));
+    return new ProcessFailure(sentence, DATA_ERRORS.stream().anyMatch(own::contains), false);
+  }
+}

@@ -1,0 +1,107 @@
+package dev.regent.core.decision;
+
+import static dev.regent.core.decision.Fixtures.MASTER;
+import static dev.regent.core.decision.Fixtures.SLAVE;
+import static dev.regent.core.decision.Fixtures.SLAVES;
+import static dev.regent.core.decision.Fixtures.at;
+import static dev.regent.core.decision.Fixtures.epoch;
+import static dev.regent.core.decision.Fixtures.primarySees;
+import static dev.regent.core.decision.Fixtures.streaming;
+import static dev.regent.core.decision.PrimaryFixtures.REDUNDANT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Pace;
+import dev.regent.core.decision.state.Phase;
+import dev.regent.core.values.Health;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.Resignation;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** A member polls rarely while it is healthy, and often as soon as there is a problem. */
+class PaceTest {
+  private static final Duration HALF_A_LEASE = Duration.ofMillis(500);
+
+  private static final Duration SOME_SECONDS = Duration.ofSeconds(3);
+
+  private final TestNode primary = PrimaryFixtures.redundant().later(SOME_SECONDS);
+  private final TestNode standby = TestNode.standby(Fixtures.pair(SLAVE), REDUNDANT);
+
+  @Test
+  void calmWhenAllIsWell() {
+    assertThat(primary.pace()).isEqualTo(Pace.CALM);
+    assertThat(standby.pace()).isEqualTo(Pace.CALM);
+  }
+
+  @Test
+  void anArbiterRests() {
+    TestNode arbiter =
+        TestNode.started(Fixtures.pair(Fixtures.ARBITER))
+            .on(
+                new Event.WitnessReported(
+                    Epoch.NONE, Optional.empty(), Optional.empty(), Epoch.NONE));
+    assertThat(arbiter.pace()).isEqualTo(Pace.RESTING);
+    arbiter.knows(new Event.StopRequested());
+    assertThat(arbiter.pace()).isEqualTo(Pace.BRISK);
+  }
+
+  @Test
+  void standbyIsBriskBeforeTheLeaseOfASilentPrimaryIsOver() {
+    assertThat(standby.later(HALF_A_LEASE).pace()).isEqualTo(Pace.BRISK);
+  }
+
+  @Test
+  void standbyTiresOfAPrimaryThatDoesNotComeBack() {
+    assertThat(standby.later(SOME_SECONDS).pace()).isEqualTo(Pace.BRISK);
+    assertThat(standby.later(SOME_SECONDS.multipliedBy(2)).pace()).isEqualTo(Pace.CALM);
+  }
+
+  @Test
+  void standbyIsBriskWhenGossipHasLostThePrimary() {
+    standby.knows(new Event.GossipObserved(Set.of(MASTER)));
+    assertThat(standby.pace()).isEqualTo(Pace.BRISK);
+  }
+
+  /** Clients are waiting for the successor, which first needs the end of the old primary's WAL. */
+  @Test
+  void successorLooksAtItsWalOftenWhenItLacksTheEndAndHardlyEverBeforeAndAfter() {
+    standby.knows(
+        Fixtures.standbySees(at(2, "0/6FFFFFF"), true),
+        TestNode.resigned(REDUNDANT, Resignation.ahead(epoch(1), MASTER, SLAVE)));
+    standby.electedIn(2, Fixtures.ARBITER, REDUNDANT);
+    assertThat(standby.pace()).isEqualTo(Pace.BUSY);
+    Position end = at(2, "0/7000000");
+    standby.on(
+        TestNode.resigned(
+            REDUNDANT, new Resignation(epoch(1), MASTER, Optional.of(end), Optional.of(SLAVE))));
+    assertThat(standby.pace()).isEqualTo(Pace.EAGER);
+    standby.on(Fixtures.standbySees(end, true));
+    assertThat(standby.phase()).isInstanceOf(Phase.Promoting.class);
+    assertThat(standby.pace()).isEqualTo(Pace.BUSY);
+  }
+
+  @Test
+  void primaryIsBriskWhileAStandbyIsGoneOrLate() {
+    primary.on(primarySees("0/7000000"));
+    assertThat(primary.pace()).isEqualTo(Pace.BRISK);
+    primary.on(primarySees("0/7000000", streaming(SLAVES, "0/7000000")));
+    assertThat(primary.pace()).isEqualTo(Pace.CALM);
+    primary.on(primarySees("0/8000000", streaming(SLAVES, "0/6000000")));
+    assertThat(primary.pace()).isEqualTo(Pace.BRISK);
+  }
+
+  @Test
+  void briskWhileClientsAreBlockedAndWhenPostgresqlIsUnhealthy() {
+    primary.on(new Event.ClientAccessChanged(false));
+    assertThat(primary.pace()).isEqualTo(Pace.BRISK);
+    primary.on(new Event.ClientAccessChanged(true));
+    assertThat(primary.pace()).as("until the first write").isEqualTo(Pace.BRISK);
+    assertThat(primary.later(SOME_SECONDS).pace()).isEqualTo(Pace.CALM);
+    primary.on(new Event.Probed(new Health.Unresponsive("no answer")));
+    assertThat(primary.pace()).isEqualTo(Pace.BRISK);
+  }
+}

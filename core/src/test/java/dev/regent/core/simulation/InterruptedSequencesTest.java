@@ -1,0 +1,64 @@
+package dev.regent.core.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.core.simulation.Interruption.Sequence;
+import dev.regent.testing.Exhaustive;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Every multi-step sequence completes after an interruption before any step on any member. */
+@Execution(ExecutionMode.CONCURRENT)
+@Exhaustive
+class InterruptedSequencesTest {
+  private static final Logger LOG = LoggerFactory.getLogger(InterruptedSequencesTest.class);
+  private static final int MOST_STEPS = 200;
+
+  @ParameterizedTest
+  @EnumSource
+  void everyStepMayBeTheLastOfALife(Sequence sequence) {
+    int cuts =
+        switch (sequence) {
+          case ADDITION ->
+              cuts(sequence, SimulationSettings.calm(1, 3, 1, 1))
+                  + cuts(sequence, SimulationSettings.calm(5, 4, 0, 2));
+          case REMOVAL ->
+              cuts(sequence, SimulationSettings.calm(2, 3, 1, 1))
+                  + cuts(sequence, SimulationSettings.calm(3, 4, 0, 2));
+          case BOOTSTRAP,
+              ADOPTION,
+              ELECTION,
+              HANDOVER,
+              SWITCHOVER,
+              UPGRADE,
+              RESTORE,
+              SHRINK_AND_GROW,
+              DEPARTURE,
+              REJOIN ->
+              cuts(sequence, SimulationSettings.calm(1, 2, 1, 1))
+                  + cuts(sequence, SimulationSettings.calm(2, 3, 0, 1))
+                  + cuts(sequence, SimulationSettings.calm(3, 3, 1, 2));
+        };
+    LOG.info("interrupted sequences: {} cut at {} places", sequence, cuts);
+    assertThat(cuts).isGreaterThan(10);
+  }
+
+  private static int cuts(Sequence sequence, SimulationSettings setting) {
+    int cuts = 0;
+    for (int victim = 0; victim < setting.members().size(); victim++) {
+      for (boolean nodeOnly : new boolean[] {false, true}) {
+        int step = 1;
+        while (step < MOST_STEPS
+            && Simulation.interrupted(setting, sequence, victim, step, nodeOnly)) {
+          step++;
+        }
+        cuts += step - 1;
+      }
+    }
+    return cuts;
+  }
+}

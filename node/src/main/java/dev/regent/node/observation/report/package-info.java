@@ -1,8 +1,0 @@
-/**
- * Derives a member's own status and history entries from its decisions. No decision depends on this
- * package.
- */
-@NullMarked
-package dev.regent.node.observation.report;
-
-import org.jspecify.annotations.NullMarked;

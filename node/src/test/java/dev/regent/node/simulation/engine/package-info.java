@@ -1,5 +1,0 @@
-/** Simulated time and messages: one seeded queue, no threads, no real clock. */
-@NullMarked
-package dev.regent.node.simulation.engine;
-
-import org.jspecify.annotations.NullMarked;

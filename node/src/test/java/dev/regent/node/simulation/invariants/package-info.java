@@ -1,5 +1,0 @@
-/** The conditions that must hold after every event, one class for each. */
-@NullMarked
-package dev.regent.node.simulation.invariants;
-
-import org.jspecify.annotations.NullMarked;

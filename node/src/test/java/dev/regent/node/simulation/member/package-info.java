@@ -1,5 +1,0 @@
-/** One node of the simulated cluster: the real decision and voter, and modelled actuators. */
-@NullMarked
-package dev.regent.node.simulation.member;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Models of PostgreSQL's WAL and synchronous commits, and of the kernel's fence. */
-@NullMarked
-package dev.regent.node.simulation.model;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The simulator: runs the production decision under faults that are drawn from a seed. */
-@NullMarked
-package dev.regent.node.simulation;
-
-import org.jspecify.annotations.NullMarked;

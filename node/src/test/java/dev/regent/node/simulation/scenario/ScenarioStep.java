@@ -1,7 +1,0 @@
-package dev.regent.node.simulation.scenario;
-
-/** A sequence of related faults, with different timing on each run. */
-@FunctionalInterface
-interface ScenarioStep {
-  void run(ScenarioCluster cluster, Roles roles);
-}
