@@ -399,7 +399,7 @@ final class MachinesIT {
   void deadMachineIsReplacedAsThePageSays() {
     SECOND.kill();
 
-    cluster.type("administration/members.md", "Replace a failed server");
+    cluster.type("administration/replace-machine.md", "Replace a data member");
 
     cluster.awaitRedundant(FIRST, THIRD);
     assertThat(sql(THIRD, KEPT)).isEqualTo("1000");
