@@ -140,3 +140,5 @@ require_extensions() {
       CFLAGS="-fPIC -fwrapv -fno-strict-aliasing" with_llvm=no || return
   done
 }
+
+require_mkdocs() { debian_packages mkdocs python3-pymdownx; }
