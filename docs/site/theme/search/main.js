@@ -20,6 +20,8 @@
       element('p', {}, section.text.slice(0, 200)));
   };
 
+  const matchedWords = match => Object.keys(match.matchData.metadata).length;
+
   Promise.all([load('lunr.js'), load('sections.js')]).then(() => {
     // A pasted error message contains characters that are operators in the query syntax of Lunr, so only its words count.
     lunr.tokenizer.separator = /\W+/;
@@ -32,6 +34,8 @@
     const search = () => {
       const words = lunr.tokenizer(input.value).filter(lunr.stopWordFilter);
       const found = words.length ? index.query(query => query.term(words)) : [];
+      // The sort is stable, so the score decides among the sections that contain equally many of the words.
+      found.sort((first, second) => matchedWords(second) - matchedWords(first));
       results.replaceChildren(...found.slice(0, 30).map(match => describe(SECTIONS[match.ref])));
       if (!found.length) results.append('No results found.');
     };
