@@ -1,12 +1,12 @@
 package dev.regent.node;
 
-import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.backup.BackupAddOn;
 import dev.regent.node.addon.cache.CacheAddOn;
 import dev.regent.node.addon.fleet.FleetAddOn;
 import dev.regent.node.addon.pooler.PoolerAddOn;
 import dev.regent.node.addon.setup.SetupAddOn;
 import dev.regent.node.addon.upgrade.UpgradeAddOn;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.runtime.LogQueue;
 import dev.regent.node.settings.NodeSettings;

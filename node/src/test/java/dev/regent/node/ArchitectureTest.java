@@ -72,7 +72,7 @@ class ArchitectureTest {
       JavaClass.Predicates.resideInAPackage("..node.addon..");
 
   private static final DescribedPredicate<JavaClass> ADD_ON_API =
-      JavaClass.Predicates.resideInAPackage("..node.addon.api");
+      JavaClass.Predicates.resideInAPackage("..node.api");
 
   @ArchTest
   static final ArchRule onlyPostgresKnowsJdbc =

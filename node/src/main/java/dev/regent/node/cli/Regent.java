@@ -2,7 +2,7 @@ package dev.regent.node.cli;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.addon.api.AddOn;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.cli.admin.AddCommand;
 import dev.regent.node.cli.admin.PauseCommand;
 import dev.regent.node.cli.admin.PromoteCommand;

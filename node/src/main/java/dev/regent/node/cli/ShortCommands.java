@@ -1,7 +1,7 @@
 package dev.regent.node.cli;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.api.AddOn;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.http.CommandRoutes;
 import java.io.PrintWriter;

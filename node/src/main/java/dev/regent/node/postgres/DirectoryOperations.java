@@ -1,17 +1,40 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.postgres.adopt.Adoption;
+import dev.regent.node.postgres.adopt.InheritedSettings;
+import dev.regent.node.postgres.adopt.NewStandby;
+import dev.regent.node.postgres.adopt.StandbyAdoption;
 import dev.regent.node.postgres.api.DataDirectory;
+import dev.regent.node.postgres.api.Directory;
 import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.postgres.copy.BaseBackup;
+import dev.regent.node.postgres.copy.Cloning;
+import dev.regent.node.postgres.copy.CopyPreparation;
+import dev.regent.node.postgres.copy.FinalArchiving;
+import dev.regent.node.postgres.copy.ProgramBaseBackup;
+import dev.regent.node.postgres.copy.RestoreSwitch;
+import dev.regent.node.postgres.copy.Rewinding;
+import dev.regent.node.postgres.copy.SqlBaseBackup;
+import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.postgres.directory.DiskSpace;
+import dev.regent.node.postgres.extension.ServerExtension;
+import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.process.Calls;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.postgres.wal.Replay;
+import dev.regent.node.postgres.wal.SavedWal;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
-/** Creates, inspects and replaces the data directory. {@code Postgres} documents the methods. */
-final class DirectoryOperations {
+/** Implements {@link Directory}. */
+final class DirectoryOperations implements Directory {
   private static final Duration INITIALIZE_TIMEOUT = Duration.ofMinutes(5);
 
   private static final Duration REWIND_TIMEOUT = Duration.ofHours(12);
@@ -19,159 +42,239 @@ final class DirectoryOperations {
   /** Practically no deadline, because a clone that makes no progress cancels itself. */
   private static final Duration CLONE_TIMEOUT = Duration.ofDays(365);
 
-  private final PostgresComponents components;
+  private final Installation files;
+  private final ServerProcess process;
+  private final ReplicationSlots slots;
+  private final Inspection inspection;
+  private final DiskSpace diskSpace;
+  private final Adoption adoption;
+  private final NewStandby newStandby;
+  private final Rewinding rewinding;
+  private final FinalArchiving finalArchiving;
+  private final RestoreSwitch restoreSwitch;
+  private final SavedWal savedWal;
   private final Replacements replacements;
-  private final Generation runs;
 
-  DirectoryOperations(PostgresComponents components, Generation runs) {
-    this.components = components;
-    this.replacements = new Replacements(components);
-    this.runs = runs;
+  DirectoryOperations(
+      Installation files, Connections sql, ServerProcess process, ReplicationSlots slots) {
+    this.files = files;
+    this.process = process;
+    this.slots = slots;
+    MemberId me = files.me();
+    DataFolder folder = files.folder();
+    Configuration configuration = files.configuration();
+    Sessions sessions = sql.sessions();
+    inspection = new Inspection(folder);
+    diskSpace = new DiskSpace(files.data());
+    InheritedSettings inherited = new InheritedSettings(folder, configuration, files.commands());
+    adoption = new Adoption(me, folder, configuration, inherited, files.rolesAndDatabases());
+    CopyPreparation preparation = new CopyPreparation(me, folder, configuration);
+    Replay replay = new Replay(folder, configuration, files.commands());
+    newStandby =
+        new NewStandby(
+            folder,
+            new StandbyAdoption(me, folder, inherited, replay, preparation, sessions),
+            cloning(sql, preparation));
+    rewinding =
+        new Rewinding(
+            me, folder, preparation, files.versions().commands(), sql.conninfo(), sessions);
+    finalArchiving = new FinalArchiving(files.data(), files.commands());
+    restoreSwitch = new RestoreSwitch(me, folder);
+    savedWal = new SavedWal(files.data());
+    replacements = new Replacements(files.extensions());
   }
 
-  CompletionStage<String> version() {
+  private Cloning cloning(Connections sql, CopyPreparation preparation) {
+    Sessions sessions = sql.sessions();
+    int limit = files.settings().cloneLimit();
+    SqlBaseBackup bySql = new SqlBaseBackup(sessions, slots.physical()::recreateForCloneOn, limit);
+    BaseBackup backup =
+        files.commands().has(ProgramBaseBackup.PROGRAM)
+            ? new ProgramBaseBackup(
+                files.versions(),
+                sql.conninfo(),
+                sessions,
+                slots.physical()::recreateForCloneOn,
+                limit)
+            : bySql;
+    return new Cloning(files.me(), files.folder(), preparation, backup, bySql, sessions);
+  }
+
+  /** Kills all programs that work on the data directory. */
+  void cancel() throws Exception {
+    files.commands().cancel();
+    rewinding.cancel();
+    newStandby.cancel();
+    for (ServerExtension extension : files.extensions()) {
+      extension.cancel();
+    }
+  }
+
+  @Override
+  public CompletionStage<String> version() {
     return Calls.call(
         "reading the version of PostgreSQL's binaries",
         Timeouts.SHORT,
-        components.folder::binariesVersion);
+        files.folder()::binariesVersion);
   }
 
-  CompletionStage<Void> refuseForeignServer() {
+  @Override
+  public CompletionStage<Void> refuseForeignServer() {
     return Calls.run(
         "looking for a PostgreSQL that Regent did not start",
         Timeouts.SHORT,
-        components.inspection::refuseForeignServer);
+        inspection::refuseForeignServer);
   }
 
-  CompletionStage<DataDirectory> inspect() {
+  @Override
+  public CompletionStage<DataDirectory> inspect() {
     return Calls.call(
         "reading the data directory",
         INITIALIZE_TIMEOUT,
         () -> {
-          components.startupCleanup.runAtFirst();
-          return components.inspection.inspect();
+          process.cleanup().runAtFirst();
+          return inspection.inspect();
         });
   }
 
-  CompletionStage<DataDirectory.Present> initialize() {
+  @Override
+  public CompletionStage<DataDirectory.Present> initialize() {
     return Calls.call(
         "creating the database (initdb)",
         Timeouts.LONG, // Each step has its own limit, and an init script may take hours.
         () -> {
-          components.startupCleanup.run();
-          return components.inspection.isToBeAdopted()
-              ? components.adoption.run()
-              : components.bootstrap.run();
+          process.cleanup().run();
+          return inspection.isToBeAdopted() ? adoption.run() : files.bootstrap().run();
         });
   }
 
-  CompletionStage<DataDirectory.Present> rewindTo(Upstream primary) {
-    BooleanSupplier isCurrent = runs.current();
+  @Override
+  public CompletionStage<DataDirectory.Present> rewindTo(Upstream primary) {
+    BooleanSupplier isCurrent = process.runs().current();
     return Calls.call(
         "rewinding to " + primary.member(),
         REWIND_TIMEOUT,
         () -> {
           prepareReplacement();
-          components.finalArchiving.run();
-          return components.slotCopies.reportingLostSlots(
-              components.folder.data, primary, () -> components.rewinding.to(primary, isCurrent));
+          finalArchiving.run();
+          return slots
+              .copies()
+              .reportingLostSlots(files.data(), primary, () -> rewinding.to(primary, isCurrent));
         });
   }
 
-  CompletionStage<DataDirectory.Present> cloneFrom(Upstream source) {
-    BooleanSupplier isCurrent = runs.current();
+  @Override
+  public CompletionStage<DataDirectory.Present> cloneFrom(Upstream source) {
+    BooleanSupplier isCurrent = process.runs().current();
     return Calls.call(
         "cloning " + source.member(),
         CLONE_TIMEOUT,
         () -> {
           prepareReplacement();
-          components.finalArchiving.run();
-          return components.slotCopies.reportingLostSlots(
-              components.folder.data, source, () -> components.newStandby.from(source, isCurrent));
+          finalArchiving.run();
+          return slots
+              .copies()
+              .reportingLostSlots(files.data(), source, () -> newStandby.from(source, isCurrent));
         });
   }
 
   private void prepareReplacement() throws Exception {
-    components.starts.awaitEnd();
-    components.startupCleanup.runWithoutServer();
+    process.starts().awaitEnd();
+    process.cleanup().runWithoutServer();
   }
 
-  CompletionStage<Void> prepareUpgrade(int version) {
+  @Override
+  public CompletionStage<Void> prepareUpgrade(int version) {
     return Calls.run(
         "preparing the upgrade to PostgreSQL " + version,
         INITIALIZE_TIMEOUT,
         () -> replacements.prepare(version));
   }
 
-  CompletionStage<Void> drainConsumers() {
+  @Override
+  public CompletionStage<Void> drainConsumers() {
     return Calls.run("blocking writers for the upgrade", INITIALIZE_TIMEOUT, replacements::drain);
   }
 
-  CompletionStage<DataDirectory.Present> upgrade(int version) {
+  @Override
+  public CompletionStage<DataDirectory.Present> upgrade(int version) {
     return Calls.call(
         "upgrading to PostgreSQL " + version, Timeouts.LONG, () -> replacements.complete(version));
   }
 
-  CompletionStage<DataDirectory.Present> useUpgraded() {
+  @Override
+  public CompletionStage<DataDirectory.Present> useUpgraded() {
     return Calls.call(
         "switching to the upgraded data directory",
         INITIALIZE_TIMEOUT,
         () -> {
-          components.folder.side.adoptUpgrade();
-          return components.inspection.present();
+          files.folder().side.adoptUpgrade();
+          return inspection.present();
         });
   }
 
-  CompletionStage<Void> prepareRestore(String systemId, String keptSystemId) {
+  @Override
+  public CompletionStage<Void> prepareRestore(String systemId, String keptSystemId) {
     return Calls.run(
         "checking the restored database",
         Timeouts.SHORT,
-        () -> components.restoreSwitch.prepare(systemId, keptSystemId));
+        () -> restoreSwitch.prepare(systemId, keptSystemId));
   }
 
-  CompletionStage<DataDirectory.Present> inspectRestored() {
-    return Calls.call(
-        "reading the restored database", Timeouts.SHORT, components.restoreSwitch::inspect);
+  @Override
+  public CompletionStage<DataDirectory.Present> inspectRestored() {
+    return Calls.call("reading the restored database", Timeouts.SHORT, restoreSwitch::inspect);
   }
 
-  CompletionStage<DataDirectory.Present> useRestored() {
-    return Calls.call(
-        "switching to the restored database", INITIALIZE_TIMEOUT, components.restoreSwitch::use);
+  @Override
+  public CompletionStage<DataDirectory.Present> useRestored() {
+    return Calls.call("switching to the restored database", INITIALIZE_TIMEOUT, restoreSwitch::use);
   }
 
-  CompletionStage<DataDirectory.Present> useFormer() {
+  @Override
+  public CompletionStage<DataDirectory.Present> useFormer() {
     return Calls.call(
         "switching to the data from before the upgrade",
         INITIALIZE_TIMEOUT,
         () -> {
           prepareReplacement();
           replacements.prepareFormer();
-          components.folder.side.adoptFormer();
-          return components.inspection.present();
+          files.folder().side.adoptFormer();
+          return inspection.present();
         });
   }
 
-  CompletionStage<Boolean> isUnwritten() {
+  @Override
+  public CompletionStage<Boolean> isUnwritten() {
     return Calls.call(
         "looking for writes since the upgrade", Timeouts.SHORT, replacements::isUnwritten);
   }
 
-  CompletionStage<Void> dropFormer() {
+  @Override
+  public CompletionStage<Void> dropFormer() {
     return Calls.run(
         "deleting the data from before the upgrade",
         Timeouts.LONG,
-        components.folder.side::deleteFormer);
+        files.folder().side::deleteFormer);
   }
 
-  String cloneProgress() {
-    return components.newStandby.progress();
+  @Override
+  public String cloneProgress() {
+    return newStandby.progress();
   }
 
-  CompletionStage<Optional<String>> shortage() {
-    return Calls.call("checking free disk space", Timeouts.SHORT, components.diskSpace::shortage);
+  @Override
+  public Optional<Finding> cloneProblem() {
+    return newStandby.problem();
   }
 
-  CompletionStage<Void> saveWal(Map<Integer, Lsn> recorded, String reason) {
-    return Calls.run("saving WAL", Timeouts.LONG, () -> components.savedWal.save(recorded, reason));
+  @Override
+  public CompletionStage<Optional<String>> shortage() {
+    return Calls.call("checking free disk space", Timeouts.SHORT, diskSpace::shortage);
+  }
+
+  @Override
+  public CompletionStage<Void> saveWal(Map<Integer, Lsn> recorded, String reason) {
+    return Calls.run("saving WAL", Timeouts.LONG, () -> savedWal.save(recorded, reason));
   }
 }

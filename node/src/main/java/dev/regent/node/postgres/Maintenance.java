@@ -1,5 +1,6 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Calls;
 import java.time.Duration;
@@ -41,14 +42,20 @@ final class Maintenance {
   private final Duration deadline;
   private final BooleanSupplier serverRuns;
   private final Consumer<String> warnings;
+  private final JobHealth health;
   private final Map<Job, Integer> consecutiveFailures = new HashMap<>();
 
   Maintenance(
-      List<Job> jobs, Duration deadline, BooleanSupplier serverRuns, Consumer<String> warnings) {
+      List<Job> jobs,
+      Duration deadline,
+      BooleanSupplier serverRuns,
+      Consumer<String> warnings,
+      JobHealth health) {
     this.jobs = List.copyOf(jobs);
     this.deadline = deadline;
     this.serverRuns = serverRuns;
     this.warnings = warnings;
+    this.health = health;
   }
 
   /**
@@ -81,6 +88,7 @@ final class Maintenance {
 
     CompletionStage<Void> run(Job job) {
       if (!serverRuns.getAsBoolean() || !succeeded.containsAll(job.prerequisites())) {
+        health.clear(job.name()); // The status names the cause, and not its consequences.
         return CompletableFuture.completedFuture(null);
       }
       return Calls.run(job.name(), deadline, job.action())
@@ -88,8 +96,10 @@ final class Maintenance {
               (done, failure) -> {
                 if (failure == null) {
                   succeeded.add(job);
+                  health.clear(job.name());
                 } else {
                   failed.put(job, failure);
+                  health.failed(job.name(), String.valueOf(failure.getMessage()));
                 }
                 count(job, failure);
                 return null;

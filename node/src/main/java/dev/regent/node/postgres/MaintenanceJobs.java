@@ -1,7 +1,16 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.postgres.Maintenance.Job;
+import dev.regent.node.postgres.config.FormerConfiguration;
+import dev.regent.node.postgres.config.MainFile;
 import dev.regent.node.postgres.directory.SideFolder;
+import dev.regent.node.postgres.replication.AbandonedSlots;
+import dev.regent.node.postgres.replication.LastBackup;
+import dev.regent.node.postgres.roles.MemberRoles;
+import dev.regent.node.postgres.roles.SupervisorRole;
+import dev.regent.node.postgres.sorting.TextIndexes;
+import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,69 +24,100 @@ final class MaintenanceJobs {
   private static final Logger LOG = LoggerFactory.getLogger(MaintenanceJobs.class);
   private static final Duration JOB_DEADLINE = Duration.ofSeconds(10);
 
-  private MaintenanceJobs() {}
+  final TextIndexes textIndexes;
+  private final Installation files;
+  private final Connections sql;
+  private final ServerProcess process;
+  private final ReplicationSlots slots;
+  private final ReplicationOperations replication;
+  private final JobHealth health;
 
-  static Maintenance create(PostgresComponents components, ReplicationOperations replication) {
+  MaintenanceJobs(
+      Installation files,
+      Connections sql,
+      ServerProcess process,
+      ReplicationSlots slots,
+      ReplicationOperations replication,
+      JobHealth health) {
+    this.files = files;
+    this.sql = sql;
+    this.process = process;
+    this.slots = slots;
+    this.replication = replication;
+    this.health = health;
+    textIndexes =
+        new TextIndexes(
+            files.data(),
+            sql.sessions(),
+            sql.maintenance(),
+            new FormerConfiguration(files.data())::isKept);
+  }
+
+  Maintenance create() {
+    Sessions sessions = sql.sessions();
+    SupervisorRole supervisor = new SupervisorRole(sessions, sql.maintenance());
+    MemberRoles memberRoles =
+        new MemberRoles(
+            files.secrets(),
+            files.rolesAndDatabases(),
+            sql.maintenance(),
+            sessions,
+            sql.ownTransactions());
+    AbandonedSlots abandonedSlots = new AbandonedSlots(sessions, sql.maintenance());
+    LastBackup lastBackup = new LastBackup(sql.maintenance(), sessions, sql.ownTransactions());
     // Most jobs depend on this connection test. If the server hangs or is still starting, they are
     // skipped instead of each waiting for its own timeout.
-    Job session =
-        Job.of("connecting to PostgreSQL", () -> components.maintenanceSession.run("select 1"));
+    Job session = Job.of("connecting to PostgreSQL", () -> sql.maintenance().run("select 1"));
     List<Job> jobs =
         new ArrayList<>(
             List.of(
-                Job.of("reloading the TLS certificate", components.certificate::keep),
-                Job.of("checking postgresql.conf", () -> overrideEdits(components)),
+                Job.of("reloading the TLS certificate", process.certificate()::keep),
+                Job.of("checking postgresql.conf", this::overrideEdits),
                 session,
                 // The role is repaired early, because later jobs open new sessions with it.
-                Job.of("checking the role regent", components.supervisor::keep, session),
-                Job.of("checking the replication roles", components.memberRoles::keep, session),
+                Job.of("checking the role regent", supervisor::keep, session),
+                Job.of("checking the replication roles", memberRoles::keep, session),
                 Job.of(
                     "updating replication slots",
-                    () -> components.slots.keep(replication.upstream()),
+                    () -> slots.physical().keep(replication.upstream()),
                     session),
                 Job.of("creating this standby's replication slot", replication::useSlot),
                 Job.of(
                     "dropping logical slots that block slot synchronization",
-                    () -> replication.upstream().ifPresent(components.slotCopies::dropObstructing),
+                    () -> replication.upstream().ifPresent(slots.copies()::dropObstructing),
                     session),
-                Job.of("recording the logical slots", components.slotRecord::update, session),
-                Job.of(
-                    "clearing the xmin of abandoned slots",
-                    components.abandonedSlots::clearXmin,
-                    session),
-                Job.of("recording the last backup", components.lastBackup::keep, session),
-                Job.of("checking subscriptions", components.subscriptions::keep, session),
-                Job.of(
-                    "setting wal_retrieve_retry_interval",
-                    () -> usePrimaryRetryInterval(components)),
-                Job.of("monitoring the checkpointer", components.checkpointer::prepare, session),
-                Job.of("checking collation versions", components.textIndexes::keep, session)));
-    components.extensions.stream()
+                Job.of("recording the logical slots", slots.record()::update, session),
+                Job.of("clearing the xmin of abandoned slots", abandonedSlots::clearXmin, session),
+                Job.of("recording the last backup", lastBackup::keep, session),
+                Job.of("checking subscriptions", replication.subscriptions::keep, session),
+                Job.of("setting wal_retrieve_retry_interval", this::usePrimaryRetryInterval),
+                Job.of("monitoring the checkpointer", replication.checkpointer::prepare, session),
+                Job.of("checking collation versions", textIndexes::keep, session)));
+    files.extensions().stream()
         .flatMap(extension -> extension.maintenanceJobs().stream())
         .forEach(job -> jobs.add(Job.of(job.name(), job.action()::run, session)));
     // The old data is deleted only after the server has proved that the new data works.
     jobs.add(
         Job.of(
             "deleting the data that an upgrade replaced",
-            () -> deleteReplacedInBackground(components.folder.side),
+            () -> deleteReplacedInBackground(files.folder().side),
             session));
-    return new Maintenance(jobs, JOB_DEADLINE, components.postmaster::runs, LOG::warn);
+    return new Maintenance(jobs, JOB_DEADLINE, process::isRunning, LOG::warn, health);
   }
 
   /** The operator may have reloaded the server after an edit, so the edit may be in effect. */
-  private static void overrideEdits(PostgresComponents components) throws Exception {
-    if (components.mainFile.restorePrecedenceIfPresent()) {
+  private void overrideEdits() throws Exception {
+    if (new MainFile(files.data()).restorePrecedenceIfPresent()) {
       LOG.warn(
           "postgresql.conf or postgresql.auto.conf was edited, so Regent has restored its own"
               + " settings: use regent.postgres.settings instead");
-      components.postmaster.reload();
+      process.postmaster().reload();
     }
   }
 
-  private static void usePrimaryRetryInterval(PostgresComponents components) throws Exception {
-    if (components.configuration.usePrimaryRetryInterval(
-        components.folder.data, components.watch::isPrimary)) {
-      components.postmaster.reload();
+  private void usePrimaryRetryInterval() throws Exception {
+    if (files.configuration().usePrimaryRetryInterval(files.data(), process.watch()::isPrimary)) {
+      process.postmaster().reload();
     }
   }
 

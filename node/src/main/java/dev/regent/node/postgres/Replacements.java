@@ -1,8 +1,8 @@
 package dev.regent.node.postgres;
 
-import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.postgres.extension.ServerExtension;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,8 +14,8 @@ final class Replacements {
   private final List<ServerExtension> extensions;
   private volatile Optional<ServerExtension.Replacement> prepared = Optional.empty();
 
-  Replacements(PostgresComponents components) {
-    this.extensions = components.extensions;
+  Replacements(List<ServerExtension> extensions) {
+    this.extensions = extensions;
   }
 
   void prepare(int version) throws Exception {

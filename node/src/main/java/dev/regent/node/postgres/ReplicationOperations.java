@@ -1,14 +1,37 @@
 package dev.regent.node.postgres;
 
+import dev.regent.core.values.FetchedWal;
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.core.values.ReplicationView;
+import dev.regent.node.postgres.api.Replication;
 import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.process.ProcessWatch;
+import dev.regent.node.postgres.replication.FailoverSlots;
+import dev.regent.node.postgres.replication.Impostors;
+import dev.regent.node.postgres.replication.ReplayWait;
+import dev.regent.node.postgres.replication.ReplicationQuery;
+import dev.regent.node.postgres.replication.SlotStatus;
+import dev.regent.node.postgres.replication.StreamCheck;
+import dev.regent.node.postgres.replication.Subscriptions;
+import dev.regent.node.postgres.replication.SynchronousStandbys;
+import dev.regent.node.postgres.replication.WalReceiver;
+import dev.regent.node.postgres.replication.WalUsageQuery;
+import dev.regent.node.postgres.server.Checkpointer;
+import dev.regent.node.postgres.server.FullReplay;
+import dev.regent.node.postgres.server.ReplayConflicts;
+import dev.regent.node.postgres.server.ServerWatch;
+import dev.regent.node.postgres.server.Walsenders;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.postgres.wal.ArchivedWal;
+import dev.regent.node.postgres.wal.WalFetch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +42,25 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * Tracks and changes the upstream server and the standbys. {@code Postgres} documents the methods.
- */
-final class ReplicationOperations {
-  private final PostgresSettings settings;
-  private final PostgresComponents components;
+/** Implements {@link Replication}. */
+final class ReplicationOperations implements Replication {
+  final WalReceiver walReceiver;
+  final ArchivedWal archivedWal;
+  final ReplicationQuery query;
+  final ReplayConflicts replayConflicts;
+  final Checkpointer checkpointer;
+  final Walsenders walsenders;
+  final WalUsageQuery walUsage;
+  final SlotStatus slotStatus;
+  final Subscriptions subscriptions;
+  private final Installation files;
+  private final ServerProcess process;
+  private final ReplicationSlots slots;
+  private final FullReplay fullReplay;
+  private final StreamCheck streamCheck;
+  private final ReplayWait replayWait;
+  private final SynchronousStandbys synchronousStandbys;
+  private final FailoverSlots failoverSlots;
   private final Generation upstreamRequests = new Generation();
   private final Generation syncStandbysRequests = new Generation();
   private final List<Consumer<ProcessFailure>> complaintListeners = new CopyOnWriteArrayList<>();
@@ -44,18 +80,84 @@ final class ReplicationOperations {
    */
   private Optional<Upstream> upstreamLackingWalAtKill = Optional.empty();
 
-  ReplicationOperations(PostgresSettings settings, PostgresComponents components) {
-    this.settings = settings;
-    this.components = components;
-    components.postmaster.onComplaint(this::reportFailure);
-    components.streamCheck.onRefusal(this::reportFailure);
+  ReplicationOperations(
+      Installation files, Connections sql, ServerProcess process, ReplicationSlots slots) {
+    this.files = files;
+    this.process = process;
+    this.slots = slots;
+    Path data = files.data();
+    Configuration configuration = files.configuration();
+    Postmaster postmaster = process.postmaster();
+    ServerWatch watch = process.watch();
+    Sessions sessions = sql.sessions();
+    walReceiver =
+        new WalReceiver(
+            files.folder(),
+            configuration,
+            sql.conninfo(),
+            slots.physical(),
+            slots.copies(),
+            process.reload(),
+            watch,
+            sql.urgent());
+    fullReplay =
+        new FullReplay(
+            new WalFetch(data, files.commands(), configuration, sessions),
+            watch,
+            postmaster,
+            sql.urgent());
+    archivedWal =
+        new ArchivedWal(
+            data, configuration, files.commands(), sessions, slots.physical()::recreateOn);
+    streamCheck = new StreamCheck(data, sessions);
+    Impostors impostors = new Impostors(configuration, sql.questions());
+    postmaster.onReplicationLogLine(impostors::checkNow);
+    query =
+        new ReplicationQuery(
+            sessions,
+            files.settings().probeDeadline(),
+            watch,
+            configuration::synchronousCommit,
+            impostors);
+    replayWait = new ReplayWait(data, configuration, process.reload());
+    replayConflicts =
+        new ReplayConflicts(postmaster, watch, sql.questions(), process.lowerLimits());
+    checkpointer =
+        new Checkpointer(sql.urgent(), new ProcessWatch(postmaster::children, "checkpointer"));
+    walsenders = new Walsenders(postmaster, query::sender);
+    synchronousStandbys =
+        new SynchronousStandbys(
+            files.folder(),
+            configuration,
+            process.reload(),
+            watch,
+            sql.urgent(),
+            checkpointer,
+            walsenders);
+    failoverSlots =
+        new FailoverSlots(
+            data, configuration, sessions, sql.maintenance(), slots.record(), walReceiver);
+    walUsage = new WalUsageQuery(sql.questions(), configuration::archivesAgain);
+    slotStatus = new SlotStatus(data, walUsage);
+    subscriptions = new Subscriptions(sql.maintenance(), configuration::synchronousCommit);
+    postmaster.onComplaint(this::reportFailure);
+    streamCheck.onRefusal(this::reportFailure);
+  }
+
+  /** Discards everything that was cached about the previous run of the server. */
+  void forgetServer() {
+    synchronousStandbys.forget();
+    failoverSlots.forget();
+    slotStatus.forget();
+    query.drop();
   }
 
   Optional<Upstream> upstream() {
     return upstream;
   }
 
-  void onComplaint(Consumer<ProcessFailure> listener) {
+  @Override
+  public void onComplaint(Consumer<ProcessFailure> listener) {
     complaintListeners.add(listener);
   }
 
@@ -64,30 +166,30 @@ final class ReplicationOperations {
     complaintListeners.forEach(each -> each.accept(classified));
   }
 
-  void onReplicationLogLine(Runnable listener) {
-    components.postmaster.onReplicationLogLine(listener);
+  @Override
+  public void onReplicationLogLine(Runnable listener) {
+    process.postmaster().onReplicationLogLine(listener);
   }
 
   private synchronized ProcessFailure classified(ProcessFailure said) {
-    boolean archived = said.isWalRemoved() && components.archivedWal.isConfigured();
+    boolean archived = said.isWalRemoved() && archivedWal.isConfigured();
     upstreamLackingWal = archived ? upstream : Optional.empty();
     ProcessFailure told = said.isWalRemoved() ? said.withLimit() : said;
     return upstreamLackingWal.isPresent() ? told.withRestart() : told;
   }
 
-  CompletionStage<Void> follow(Upstream primary) {
+  @Override
+  public CompletionStage<Void> follow(Upstream primary) {
     BooleanSupplier isCurrent = upstreamRequests.next();
     changeUpstream(Optional.of(primary));
     CompletionStage<Void> followed =
         Calls.run(
             "following " + primary.member(),
             Timeouts.SHORT,
-            () -> components.walReceiver.follow(primary, isCurrent));
+            () -> walReceiver.follow(primary, isCurrent));
     var unused =
         followed.thenCompose(
-            done ->
-                Calls.run(
-                    "watching the checkpointer", Timeouts.SHORT, components.checkpointer::prepare));
+            done -> Calls.run("watching the checkpointer", Timeouts.SHORT, checkpointer::prepare));
     return followed;
   }
 
@@ -111,68 +213,102 @@ final class ReplicationOperations {
    * Clears the upstream, and cancels earlier requests to change it. Returns a condition that is
    * true until the next such request.
    */
-  BooleanSupplier forgetUpstream() {
+  private BooleanSupplier forgetUpstream() {
     BooleanSupplier isCurrent = upstreamRequests.next();
     changeUpstream(Optional.empty());
     return isCurrent;
   }
 
-  CompletionStage<Position> detach() {
+  @Override
+  public CompletionStage<Position> detach() {
     forgetUpstream();
-    return Calls.call(
-        "disconnecting from the old primary", Timeouts.SHORT, components.walReceiver::detach);
+    return Calls.call("disconnecting from the old primary", Timeouts.SHORT, walReceiver::detach);
   }
 
-  CompletionStage<Lsn> setSyncStandbys(InSyncSet list) {
+  @Override
+  public CompletionStage<FetchedWal> fetchWal(List<Upstream> members) {
+    BooleanSupplier isSameRun = process.runs().current();
+    BooleanSupplier isDetached = forgetUpstream();
+    return Calls.call(
+        "fetching WAL",
+        Timeouts.LONG,
+        () -> {
+          FetchedWal fetched =
+              fullReplay.run(
+                  walReceiver.detach(),
+                  members,
+                  () -> isSameRun.getAsBoolean() && isDetached.getAsBoolean());
+          query.reached(fetched.end());
+          return fetched;
+        });
+  }
+
+  @Override
+  public CompletionStage<Lsn> setSyncStandbys(InSyncSet list) {
     BooleanSupplier isCurrent = syncStandbysRequests.next();
     return Calls.call(
         "setting synchronous_standby_names for " + list,
         Timeouts.LONG,
-        () -> components.synchronousStandbys.setSyncStandbys(list, isCurrent));
+        () -> synchronousStandbys.setSyncStandbys(list, isCurrent));
   }
 
-  CompletionStage<Void> awaitCopiedSlots(
+  @Override
+  public CompletionStage<Void> awaitCopiedSlots(Upstream successor, Duration patience) {
+    return awaitSlots(successor, patience, false);
+  }
+
+  @Override
+  public CompletionStage<Void> handOverSlots(Upstream successor, Duration patience) {
+    return awaitSlots(successor, patience, true);
+  }
+
+  private CompletionStage<Void> awaitSlots(
       Upstream successor, Duration patience, boolean pausesCreation) {
     return Calls.run(
         "waiting for copies of replication slots on %s".formatted(successor.member()),
         patience.plus(Timeouts.SHORT),
         () -> {
-          components.slotCreationPause.end(); // An earlier handover may have been cancelled.
-          components.slotRecord.update();
-          if (pausesCreation && components.configuration.supportsFailoverSlots()) {
-            components.slotCopies.await(successor, patience, components.slotCreationPause);
+          slots.creationPause().end(); // An earlier handover may have been cancelled.
+          slots.record().update();
+          if (pausesCreation && files.configuration().supportsFailoverSlots()) {
+            slots.copies().await(successor, patience, slots.creationPause());
           } else {
-            components.slotCopies.await(successor, patience);
+            slots.copies().await(successor, patience);
           }
         });
   }
 
-  CompletionStage<Void> confirmFromMemory() {
+  @Override
+  public CompletionStage<Void> confirmFromMemory() {
     return Calls.run(
-        "preparing this standby for remote_write",
-        Timeouts.SHORT,
-        components.walReceiver::confirmFromMemory);
+        "preparing this standby for remote_write", Timeouts.SHORT, walReceiver::confirmFromMemory);
   }
 
-  Map<String, Duration> confirmationDelays() {
-    return components.replication.delays();
+  @Override
+  public String synchronousCommit() {
+    return replayWait.level();
   }
 
-  CompletionStage<ReplicationView> replication() {
+  @Override
+  public Map<String, Duration> confirmationDelays() {
+    return query.delays();
+  }
+
+  @Override
+  public CompletionStage<ReplicationView> poll() {
     return Calls.repeat(
         "reading the state of replication",
-        settings.probeDeadline().multipliedBy(2),
+        files.settings().probeDeadline().multipliedBy(2),
         () -> {
           Optional<Upstream> from = upstream;
-          boolean readsArchive = from.filter(components.walReceiver::readsArchive).isPresent();
+          boolean readsArchive = from.filter(walReceiver::readsArchive).isPresent();
           ReplicationView found = readReplication(readsArchive);
           ReplicationView seen = found.inRecovery() && readsArchive ? found.asReceiving() : found;
-          ReplicationView.Remote remote = components.walReceiver.state(seen, from);
-          components.streamCheck.seen(seen, from.filter(source -> !remote.backlog()));
-          components.failoverSlots.poll(seen, from, this::correctUpstream);
-          components.slotStatus.poll();
-          components.replayConflicts.seen(
-              seen, components.configuration.settings().remote().readsArchive());
+          ReplicationView.Remote remote = walReceiver.state(seen, from);
+          streamCheck.seen(seen, from.filter(source -> !remote.backlog()));
+          failoverSlots.poll(seen, from, this::correctUpstream);
+          slotStatus.poll();
+          replayConflicts.seen(seen, files.configuration().settings().remote().readsArchive());
           if (from.isPresent() && seen.inRecovery()) {
             holdBack(from.get());
           }
@@ -182,24 +318,26 @@ final class ReplicationOperations {
 
   private void holdBack(Upstream from) throws IOException {
     BooleanSupplier isCurrent = upstreamRequests.current();
-    if (components.walReceiver.isHoldBackDue(from)) {
+    if (walReceiver.isHoldBackDue(from)) {
       var unused =
           Calls.run(
               "delaying replay",
               Timeouts.SHORT,
               () ->
-                  components.walReceiver.holdBack(
+                  walReceiver.holdBack(
                       from, () -> isCurrent.getAsBoolean() && upstream.equals(Optional.of(from))));
     }
   }
 
-  void catchUp(boolean wanted) {
-    components.walReceiver.catchUp(wanted);
+  @Override
+  public void catchUp(boolean wanted) {
+    walReceiver.catchUp(wanted);
     correctUpstream();
   }
 
-  void locate(Function<String, Optional<Upstream>> others) {
-    components.walReceiver.locate(others);
+  @Override
+  public void locate(Function<String, Optional<Upstream>> others) {
+    walReceiver.locate(others);
   }
 
   /**
@@ -209,7 +347,7 @@ final class ReplicationOperations {
   void correctUpstream() {
     Optional<Upstream> from = upstream;
     BooleanSupplier isCurrent = upstreamRequests.current();
-    if (from.filter(components.walReceiver::hasWrongUpstream).isPresent()) {
+    if (from.filter(walReceiver::hasWrongUpstream).isPresent()) {
       var unused =
           Calls.run("changing the upstream", Timeouts.SHORT, () -> followAgain(from, isCurrent));
     }
@@ -219,14 +357,13 @@ final class ReplicationOperations {
   void useSlot() throws Exception {
     Optional<Upstream> from = upstream;
     BooleanSupplier isCurrent = upstreamRequests.current();
-    if (from.isPresent() && components.walReceiver.reserveMissingSlot()) {
+    if (from.isPresent() && walReceiver.reserveMissingSlot()) {
       followAgain(from, isCurrent);
     }
   }
 
   private void followAgain(Optional<Upstream> from, BooleanSupplier isCurrent) throws Exception {
-    components.walReceiver.follow(
-        from.orElseThrow(), () -> isCurrent.getAsBoolean() && upstream.equals(from));
+    walReceiver.follow(from.orElseThrow(), () -> isCurrent.getAsBoolean() && upstream.equals(from));
   }
 
   /**
@@ -235,18 +372,18 @@ final class ReplicationOperations {
    * publisher before a standby has those changes.
    */
   private ReplicationView readReplication(boolean readsArchive) throws Exception {
-    ReplicationView view = components.replication.poll(readsArchive);
-    if (components.replication.takeNewSubscriptions()) {
-      var unused =
-          Calls.run("checking subscriptions", Timeouts.SHORT, components.subscriptions::keep);
+    ReplicationView view = query.poll(readsArchive);
+    if (query.takeNewSubscriptions()) {
+      var unused = Calls.run("checking subscriptions", Timeouts.SHORT, subscriptions::keep);
     }
-    return components.replayWait.seen(view, components.replication.commits());
+    return replayWait.seen(view, query.commits());
   }
 
-  CompletionStage<Void> peers(List<Upstream> others) {
-    components.configuration.peers(others);
-    components.slots.peers(others.stream().map(Upstream::member).toList());
+  @Override
+  public CompletionStage<Void> peers(List<Upstream> others) {
+    files.configuration().peers(others);
+    slots.physical().peers(others.stream().map(Upstream::member).toList());
     return Calls.run(
-        "admitting the members in pg_hba.conf", Timeouts.SHORT, components.admission::rewrite);
+        "admitting the members in pg_hba.conf", Timeouts.SHORT, process.admission()::rewrite);
   }
 }

@@ -1,13 +1,23 @@
 package dev.regent.node.postgres;
 
-import dev.regent.core.values.FetchedWal;
 import dev.regent.core.values.ProcessFailure;
-import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Running;
+import dev.regent.node.postgres.api.Server;
 import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.postgres.directory.ConfirmedWal;
+import dev.regent.node.postgres.extension.ServerExtension;
 import dev.regent.node.postgres.process.Calls;
+import dev.regent.node.postgres.process.InternalWriters;
+import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.server.OwnSessions;
+import dev.regent.node.postgres.server.Promotion;
 import dev.regent.node.postgres.server.Shutdown;
+import dev.regent.node.postgres.server.Startup;
+import dev.regent.node.postgres.server.TriggerFile;
+import dev.regent.node.postgres.sql.Checkpoints;
+import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.WalBeginning;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Copy;
@@ -16,18 +26,14 @@ import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/**
- * Starts, promotes and stops the server, and admits or blocks its clients. {@code Postgres}
- * documents the methods.
- */
-final class ServerOperations {
+/** Implements {@link Server}. */
+final class ServerOperations implements Server {
   /**
    * The deadline for each stage of a fast shutdown. Clients are blocked during the shutdown, so
    * killing the server is better than waiting longer.
@@ -40,10 +46,19 @@ final class ServerOperations {
    */
   private static final Duration WORKER_SUSPENSION_DELAY = Duration.ofSeconds(1);
 
-  private final PostgresSettings settings;
-  private final PostgresComponents components;
+  private final Installation files;
+  private final Sessions sessions;
+  private final ServerProcess process;
+  private final ReplicationSlots slots;
   private final ReplicationOperations replication;
-  private final Generation runs;
+  private final DirectoryOperations directory;
+  private final OwnSessions ownSessions;
+  private final InternalWriters internalWriters;
+  private final Startup startup;
+  private final Promotion promotion;
+  private final Checkpoints checkpoints;
+  private final Shutdown shutdown;
+  private final ConfirmedWal confirmedWal;
 
   /** Whether the server was promoted, and has not been told to stop since. */
   private volatile BooleanSupplier promoted = () -> false;
@@ -52,84 +67,126 @@ final class ServerOperations {
   private volatile Position confirmed = Position.NONE;
 
   ServerOperations(
-      PostgresSettings settings,
-      PostgresComponents components,
+      Installation files,
+      Connections sql,
+      ServerProcess process,
+      ReplicationSlots slots,
       ReplicationOperations replication,
-      Generation runs) {
-    this.settings = settings;
-    this.components = components;
+      DirectoryOperations directory,
+      OwnSessions ownSessions) {
+    this.files = files;
+    this.process = process;
+    this.slots = slots;
     this.replication = replication;
-    this.runs = runs;
+    this.directory = directory;
+    this.ownSessions = ownSessions;
+    sessions = sql.sessions();
+    Postmaster postmaster = process.postmaster();
+    Configuration configuration = files.configuration();
+    internalWriters = new InternalWriters(postmaster::children, sessions::mayServe);
+    startup =
+        new Startup(
+            files.folder(),
+            configuration,
+            sql.sockets(),
+            postmaster,
+            sql.urgent(),
+            process.admission(),
+            process.watch(),
+            process.trial(),
+            process.lowerLimits());
+    TriggerFile trigger = new TriggerFile(files.settings().triggerFile());
+    promotion =
+        new Promotion(
+            files.me(), files.data(), trigger, postmaster, process.watch(), configuration);
+    checkpoints = new Checkpoints(sessions);
+    shutdown = new Shutdown(files.folder(), postmaster, sessions, replication.walsenders);
+    confirmedWal = new ConfirmedWal(files.me(), files.data());
   }
 
-  CompletionStage<Position> start() {
-    BooleanSupplier isCurrent = runs.next();
-    components.internalWriters.resume();
+  @Override
+  public CompletionStage<Position> start() {
+    BooleanSupplier isCurrent = process.runs().next();
+    internalWriters.resume();
     Optional<Upstream> lacked = replication.changeUpstream(Optional.empty());
-    components.admission.request(settings.startsOpen());
+    process.admission().request(files.settings().startsOpen());
     return Calls.call(
         "starting PostgreSQL",
         Timeouts.LONG,
-        () -> components.starts.run(isCurrent, () -> start(lacked, isCurrent)));
+        () -> process.starts().run(isCurrent, () -> start(lacked, isCurrent)));
   }
 
   private Position start(Optional<Upstream> lacked, BooleanSupplier isCurrent) throws Exception {
-    components.startupCleanup.run();
-    components.forgetServer();
-    if (!components.postmaster.runs()) {
-      components.archivedWal.fetch(lacked, isCurrent);
+    process.cleanup().run();
+    forgetServer();
+    if (!process.isRunning()) {
+      replication.archivedWal.fetch(lacked, isCurrent);
       requireWal();
     }
-    Position position = components.startup.run(isCurrent);
-    components.replication.reached(position);
-    confirmed = components.confirmedWal.read();
-    running = new Running(components.folder.binariesVersion(), running.starts() + 1);
+    Position position = startup.run(isCurrent);
+    replication.query.reached(position);
+    confirmed = confirmedWal.read();
+    running = new Running(files.folder().binariesVersion(), running.starts() + 1);
     return position;
+  }
+
+  /** Discards everything that was cached about the previous run of the server. */
+  private void forgetServer() {
+    sessions.serverStarts();
+    if (!process.isRunning()) {
+      process.watch().forget();
+      process.certificate().noteVersion();
+    }
+    replication.forgetServer();
   }
 
   /** Fails if the WAL that recovery needs is missing, in which case the member must be cloned. */
   private void requireWal() throws IOException, InterruptedException {
-    Optional<String> missing = WalBeginning.missing(components.folder.data);
+    Optional<String> missing = WalBeginning.missing(files.data());
     if (missing.isPresent()) {
       replication.reportFailure(ProcessFailure.of(missing.get()));
       throw new PostgresException(missing.get());
     }
   }
 
-  void onExit(Runnable listener) {
-    components.postmaster.onExit(listener);
+  @Override
+  public void onExit(Runnable listener) {
+    process.postmaster().onExit(listener);
   }
 
-  CompletionStage<PromotionRecord> promote(Epoch epoch, int timeline) {
-    BooleanSupplier isCurrent = runs.current();
+  @Override
+  public CompletionStage<PromotionRecord> promote(Epoch epoch, int timeline) {
+    BooleanSupplier isCurrent = process.runs().current();
     return Calls.call(
         "promoting PostgreSQL in epoch " + epoch,
         Timeouts.LONG,
         () -> {
-          components.slotRecord.promoting();
-          PromotionRecord promotion = components.promotion.under(epoch, timeline, isCurrent);
-          for (ServerExtension extension : components.extensions) {
+          slots.record().promoting();
+          PromotionRecord record = promotion.under(epoch, timeline, isCurrent);
+          for (ServerExtension extension : files.extensions()) {
             extension.afterPromotion();
           }
-          components.slotRecord.promoted(epoch);
+          slots.record().promoted(epoch);
           // The delay must apply again if this server soon becomes a standby again.
-          components.walReceiver.catchUp(false);
+          replication.walReceiver.catchUp(false);
           promoted = isCurrent;
           suspendInside(WORKER_SUSPENSION_DELAY);
-          return promotion;
+          return record;
         });
   }
 
-  void admitInside(boolean clients) {
+  @Override
+  public void admitInside(boolean clients) {
     if (clients) {
-      components.internalWriters.resume();
+      internalWriters.resume();
     } else {
       suspendInside(Duration.ZERO);
     }
   }
 
-  void discardHeldRequests() {
-    components.internalWriters.discardHeldRequests();
+  @Override
+  public void discardHeldRequests() {
+    internalWriters.discardHeldRequests();
   }
 
   /**
@@ -138,29 +195,31 @@ final class ServerOperations {
    */
   private void suspendInside(Duration delay) {
     if (promoted.getAsBoolean()) {
-      components.internalWriters.suspend(delay);
+      internalWriters.suspend(delay);
     }
     if (!promoted.getAsBoolean()) {
-      components.internalWriters.resume();
+      internalWriters.resume();
     }
   }
 
-  CompletionStage<Void> checkpoint() {
+  @Override
+  public CompletionStage<Void> checkpoint() {
     return Calls.run(
         "checkpoint",
         Timeouts.LONG,
         () -> {
           try {
-            components.checkpoints.run();
+            checkpoints.run();
           } finally {
-            components.slotCreationPause.endLater();
+            slots.creationPause().endLater();
           }
-          components.ownSessions.end();
+          ownSessions.end();
         });
   }
 
-  CompletionStage<Optional<Position>> stop() {
-    return stop(() -> components.shutdown.stop(settings.stopDeadline()));
+  @Override
+  public CompletionStage<Optional<Position>> stop() {
+    return stop(() -> shutdown.stop(files.settings().stopDeadline()));
   }
 
   /**
@@ -168,75 +227,68 @@ final class ServerOperations {
    * gets only a short deadline, because killing the server loses no acknowledged commit. If commits
    * are asynchronous, each stage may take as long as the whole stop deadline.
    */
-  CompletionStage<Optional<Position>> demote(Copy successor, Consumer<Position> shutDown) {
-    Duration whole = settings.stopDeadline();
-    boolean mayLose = PostgresSettings.isAsynchronous(components.synchronousCommit());
-    Duration usual = DEMOTE_STAGE_DEADLINE.plus(components.folder.segmentPaddingTime());
+  @Override
+  public CompletionStage<Optional<Position>> demote(Copy successor, Consumer<Position> shutDown) {
+    Duration whole = files.settings().stopDeadline();
+    boolean mayLose = PostgresSettings.isAsynchronous(files.configuration().synchronousCommit());
+    Duration usual = DEMOTE_STAGE_DEADLINE.plus(files.folder().segmentPaddingTime());
     Duration timeout = mayLose || whole.compareTo(usual) < 0 ? whole : usual;
-    return stop(
-        () -> components.shutdown.demote(successor, new Shutdown.Limits(timeout, whole), shutDown));
+    return stop(() -> shutdown.demote(successor, new Shutdown.Limits(timeout, whole), shutDown));
   }
 
   private CompletionStage<Optional<Position>> stop(Callable<Optional<Position>> way) {
-    components.internalWriters.discardHeldRequests();
-    runs.next();
-    components.internalWriters.resume();
+    internalWriters.discardHeldRequests();
+    process.runs().next();
+    internalWriters.resume();
     return Calls.call(
         "stopping PostgreSQL",
-        settings.stopDeadline().plusSeconds(30),
+        files.settings().stopDeadline().plusSeconds(30),
         () -> {
-          components.cancel();
-          components.admission.blockBeforeStop();
+          directory.cancel();
+          process.admission().blockBeforeStop();
           return way.call();
         });
   }
 
-  CompletionStage<Void> kill() {
-    runs.next();
+  @Override
+  public CompletionStage<Void> kill() {
+    process.runs().next();
     replication.killed();
     return Calls.run(
         "killing PostgreSQL",
         Duration.ofSeconds(30),
         () -> {
-          components.cancel();
-          components.postmaster.kill();
+          directory.cancel();
+          process.postmaster().kill();
         });
   }
 
-  CompletionStage<Boolean> admit(boolean clients) {
-    components.admission.request(clients);
+  @Override
+  public CompletionStage<Boolean> admit(boolean clients) {
+    process.admission().request(clients);
     return Calls.call(
         clients ? "opening client access" : "blocking clients",
         Timeouts.SHORT,
-        () -> components.admission.applyAccess(clients));
+        () -> process.admission().applyAccess(clients));
   }
 
-  Running running() {
+  @Override
+  public void lowerLimitsAtNextStart(boolean lower) {
+    process.lowerLimits().request(lower);
+  }
+
+  @Override
+  public Running running() {
     return running;
   }
 
-  CompletionStage<FetchedWal> fetchWal(List<Upstream> members) {
-    BooleanSupplier isSameRun = runs.current();
-    BooleanSupplier isDetached = replication.forgetUpstream();
-    return Calls.call(
-        "fetching WAL",
-        Timeouts.LONG,
-        () -> {
-          FetchedWal fetched =
-              components.fullReplay.run(
-                  components.walReceiver.detach(),
-                  members,
-                  () -> isSameRun.getAsBoolean() && isDetached.getAsBoolean());
-          components.replication.reached(fetched.end());
-          return fetched;
-        });
+  @Override
+  public void recordConfirmed(Position position) {
+    Thread.ofVirtual().name("confirmed-wal").start(() -> confirmedWal.write(position));
   }
 
-  void recordConfirmed(Position position) {
-    Thread.ofVirtual().name("confirmed-wal").start(() -> components.confirmedWal.write(position));
-  }
-
-  Position confirmed() {
+  @Override
+  public Position confirmed() {
     return confirmed;
   }
 }

@@ -50,26 +50,6 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
           "management.reading",
           "tls.enabled");
 
-  private static final List<String> SAME_ON_ALL =
-      List.of("timing.", "management.reading", "management.former-operators");
-
-  /** Settings that must be the same on all data members, because each may become the primary. */
-  private static final List<String> SAME_ON_DATA =
-      List.of(
-          "replication.",
-          "fence.kind",
-          "fence.primary-port",
-          "fence.virtual-address",
-          SERVER,
-          "postgres.clients",
-          "postgres.hba",
-          "postgres.ident",
-          "postgres.ssl-cert-file",
-          "postgres.ssl-key-file",
-          "postgres.probe-deadline",
-          "postgres.stop-deadline",
-          "postgres.backup-overdue-after");
-
   public WrittenSettings {
     values = Map.copyOf(values);
     environment = Map.copyOf(environment);
@@ -116,12 +96,7 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
    */
   public SortedMap<String, String> shared(boolean data) {
     SortedMap<String, String> shared = new TreeMap<>(values);
-    shared
-        .keySet()
-        .removeIf(
-            key ->
-                SAME_ON_ALL.stream().noneMatch(key::startsWith)
-                    && !(data && SAME_ON_DATA.stream().anyMatch(key::startsWith)));
+    shared.keySet().removeIf(key -> !Setting.of(key).isCompared(data));
     // The commands that Regent generates, such as restore_command, contain the path of a directory
     // next to the data directory. That path may differ between members, so replace it with a
     // placeholder before the members' settings are compared.

@@ -6,6 +6,7 @@ import dev.regent.node.network.settings.Members;
 import dev.regent.node.network.settings.SettingsCommand;
 import dev.regent.node.network.settings.SettingsReplica;
 import dev.regent.node.network.settings.SettingsSpread;
+import dev.regent.node.reload.SettingsReload;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;

@@ -1,7 +1,7 @@
 package dev.regent.node.wiring;
 
 import dev.regent.core.report.Observation;
-import dev.regent.node.addon.api.MemberExtension;
+import dev.regent.node.api.MemberExtension;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.fencing.ProcessFence;
@@ -47,7 +47,7 @@ import dev.regent.node.observation.doctor.slots.MissingSlots;
 import dev.regent.node.observation.doctor.slots.SlotConsumers;
 import dev.regent.node.observation.doctor.slots.UnreadSlots;
 import dev.regent.node.observation.environment.Environment;
-import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.postgres.api.Diagnostics;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.catalog.Extensions;
 import dev.regent.node.postgres.directory.Placement;
@@ -79,7 +79,8 @@ record DoctorWiring(
 
   Route routes() {
     Optional<InstalledSoftware> installed =
-        data.map(side -> new InstalledSoftware(side.postgres()::ask, this::extensions));
+        data.map(
+            side -> new InstalledSoftware(side.postgres().diagnostics()::ask, this::extensions));
     return new DoctorRoutes(() -> blank(installed), new Examination(checks(installed))).routes();
   }
 
@@ -93,7 +94,7 @@ record DoctorWiring(
         node.settings().me().name().name(),
         0,
         // Until its first start, a member cannot know which installed version its clone will need.
-        data.map(side -> side.postgres().running().version()).orElse(""),
+        data.map(side -> side.postgres().server().running().version()).orElse(""),
         SharedSettings.of(node.inForce().now(), data.isPresent()),
         installed.map(InstalledSoftware::versions).orElse(Map.of()),
         List.of());
@@ -141,7 +142,7 @@ record DoctorWiring(
     checks.add(
         new ConfigurationFile(
             node.services().configuration(),
-            () -> data.flatMap(it -> it.postgres().settingsProblem())));
+            () -> data.flatMap(it -> it.postgres().diagnostics().settingsProblem())));
     checks.add(appliedSettings);
     checks.add(new HostNames(members, settings.hooks()));
     checks.add(
@@ -160,7 +161,7 @@ record DoctorWiring(
     }
     data.ifPresent(
         side -> {
-          Postgres postgres = side.postgres();
+          Diagnostics postgres = side.postgres().diagnostics();
           checks.add(new DataDirectoryPlacement(new Placement(directory())));
           checks.add(
               new DebianClusters(Path.of("/etc/postgresql"), settings.postgres().dataDirectory()));
@@ -190,7 +191,7 @@ record DoctorWiring(
                   new MissingSlots(postgres::ask),
                   new VacuumHorizon(postgres::ask),
                   new DefaultMemory(postgres::ask, DefaultMemory::ofThisMachine),
-                  new StandbyDelay(postgres::ask, postgres::synchronousCommit),
+                  new StandbyDelay(postgres::ask, side.postgres().replication()::synchronousCommit),
                   new PreloadedLibraries(postgres::ask),
                   new ExtensionFiles(postgres::ask, this::extensions),
                   installed.orElseThrow())

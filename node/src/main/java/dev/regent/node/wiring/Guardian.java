@@ -5,18 +5,24 @@ import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.TimingBuilder;
 import dev.regent.core.report.MemberFindings;
+import dev.regent.node.api.MemberExtension;
 import dev.regent.node.core.coordinator.Coordinator;
 import dev.regent.node.core.heartbeat.Heartbeat;
 import dev.regent.node.core.witness.DurableRecord;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.core.witness.WitnessIdentity;
+import dev.regent.node.http.CommandDispatcher;
+import dev.regent.node.http.CommandRouter;
 import dev.regent.node.http.RingRoutes;
+import dev.regent.node.http.StatusCollector;
 import dev.regent.node.http.StatusRoutes;
+import dev.regent.node.jobs.PeriodicJob;
 import dev.regent.node.network.addresses.AddressFile;
 import dev.regent.node.network.addresses.AddressWatch;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.gossip.Liveness;
 import dev.regent.node.network.gossip.Membership;
+import dev.regent.node.network.messaging.AllMembers;
 import dev.regent.node.network.messaging.NodeProbe;
 import dev.regent.node.network.messaging.Peers;
 import dev.regent.node.network.messaging.PendingReplies;
@@ -26,7 +32,12 @@ import dev.regent.node.network.messaging.ScatterGather;
 import dev.regent.node.network.settings.SettingsReplica;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.observation.environment.Environment;
+import dev.regent.node.observation.status.LastAnswers;
 import dev.regent.node.postgres.actors.CaveatProbe;
+import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.reload.ConfigurationSources;
+import dev.regent.node.reload.RemoteWriteSwitch;
+import dev.regent.node.reload.SettingsReload;
 import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.NodeSettings.Timing;
@@ -48,6 +59,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.MailboxSelector;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -56,8 +68,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the actors and connects them. If any of them stops, the node exits: the lease expires,
- * which blocks clients, and the service manager restarts the node.
+ * Starts the actors and connects them. An actor that no failover needs is restarted if it fails. If
+ * any other stops, the node exits: the lease expires, which blocks clients, and the service manager
+ * restarts the node.
  */
 final class Guardian {
 
@@ -189,23 +202,27 @@ final class Guardian {
     ActorRef<ScatterGather.Command> scatterGather =
         context.spawn(ScatterGather.create(peers), "scatter-gather");
     Optional<LocalDatabase.Actuators> database =
-        data.map(side -> side.spawn(context, currentMembers, events));
+        data.map(side -> side.spawn(context, currentMembers, events, Guardian::restarting));
     Runnable peersChanged = () -> database.ifPresent(LocalDatabase.Actuators::membersChanged);
     currentMembers.onMarking(peersChanged);
     context.spawn(addressWatch(peersChanged), "addresses");
-    ConfigurationSources sources = new ConfigurationSources(node.services(), replica);
+    ProcessServices services = node.services();
+    ConfigurationSources sources =
+        new ConfigurationSources(
+            services::files, services::withDerived, !services.isShared(), replica);
+    Optional<Postgres> postgres = data.map(LocalDatabase::postgres);
+    SettingsReload.Target target =
+        new SettingsReload.Target(
+            settings,
+            node.inForce(),
+            postgres,
+            postgres.map(it -> new RemoteWriteSwitch(it, currentMembers, scatterGather, status)),
+            addOns::checkReload,
+            next -> setTiming(next, coordinator, heartbeat),
+            events);
     ActorRef<SettingsReload.Command> settingsReload =
         context.spawn(
-            SettingsReload.create(
-                node,
-                sources,
-                data.map(LocalDatabase::postgres),
-                addOns,
-                next -> setTiming(next, coordinator, heartbeat),
-                events,
-                scatterGather,
-                status,
-                pendingReplies),
+            SettingsReload.create(target, sources, pendingReplies),
             "settings-reload",
             DispatcherSelector.blocking());
     ClusterSettingsWiring clusterSettings =
@@ -214,16 +231,21 @@ final class Guardian {
     clusterSettings.start();
     RingRoutes pages = new RingRoutes();
     Liveness liveness = new Liveness(currentMembers, context.getSystem(), data.isPresent());
-    RingWiring ring =
-        new RingWiring(currentMembers, scatterGather, witness, events, status, pages, liveness);
-    HttpWiring http =
-        new HttpWiring(
-            node,
-            data,
-            observers,
-            new StatusRoutes(node::settingsWithCurrentTiming, currentMembers, ring),
-            addOns);
-    http.open(context.getSystem(), ring, pages, clusterSettings, sources::findings);
+    AllMembers members = new AllMembers(currentMembers, scatterGather);
+    LastAnswers answers = new LastAnswers(System::nanoTime);
+    RingWiring ring = new RingWiring(members, witness, events, answers, pages, liveness);
+    StatusRoutes statusRoutes =
+        new StatusRoutes(
+            node::settingsWithCurrentTiming, currentMembers, new StatusCollector(members, answers));
+    HttpWiring http = new HttpWiring(node, data, observers, statusRoutes, addOns);
+    CommandRouter commands = new CommandDispatcher(members, answers, status);
+    http.open(context.getSystem(), commands, pages, clusterSettings, sources::findings);
+    if (services.pollsStatus()) {
+      context.spawn(restarting(http.findingsWatch()), "findings");
+    }
+    for (PeriodicJob.Plan plan : addOns.collect(MemberExtension::backgroundJobs)) {
+      context.spawn(restarting(PeriodicJob.create(plan, node.jobs())), plan.actor());
+    }
     context.spawn(
         RequestRouter.create(
             peers,
@@ -236,7 +258,9 @@ final class Guardian {
                             answer -> reply.accept(observers.state().complete(answer)))),
                 events,
                 pendingReplies,
-                noted -> data.ifPresent(it -> it.postgres().confirmFromMemory().thenRun(noted)),
+                noted ->
+                    data.ifPresent(
+                        it -> it.postgres().replication().confirmFromMemory().thenRun(noted)),
                 status,
                 clusterSettings::answer,
                 (from, request) -> {
@@ -282,7 +306,7 @@ final class Guardian {
         case Effect.ReadSettings(long replyId) ->
             settingsReload.tell(new SettingsReload.Read(replyId));
         case Effect.CatchUp(boolean wanted) ->
-            data.ifPresent(side -> side.postgres().catchUp(wanted));
+            data.ifPresent(side -> side.postgres().replication().catchUp(wanted));
         case Effect.ToAddOn request ->
             pendingReplies.answer(request.replyId(), addOns.answer(request));
         case Effect.SetMembers(MemberList memberList) -> {
@@ -297,6 +321,12 @@ final class Guardian {
                 .execute(instruction);
       }
     };
+  }
+
+  private static <T> Behavior<T> restarting(Behavior<T> behavior) {
+    return Behaviors.supervise(behavior)
+        .onFailure(
+            SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofMinutes(1), 0));
   }
 
   private Behavior<AddressWatch.Command> addressWatch(Runnable onMove) {
@@ -355,8 +385,9 @@ final class Guardian {
             .nearMisses(Optional.of(Environment.ofProcess().nearMisses()))
             .build()
             .withFindings(witnessFindings)
-            .withFindings(certificate);
-    return addOns.describe(data.map(side -> side.describe(known)).orElse(known));
+            .withFindings(certificate)
+            .withFindings(node.jobs().findings());
+    return addOns.describe(data.map(side -> side.status().describe(known)).orElse(known));
   }
 
   static Rules rules(NodeSettings settings) {

@@ -2,13 +2,14 @@ package dev.regent.node.wiring;
 
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
 
-import dev.regent.node.addon.api.MemberExtension;
+import dev.regent.node.api.MemberExtension;
 import dev.regent.node.cli.ShortCommands;
 import dev.regent.node.cli.view.HistoryClient;
 import dev.regent.node.core.coordinator.CurrentState;
 import dev.regent.node.http.ApiRoutes;
 import dev.regent.node.http.Authorization;
 import dev.regent.node.http.CommandAudit;
+import dev.regent.node.http.CommandRouter;
 import dev.regent.node.http.CommandRoutes;
 import dev.regent.node.http.ConfigRoutes;
 import dev.regent.node.http.CrossSiteProtection;
@@ -26,6 +27,7 @@ import dev.regent.node.http.WebUiRoutes;
 import dev.regent.node.http.health.HealthRoutes;
 import dev.regent.node.http.health.PatroniRoutes;
 import dev.regent.node.http.port.HttpPort;
+import dev.regent.node.jobs.Poller;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.tls.CertificateName;
 import dev.regent.node.network.tls.HttpTls;
@@ -49,6 +51,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.Directives;
@@ -99,12 +102,12 @@ final class HttpWiring {
   /** Opens the port after a short delay, and keeps it open until the actor system stops. */
   void open(
       ActorSystem<?> system,
-      RingWiring ring,
+      CommandRouter commands,
       RingRoutes pages,
       ClusterSettingsWiring clusterSettings,
       Check appliedSettings) {
     Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> answers =
-        () -> routes(ring, pages, clusterSettings, appliedSettings).handler(system);
+        () -> routes(commands, pages, clusterSettings, appliedSettings).handler(system);
     ProcessServices services = node.services();
     NodeSettings.Management at = settings.management();
     var unused =
@@ -115,19 +118,12 @@ final class HttpWiring {
                 new HttpPort(system, services.httpHandler(answers), encryption(), DEADLINE)
                     .bind(services.sockets(system), at.host(), at.port()),
             OPENING_DELAY);
-    if (services.pollsStatus()) {
-      system
-          .scheduler()
-          .scheduleWithFixedDelay(
-              FIRST_FINDINGS_DELAY,
-              FindingsWatch.PERIOD,
-              this::refreshInBackground,
-              system.executionContext());
-    }
   }
 
-  private void refreshInBackground() {
-    var unused = refreshStatus();
+  /** Returns the actor that checks the cluster for problems periodically. */
+  Behavior<Poller.Command> findingsWatch() {
+    return Poller.create(
+        FIRST_FINDINGS_DELAY, FindingsWatch.PERIOD, this::refreshStatus, (status, failure) -> {});
   }
 
   /**
@@ -149,12 +145,12 @@ final class HttpWiring {
   }
 
   private CompletionStage<List<List<String>>> query(String sql) {
-    return data.map(side -> side.postgres().ask(sql))
+    return data.map(side -> side.postgres().diagnostics().ask(sql))
         .orElseGet(() -> CompletableFuture.completedStage(List.of()));
   }
 
   private Route routes(
-      RingWiring ring,
+      CommandRouter commands,
       RingRoutes pages,
       ClusterSettingsWiring clusterSettings,
       Check appliedSettings) {
@@ -190,7 +186,7 @@ final class HttpWiring {
                             new DoctorWiring(node, data, member::observe, addOns, appliedSettings)
                                 .routes(),
                             anyOf(addOns.collect(MemberExtension::routes)),
-                            new OperatorRoutes(addOns.guarding(ring), audit).routes(),
+                            new OperatorRoutes(addOns.guarding(commands), audit).routes(),
                             new ConfigRoutes(clusterSettings::command, audit).routes(),
                             pages.routes())))));
   }
@@ -213,7 +209,7 @@ final class HttpWiring {
   }
 
   private CompletionStage<WalUsage> walUsage() {
-    return data.map(side -> side.postgres().walUsage())
+    return data.map(side -> side.postgres().diagnostics().walUsage())
         .orElseGet(() -> CompletableFuture.completedStage(WalUsage.NONE));
   }
 

@@ -3,7 +3,6 @@ package dev.regent.node.wiring;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Pace;
-import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.values.Marking;
 import dev.regent.node.core.coordinator.Coordinator;
 import dev.regent.node.fencing.Fence;
@@ -13,57 +12,46 @@ import dev.regent.node.fencing.GuardProcess;
 import dev.regent.node.fencing.NftablesFence;
 import dev.regent.node.fencing.ProcessFence;
 import dev.regent.node.fencing.VirtualAddress;
+import dev.regent.node.jobs.JobHealth;
+import dev.regent.node.jobs.Poller;
 import dev.regent.node.network.gossip.CurrentMembers;
-import dev.regent.node.observation.doctor.check.Archiving;
+import dev.regent.node.observation.status.DatabaseStatus;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.actors.CaveatProbe;
 import dev.regent.node.postgres.actors.DatabaseProbe;
 import dev.regent.node.postgres.actors.DiskSpaceProbe;
 import dev.regent.node.postgres.actors.FoundDirectory;
 import dev.regent.node.postgres.actors.PeriodicMaintenance;
-import dev.regent.node.postgres.actors.Poller;
 import dev.regent.node.postgres.actors.PromotionRequests;
 import dev.regent.node.postgres.actors.ServerActuator;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.Postgres;
-import dev.regent.node.postgres.api.Running;
 import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.runtime.OwnAddress;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
-import dev.regent.protocol.messages.MemberStatus;
-import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
-import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.status.FindingBuilder;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import dev.regent.protocol.values.MemberId;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * The PostgreSQL server and the fence of a data member. Arbiters have neither.
  *
- * @param version the version of PostgreSQL's binaries when the node started
- * @param caveats known problems that weaken Regent's guarantees or would make a restore incomplete
- * @param wal the last known state of the WAL archive
  * @param found the contents of the data directory when the node started
  */
 record LocalDatabase(
@@ -71,10 +59,7 @@ record LocalDatabase(
     JdbcPostgres postgres,
     Fence fence,
     Event.Directory found,
-    String version,
-    AtomicReference<List<Finding>> caveats,
-    AtomicReference<WalUsage> wal) {
-
+    DatabaseStatus status) {
   private static final Duration DISK_SPACE_PERIOD = Duration.ofSeconds(2);
 
   private static final Duration CAVEATS_PERIOD = Duration.ofMinutes(1);
@@ -106,7 +91,7 @@ record LocalDatabase(
    * Blocks clients, then inspects the data directory. This does not start PostgreSQL; the failover
    * policy decides when to do that.
    */
-  static LocalDatabase prepare(NodeSettings settings) {
+  static LocalDatabase prepare(NodeSettings settings, JobHealth jobs) {
     List<Upstream> dataPeers =
         settings.others().stream()
             .filter(member -> member.role() == Role.DATA)
@@ -114,11 +99,11 @@ record LocalDatabase(
             .toList();
     JdbcPostgres postgres;
     try {
-      postgres = new JdbcPostgres(settings.me().name(), settings.postgres(), dataPeers);
+      postgres = new JdbcPostgres(settings.me().name(), settings.postgres(), dataPeers, jobs);
     } catch (IllegalArgumentException e) {
       throw new SettingsException(String.valueOf(e.getMessage()));
     }
-    postgres.refuseForeignServer().toCompletableFuture().join();
+    postgres.directory().refuseForeignServer().toCompletableFuture().join();
     Fence fence = fence(settings, postgres);
     fence.setTiming(settings.timing().lease(), settings.timing().hold());
     if (fence instanceof NftablesFence nftables) {
@@ -126,35 +111,13 @@ record LocalDatabase(
           .ifPresent(it -> nftables.connectFrom(it.getHostAddress()));
     }
     fence.install().toCompletableFuture().join();
+    DataDirectory directory = postgres.directory().inspect().toCompletableFuture().join();
+    boolean isFounder = settings.founder().equals(settings.me());
     Event.Directory found =
-        FoundDirectory.of(
-            checkAdoptionRole(postgres.inspect().toCompletableFuture().join(), settings));
-    String version = postgres.version().toCompletableFuture().join();
+        FoundDirectory.of(FoundDirectory.checkAdoptionRole(directory, isFounder));
+    String version = postgres.directory().version().toCompletableFuture().join();
     return new LocalDatabase(
-        settings,
-        postgres,
-        fence,
-        found,
-        version,
-        new AtomicReference<>(List.of()),
-        new AtomicReference<>(WalUsage.NONE));
-  }
-
-  /**
-   * Checks a data directory that {@code regent adopt} has marked. The first data member must have
-   * the primary's directory, and every other member a standby's. That may no longer be true if the
-   * member list was reordered after the directory was marked.
-   */
-  private static DataDirectory checkAdoptionRole(DataDirectory found, NodeSettings settings) {
-    boolean misplaced =
-        found instanceof DataDirectory.Adoptable adoptable
-            && adoptable.standbys() == settings.founder().equals(settings.me());
-    return misplaced
-        ? new DataDirectory.Alien(
-            "the data directory is marked for adoption in the wrong role: the first"
-                + " data member must adopt the primary's directory, and the others a"
-                + " standby's. Nothing was changed; see regent adopt --help")
-        : found;
+        settings, postgres, fence, found, new DatabaseStatus(settings, postgres, fence, version));
   }
 
   private static Fence fence(NodeSettings settings, Postgres postgres) {
@@ -190,22 +153,13 @@ record LocalDatabase(
   private record FencedPostgres(Postgres postgres) implements FencedServer {
     @Override
     public CompletionStage<Boolean> admit(boolean clients) {
-      return postgres.admit(clients);
+      return postgres.server().admit(clients);
     }
 
     @Override
     public CompletionStage<Void> kill() {
-      return postgres.kill();
+      return postgres.server().kill();
     }
-  }
-
-  /**
-   * Returns the version with which PostgreSQL was last started. An upgrade changes that version
-   * while the node runs.
-   */
-  String runningVersion() {
-    String running = postgres.running().version();
-    return running.isEmpty() ? version : running;
   }
 
   /**
@@ -214,86 +168,12 @@ record LocalDatabase(
    */
   void prepareFor(Request request) {
     if (request instanceof Request.ExecuteCommand(OperatorCommand.Restart restart)) {
-      postgres.lowerLimitsAtNextStart(restart.lowerLimits());
+      postgres.server().lowerLimitsAtNextStart(restart.lowerLimits());
     }
   }
 
   boolean holdsData() {
     return found.isPresent() || found.foreignReason().isPresent();
-  }
-
-  /** Adds the state of the fence and of PostgreSQL to the status. */
-  MemberStatus describe(MemberStatus decided) {
-    MemberStatus status = postgres.refusesLogins() ? StatusBuilder.withoutLogins(decided) : decided;
-    Fence.Description kind = fence.describe();
-    Running running = postgres.running();
-    String progress = postgres.cloneProgress();
-    return MemberStatusBuilder.from(status)
-        .phase(progress.isEmpty() ? status.phase() : status.phase() + ": " + progress)
-        .fence(
-            new MemberStatus.Fence(
-                kind.kind(),
-                status.fence().open(),
-                status.fence().movedMillisAgo(),
-                kind.note(),
-                status.fence().holdsSessions()))
-        .standbys(timed(status.standbys()))
-        .postgres(runningVersion())
-        .starts(running.starts())
-        .synchronousCommit(postgres.synchronousCommit())
-        .lastBackup(lastBackup().map(Instant::toString).orElse(""))
-        .slots(postgres.logicalSlots())
-        .findings(status.findings().stream().map(this::withRealPort).toList())
-        .build()
-        .withFindings(loginProblem(status).stream().toList())
-        .withFindings(postgres.settingsProblem().stream().toList())
-        .withFindings(postgres.standbyProblems())
-        .withFindings(postgres.cloneProblem().stream().toList())
-        .withFindings(Objects.requireNonNull(caveats.get()));
-  }
-
-  /** A connection error names the port of {@link Fence#portTo}, which no firewall needs to open. */
-  private Finding withRealPort(Finding finding) {
-    int port = settings.me().postgresPort();
-    String dialed = "(?<=port |:)%d\\b".formatted(fence.portTo(port));
-    return FindingBuilder.from(finding)
-        .problem(finding.problem().replaceAll(dialed, Integer.toString(port)))
-        .build();
-  }
-
-  /**
-   * Returns the reason why Regent cannot log in to PostgreSQL. Returns empty while PostgreSQL is
-   * starting, because the status already reports the startup as the member's phase.
-   */
-  private Optional<Finding> loginProblem(MemberStatus status) {
-    return postgres.loginProblem().filter(trouble -> !status.role().equals("none"));
-  }
-
-  private Optional<Instant> lastBackup() {
-    return Optional.ofNullable(wal.get())
-        .flatMap(WalUsage::archive)
-        .flatMap(WalUsage.Archive::backup);
-  }
-
-  private CompletionStage<List<Finding>> findCaveats() {
-    return postgres
-        .caveats()
-        .thenCombine(
-            postgres.walUsage(),
-            (found, usage) -> {
-              wal.set(usage);
-              return Stream.concat(
-                      found.stream(),
-                      Archiving.of(usage, settings.postgres().backupOverdue()).stream())
-                  .toList();
-            });
-  }
-
-  private List<MemberStatus.Standby> timed(List<MemberStatus.Standby> standbys) {
-    Map<String, Duration> delays = postgres.confirmationDelays();
-    return standbys.stream()
-        .map(it -> it.delayed(delays.getOrDefault(it.applicationName(), Duration.ZERO)))
-        .toList();
   }
 
   /**
@@ -302,7 +182,7 @@ record LocalDatabase(
    */
   private Consumer<Boolean> accessListener(Optional<VirtualAddress> address) {
     return open -> {
-      postgres.admitInside(open);
+      postgres.server().admitInside(open);
       address.ifPresent(it -> it.follow(open));
     };
   }
@@ -344,21 +224,28 @@ record LocalDatabase(
     void membersChanged();
   }
 
-  /** Spawns the actors that monitor and control PostgreSQL and the fence. */
+  /**
+   * Spawns the actors that monitor and control PostgreSQL and the fence.
+   *
+   * @param restarting supervises an actor that no failover needs
+   */
   Actuators spawn(
       ActorContext<Coordinator.Command> context,
       CurrentMembers currentMembers,
-      ActorRef<Event> events) {
+      ActorRef<Event> events,
+      UnaryOperator<Behavior<Poller.Command>> restarting) {
     Function<MemberId, Upstream> upstreams =
         member -> upstream(currentMembers.member(member).orElseThrow(), currentMembers);
-    postgres.locate(
-        name ->
-            currentMembers.otherData().stream()
-                .filter(member -> member.name().name().equals(name))
-                .map(member -> upstream(member, currentMembers))
-                .findFirst());
+    postgres
+        .replication()
+        .locate(
+            name ->
+                currentMembers.otherData().stream()
+                    .filter(member -> member.name().name().equals(name))
+                    .map(member -> upstream(member, currentMembers))
+                    .findFirst());
     ActorRef<ServerActuator.Command> server =
-        context.spawn(ServerActuator.create(postgres, upstreams, events), "server-orders");
+        context.spawn(ServerActuator.create(postgres, upstreams, events), "server");
     Optional<VirtualAddress> address =
         settings.fence().virtualAddress().map(it -> new VirtualAddress(it, settings.me().host()));
     address.ifPresent(VirtualAddress::removeLeftover);
@@ -368,33 +255,38 @@ record LocalDatabase(
                 fence,
                 member -> addresses(currentMembers.member(member).orElseThrow()),
                 accessListener(address),
-                () -> postgres.admitInside(false),
-                postgres::discardHeldRequests,
+                () -> postgres.server().admitInside(false),
+                postgres.server()::discardHeldRequests,
                 events),
             "fencing");
     context.spawn(
-        DatabaseProbe.ofHealth(postgres, settings.timing().probeInterval(), events), "probe");
+        DatabaseProbe.ofHealth(postgres.diagnostics(), settings.timing().probeInterval(), events),
+        "probe");
     ActorRef<Poller.Command> replicationProbe =
         context.spawn(
-            DatabaseProbe.ofReplication(postgres, Pace.BRISK.replication(), events),
+            DatabaseProbe.ofReplication(postgres.replication(), Pace.BRISK.replication(), events),
             "replication-probe");
-    context.spawn(DiskSpaceProbe.create(postgres::shortage, DISK_SPACE_PERIOD, events), "room");
+    context.spawn(
+        DiskSpaceProbe.create(postgres.directory()::shortage, DISK_SPACE_PERIOD, events),
+        "disk-space");
     PeriodicMaintenance periodicMaintenance =
-        new PeriodicMaintenance(postgres::peers, postgres::runMaintenance);
-    ActorRef<Poller.Command> slots =
-        context.spawn(periodicMaintenance.every(SLOTS_PERIOD), "slots");
-    postgres.onReplicationLogLine(
-        () -> {
-          replicationProbe.tell(new Poller.Within(SESSION_END_DELAY));
-          slots.tell(new Poller.Within(FAILOVER_DELAY));
-        });
+        new PeriodicMaintenance(postgres.replication()::peers, postgres::runMaintenance);
+    ActorRef<Poller.Command> maintenance =
+        context.spawn(restarting.apply(periodicMaintenance.every(SLOTS_PERIOD)), "maintenance");
+    postgres
+        .replication()
+        .onReplicationLogLine(
+            () -> {
+              replicationProbe.tell(new Poller.Within(SESSION_END_DELAY));
+              maintenance.tell(new Poller.Within(FAILOVER_DELAY));
+            });
     context.spawn(
         PromotionRequests.create(settings.postgres().triggerFile(), events),
         "requests",
         DispatcherSelector.blocking()); // Checking the trigger file blocks if the disk hangs.
     ActorRef<Poller.Command> caveatProbe =
         context.spawn(
-            CaveatProbe.create(this::findCaveats, CAVEATS_PERIOD, caveats::set), "caveats");
+            CaveatProbe.create(status::findCaveats, CAVEATS_PERIOD, status::setCaveats), "caveats");
     events.tell(new Event.DirectoryFound(found));
     return new Actuators() {
       @Override
@@ -428,7 +320,7 @@ record LocalDatabase(
                     .map(other -> peer(other, currentMembers.marking(other.name())))
                     .toList()));
         periodicMaintenance.setPeers(others);
-        slots.tell(new Poller.Within(Duration.ZERO));
+        maintenance.tell(new Poller.Within(Duration.ZERO));
       }
     };
   }

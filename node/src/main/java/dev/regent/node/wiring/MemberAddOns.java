@@ -2,31 +2,21 @@ package dev.regent.node.wiring;
 
 import com.typesafe.config.Config;
 import dev.regent.core.decision.state.Effect;
-import dev.regent.node.addon.api.Job;
-import dev.regent.node.addon.api.MemberContext;
-import dev.regent.node.addon.api.MemberExtension;
+import dev.regent.node.api.MemberContext;
+import dev.regent.node.api.MemberExtension;
 import dev.regent.node.http.CommandRouter;
-import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The extensions of one member. Each add-on contributes one {@code MemberExtension}. */
 final class MemberAddOns {
-  private static final Logger LOG = LoggerFactory.getLogger(MemberAddOns.class);
-
   private final List<MemberExtension> all;
-  private final List<Thread> threads = new CopyOnWriteArrayList<>();
-  private volatile boolean stopped;
 
   MemberAddOns(List<MemberExtension> all) {
     this.all = List.copyOf(all);
@@ -77,10 +67,6 @@ final class MemberAddOns {
     return described;
   }
 
-  boolean isReloadable(String key) {
-    return all.stream().anyMatch(each -> each.isReloadable(key));
-  }
-
   void checkReload(Config next) {
     all.forEach(each -> each.checkReload(next));
   }
@@ -108,38 +94,5 @@ final class MemberAddOns {
                                   new Answer.Declined(objection.get(), false)));
     }
     return guarded;
-  }
-
-  void startJobs() {
-    for (MemberExtension each : all) {
-      each.backgroundJobs()
-          .forEach(
-              (job, pause) ->
-                  threads.add(
-                      Thread.ofPlatform()
-                          .daemon()
-                          .name(job.name())
-                          .start(() -> repeat(job, pause))));
-    }
-  }
-
-  private void repeat(Job job, Duration pause) {
-    while (!stopped) {
-      try {
-        Thread.sleep(pause);
-        job.action().run();
-      } catch (InterruptedException e) {
-        return;
-      } catch (Exception e) {
-        if (!stopped) {
-          LOG.warn("{} failed, and will be retried: {}", job.name(), Failures.describe(e));
-        }
-      }
-    }
-  }
-
-  void stopJobs() {
-    stopped = true;
-    threads.forEach(Thread::interrupt);
   }
 }

@@ -3,7 +3,7 @@ package dev.regent.node.wiring;
 import com.typesafe.config.Config;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
-import dev.regent.node.addon.api.AddOn;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.core.witness.Witness;
@@ -81,7 +81,6 @@ public final class Node {
 
   private final NodeSettings settings;
   private final DecisionObservers observers;
-  private final MemberAddOns addOns;
   private final ActorSystem<Void> control;
   private final Handles handles;
   private final CompletableFuture<Effect.Exit> exit;
@@ -89,13 +88,11 @@ public final class Node {
   private Node(
       NodeSettings settings,
       DecisionObservers observers,
-      MemberAddOns addOns,
       ActorSystem<Void> control,
       Handles handles,
       CompletableFuture<Effect.Exit> exit) {
     this.settings = settings;
     this.observers = observers;
-    this.addOns = addOns;
     this.control = control;
     this.handles = handles;
     this.exit = exit;
@@ -200,7 +197,7 @@ public final class Node {
     try {
       data =
           settings.me().role() == Role.DATA
-              ? Optional.of(LocalDatabase.prepare(settings))
+              ? Optional.of(LocalDatabase.prepare(settings, node.jobs()))
               : Optional.empty();
     } catch (CompletionException e) {
       throw StartException.of(settings, Failures.describe(e));
@@ -215,8 +212,7 @@ public final class Node {
         startControl(node, Guardian.create(node, data, observers, addOns, replica, started, exit));
     try {
       Handles handles = started.join();
-      addOns.startJobs();
-      return new Node(settings, observers, addOns, control, handles, exit);
+      return new Node(settings, observers, control, handles, exit);
     } catch (CompletionException e) {
       control.terminate();
       throw new StartException(exit.join().status(), exit.join().sentence());
@@ -278,7 +274,6 @@ public final class Node {
    */
   public void close() {
     Effect.Exit last = exit.join();
-    addOns.stopJobs();
     if (last.status() == 0) {
       LOG.info("{} exits: {}", settings.me().name(), last.sentence());
     } else {

@@ -1,5 +1,6 @@
 package dev.regent.node.wiring;
 
+import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.network.tls.Credentials;
@@ -31,6 +32,7 @@ record NodeContext(
     CurrentMembers currentMembers,
     ActorSystems systems,
     Optional<CredentialsFolder> credentials,
+    JobHealth jobs,
     ProcessServices services) {
   private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
 
@@ -57,6 +59,7 @@ record NodeContext(
           currentMembers,
           services.systems(settings.me(), Optional.empty()),
           Optional.empty(),
+          new JobHealth(),
           services);
     }
     CredentialsFolder credentials = CredentialsFolder.open(settings.tls().folder());
@@ -75,6 +78,7 @@ record NodeContext(
         currentMembers,
         services.systems(settings.me(), Optional.of(tls)),
         Optional.of(credentials),
+        new JobHealth(),
         services);
   }
 }

@@ -2,7 +2,7 @@ package dev.regent.node.wiring;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.addon.api.AddOn;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.core.witness.DurableRecord;
 import dev.regent.node.core.witness.LocalRecord;
 import dev.regent.node.network.pekko.ActorSystems;

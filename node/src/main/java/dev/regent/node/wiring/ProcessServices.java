@@ -1,7 +1,7 @@
 package dev.regent.node.wiring;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.api.AddOn;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.core.witness.DurableRecord;
 import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.observation.hooks.Systemd;

@@ -106,12 +106,12 @@ class GuardProcessIT {
       CompletableFuture<Void> said = new CompletableFuture<>();
       Guard guard = GuardProcess.start(data, () -> said.complete(null));
       CompletableFuture<Void> ended = new CompletableFuture<>();
-      one.postgres.onExit(() -> ended.complete(null));
+      one.postgres.server().onExit(() -> ended.complete(null));
       assertThat(guard.lease(System.nanoTime() + FIRST_LEASE.toNanos())).isTrue();
       ended.get(1, TimeUnit.MINUTES);
       said.get(1, TimeUnit.MINUTES);
       assertThat(guard.answers()).isTrue();
-      one.ask("start", one.postgres.start());
+      one.ask("start", one.postgres.server().start());
       assertThat(guard.lease(System.nanoTime() + Duration.ofSeconds(60).toNanos())).isTrue();
       guard.release();
       guard.killServer();
@@ -160,7 +160,7 @@ class GuardProcessIT {
       Guard next = GuardProcess.start(data, () -> {});
       assertThat(Processes.any(data)).isFalse();
       next.killServer();
-      one.ask("inspect", one.postgres.inspect());
+      one.ask("inspect", one.postgres.directory().inspect());
     }
   }
 

@@ -140,8 +140,8 @@ class ProcessFenceIT {
       Fence fence = fence(one);
       done(fence.readers(true));
       one.app("select 1");
-      one.ask("kill", one.postgres.kill());
-      one.ask("start", one.postgres.start());
+      one.ask("kill", one.postgres.server().kill());
+      one.ask("start", one.postgres.server().start());
       assertThatThrownBy(one::app).isInstanceOf(SQLException.class);
       assertThat(done(fence.verify())).isTrue();
       one.app("select 1");
@@ -163,13 +163,13 @@ class ProcessFenceIT {
               @Override
               public CompletionStage<Boolean> admit(boolean clients) {
                 return clients
-                    ? trial.postgres.admit(true)
-                    : blockingAllowed.thenCompose(allowed -> trial.postgres.admit(false));
+                    ? trial.postgres.server().admit(true)
+                    : blockingAllowed.thenCompose(allowed -> trial.postgres.server().admit(false));
               }
 
               @Override
               public CompletionStage<Void> kill() {
-                return trial.postgres.kill();
+                return trial.postgres.server().kill();
               }
             },
             killed -> {

@@ -43,32 +43,33 @@ class JdbcPostgresIT {
   @Test
   void becomesPrimaryByPromotionOnlyAndComesBackAsStandby() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
-      assertThat(one.ask("inspect", one.postgres.inspect()))
+      assertThat(one.ask("inspect", one.postgres.directory().inspect()))
           .isInstanceOf(DataDirectory.Absent.class);
-      DataDirectory.Present made = one.ask("initialize", one.postgres.initialize());
+      DataDirectory.Present made = one.ask("initialize", one.postgres.directory().initialize());
       assertThat(made.copy()).isPresent();
 
       CountDownLatch ended = new CountDownLatch(1);
-      one.postgres.onExit(ended::countDown);
-      Position start = one.ask("start", one.postgres.start());
+      one.postgres.server().onExit(ended::countDown);
+      Position start = one.ask("start", one.postgres.server().start());
       assertThat(start.timeline()).isEqualTo(1);
-      assertThat(one.ask("replication", one.postgres.replication()).inRecovery()).isTrue();
-      assertThat(one.ask("probe", one.postgres.probe())).isEqualTo(new Health.Well());
+      assertThat(one.ask("replication", one.postgres.replication().poll()).inRecovery()).isTrue();
+      assertThat(one.ask("probe", one.postgres.diagnostics().probe())).isEqualTo(new Health.Well());
 
-      PromotionRecord promotion = one.ask("promote", one.postgres.promote(new Epoch(7)));
+      PromotionRecord promotion = one.ask("promote", one.postgres.server().promote(new Epoch(7)));
       assertThat(promotion).isEqualTo(new PromotionRecord(new Epoch(7), one.me, 8, start.lsn()));
       assertThat(one.settings.dataDirectory().resolve("regent.promoting")).hasContent("7 8");
-      assertThat(one.ask("promote again", one.postgres.promote(new Epoch(7)))).isEqualTo(promotion);
+      assertThat(one.ask("promote again", one.postgres.server().promote(new Epoch(7))))
+          .isEqualTo(promotion);
       one.app("create table t (n int)");
-      assertThat(one.ask("probe", one.postgres.probe())).isEqualTo(new Health.Well());
-      ReplicationView view = one.ask("replication", one.postgres.replication());
+      assertThat(one.ask("probe", one.postgres.diagnostics().probe())).isEqualTo(new Health.Well());
+      ReplicationView view = one.ask("replication", one.postgres.replication().poll());
       assertThat(view.inRecovery()).isFalse();
       assertThat(view.timeline()).isEqualTo(8);
 
-      Position stop = one.ask("stop", one.postgres.stop()).orElseThrow();
+      Position stop = one.ask("stop", one.postgres.server().stop()).orElseThrow();
       assertThat(ended.await(1, TimeUnit.SECONDS)).isTrue();
-      assertThat(one.ask("start", one.postgres.start())).isEqualTo(stop);
-      assertThat(one.ask("replication", one.postgres.replication()).inRecovery()).isTrue();
+      assertThat(one.ask("start", one.postgres.server().start())).isEqualTo(stop);
+      assertThat(one.ask("replication", one.postgres.replication().poll()).inRecovery()).isTrue();
       assertThatThrownBy(() -> one.app("insert into t values (1)"))
           .isInstanceOf(SQLException.class);
     }
@@ -81,18 +82,20 @@ class JdbcPostgresIT {
       Copy copy = two.copy();
       assertThat(one.copy().id()).isNotEqualTo(copy.id());
       one.app("create table t (n int)");
-      Lsn sampled = one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(copy), 1)));
+      Lsn sampled =
+          one.ask(
+              "list", one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(copy), 1)));
       one.app("insert into t values (1)");
       ReplicationView.Standby seen =
-          one.ask("replication", one.postgres.replication())
+          one.ask("replication", one.postgres.replication().poll())
               .standby(copy.applicationName())
               .orElseThrow();
       assertThat(seen.state()).isEqualTo("streaming");
       assertThat(seen.confirmed()).isGreaterThan(sampled);
-      ReplicationView received = two.ask("look", two.postgres.replication());
+      ReplicationView received = two.ask("look", two.postgres.replication().poll());
       assertThat(received.sourceEnd()).isGreaterThanOrEqualTo(sampled);
 
-      Position told = two.ask("detach", two.postgres.detach());
+      Position told = two.ask("detach", two.postgres.replication().detach());
       assertThat(told.timeline()).isEqualTo(2);
       assertThat(told.lsn()).isGreaterThanOrEqualTo(seen.confirmed());
       CompletableFuture<Void> commit =
@@ -101,16 +104,16 @@ class JdbcPostgresIT {
               Thread::startVirtualThread);
       assertThatThrownBy(() -> commit.get(300, TimeUnit.MILLISECONDS))
           .isInstanceOf(TimeoutException.class);
-      assertThat(one.ask("probe", one.postgres.probe())).isEqualTo(new Health.Well());
-      assertThat(two.ask("detach again", two.postgres.detach())).isEqualTo(told);
+      assertThat(one.ask("probe", one.postgres.diagnostics().probe())).isEqualTo(new Health.Well());
+      assertThat(two.ask("detach again", two.postgres.replication().detach())).isEqualTo(told);
 
-      two.ask("follow", two.postgres.follow(one.upstream()));
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
       commit.get(5, TimeUnit.SECONDS);
       one.app("create table ids (id serial primary key)");
       one.app("select nextval('ids_id_seq')");
       one.app("insert into ids values (nextval('ids_id_seq'))");
-      one.ask("unlist", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
-      two.ask("detach", two.postgres.detach());
+      one.ask("unlist", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
+      two.ask("detach", two.postgres.replication().detach());
       one.app("insert into t values (3)");
       aSequenceValueThatWasStoredAndCommittedIsNotReturnedAgain(two);
     }
@@ -118,8 +121,8 @@ class JdbcPostgresIT {
 
   private static void aSequenceValueThatWasStoredAndCommittedIsNotReturnedAgain(TestMember standby)
       throws Exception {
-    standby.ask("unlist", standby.postgres.setSyncStandbys(InSyncSet.EMPTY));
-    standby.ask("promote", standby.postgres.promote(new Epoch(2)));
+    standby.ask("unlist", standby.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
+    standby.ask("promote", standby.postgres.server().promote(new Epoch(2)));
     try (Connection connection = standby.app();
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("select id, nextval('ids_id_seq') from ids")) {
@@ -137,7 +140,8 @@ class JdbcPostgresIT {
       ControlFile before = ControlFile.of(one.settings.dataDirectory());
       Copy nobody = new Copy(new MemberId("nobody"), "000000000000000a");
       for (int round = 0; round < 10; round++) {
-        one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(nobody), 1)));
+        one.ask(
+            "list", one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(nobody), 1)));
         CompletableFuture<Void> commit =
             CompletableFuture.runAsync(
                 () -> unchecked(() -> one.app("insert into t values (1)")),
@@ -145,7 +149,7 @@ class JdbcPostgresIT {
         assertThatThrownBy(() -> commit.get(100, TimeUnit.MILLISECONDS))
             .as("round %d", round)
             .isInstanceOf(TimeoutException.class);
-        one.ask("unlist", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+        one.ask("unlist", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
         commit.get(5, TimeUnit.SECONDS);
       }
       assertThat(ControlFile.of(one.settings.dataDirectory()).checkpoint())
@@ -170,7 +174,8 @@ class JdbcPostgresIT {
                     Duration.ofSeconds(10),
                     Duration.ofMillis(5),
                     () -> {
-                      ReplicationView view = one.ask("replication", one.postgres.replication());
+                      ReplicationView view =
+                          one.ask("replication", one.postgres.replication().poll());
                       return view.lsn().value() % 8192 == 0
                           && view.standby(name).orElseThrow().confirmed().equals(view.lsn());
                     }))
@@ -188,22 +193,23 @@ class JdbcPostgresIT {
         one.app("create table t%d as select generate_series(1, %d)".formatted(round, 777 * round));
         one.checkpoint();
         writeRecordLongerThanASegment(one);
-        Position stop = one.ask("stop", one.postgres.stop()).orElseThrow();
-        Position told = two.ask("detach", two.postgres.detach());
+        Position stop = one.ask("stop", one.postgres.server().stop()).orElseThrow();
+        Position told = two.ask("detach", two.postgres.replication().detach());
         assertThat(told).isEqualTo(stop);
         assertThat(tail(two)).isEqualTo(stop);
 
-        PromotionRecord promotion = two.ask("promote", two.postgres.promote(new Epoch(2 + round)));
+        PromotionRecord promotion =
+            two.ask("promote", two.postgres.server().promote(new Epoch(2 + round)));
         assertThat(promotion.switchLsn()).isEqualTo(stop.lsn());
-        assertThat(one.ask("start", one.postgres.start())).isEqualTo(stop);
-        one.ask("follow", one.postgres.follow(two.upstream()));
+        assertThat(one.ask("start", one.postgres.server().start())).isEqualTo(stop);
+        one.ask("follow", one.postgres.replication().follow(two.upstream()));
         two.awaitStreaming(one);
-        Position second = two.ask("stop", two.postgres.stop()).orElseThrow();
-        assertThat(one.ask("detach", one.postgres.detach())).isEqualTo(second);
+        Position second = two.ask("stop", two.postgres.server().stop()).orElseThrow();
+        assertThat(one.ask("detach", one.postgres.replication().detach())).isEqualTo(second);
         assertThat(tail(one)).isEqualTo(second);
-        one.ask("promote", one.postgres.promote(new Epoch(100 + round)));
-        two.ask("start", two.postgres.start());
-        two.ask("follow", two.postgres.follow(one.upstream()));
+        one.ask("promote", one.postgres.server().promote(new Epoch(100 + round)));
+        two.ask("start", two.postgres.server().start());
+        two.ask("follow", two.postgres.replication().follow(one.upstream()));
         one.awaitStreaming(two);
       }
     }
@@ -214,13 +220,13 @@ class JdbcPostgresIT {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       Copy before = two.copy();
-      assertThatThrownBy(() -> two.ask("clone", two.postgres.cloneFrom(one.upstream())))
+      assertThatThrownBy(() -> two.ask("clone", two.postgres.directory().cloneFrom(one.upstream())))
           .hasMessageContaining("still running");
-      two.ask("stop", two.postgres.stop());
-      two.ask("clone", two.postgres.cloneFrom(one.upstream()));
+      two.ask("stop", two.postgres.server().stop());
+      two.ask("clone", two.postgres.directory().cloneFrom(one.upstream()));
       assertThat(two.copy()).isNotEqualTo(before);
-      two.ask("start", two.postgres.start());
-      two.ask("follow", two.postgres.follow(one.upstream()));
+      two.ask("start", two.postgres.server().start());
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
       one.awaitStreaming(two);
     }
   }

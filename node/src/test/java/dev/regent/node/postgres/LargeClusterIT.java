@@ -70,16 +70,17 @@ class LargeClusterIT {
       while (clients.size() < SESSIONS) {
         clients.add(one.app());
       }
-      assertThat(prompt(one, "probe", one.postgres.probe())).isEqualTo(new Health.Well());
-      prompt(one, "replication", one.postgres.replication());
-      assertThat(prompt(one, "caveats", one.postgres.caveats()))
+      assertThat(prompt(one, "probe", one.postgres.diagnostics().probe()))
+          .isEqualTo(new Health.Well());
+      prompt(one, "replication", one.postgres.replication().poll());
+      assertThat(prompt(one, "caveats", one.postgres.diagnostics().caveats()))
           .extracting(Finding::problem)
           .hasSize(2)
           .allMatch(problem -> problem.length() < 1000)
           .allMatch(problem -> problem.contains(" more"));
       two.asStandbyOf(one);
-      prompt(one, "replication", one.postgres.replication());
-      prompt(two, "detach", two.postgres.detach());
+      prompt(one, "replication", one.postgres.replication().poll());
+      prompt(two, "detach", two.postgres.replication().detach());
     } finally {
       for (Connection client : clients) {
         client.close();

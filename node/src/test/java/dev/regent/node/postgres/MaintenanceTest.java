@@ -2,6 +2,7 @@ package dev.regent.node.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.postgres.Maintenance.Job;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -11,11 +12,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class MaintenanceTest {
   private final List<String> ran = new CopyOnWriteArrayList<>();
   private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private final AtomicLong now = new AtomicLong();
+  private final JobHealth health = new JobHealth(now::get);
   private final AtomicBoolean serverRuns = new AtomicBoolean(true);
 
   @Test
@@ -42,7 +46,7 @@ class MaintenanceTest {
   void aJobThatHangsDoesNotUseUpTheDeadlineOfLaterJobs() {
     List<Job> jobs = List.of(Job.of("roles", new CountDownLatch(1)::await), working("slots"));
     Maintenance maintenance =
-        new Maintenance(jobs, Duration.ofSeconds(1), serverRuns::get, warnings::add);
+        new Maintenance(jobs, Duration.ofSeconds(1), serverRuns::get, warnings::add, health);
 
     assertThat(failureOf(maintenance)).startsWith("roles: ").doesNotContain("slots");
     assertThat(ran).containsExactly("slots");
@@ -78,8 +82,22 @@ class MaintenanceTest {
     assertThat(warnings).singleElement().asString().endsWith("roles: denied");
   }
 
+  @Test
+  void aJobThatKeepsFailingIsInTheStatusUntilTheServerStops() {
+    Maintenance maintenance = of(failing("roles"), working("slots"));
+    repeat(maintenance, 1);
+    now.set(Duration.ofMinutes(6).toNanos());
+    repeat(maintenance, 1);
+    assertThat(health.findings()).singleElement().asString().contains("roles: denied");
+
+    serverRuns.set(false);
+    repeat(maintenance, 1);
+    assertThat(health.findings()).isEmpty();
+  }
+
   private Maintenance of(Job... jobs) {
-    return new Maintenance(List.of(jobs), Duration.ofMinutes(1), serverRuns::get, warnings::add);
+    return new Maintenance(
+        List.of(jobs), Duration.ofMinutes(1), serverRuns::get, warnings::add, health);
   }
 
   private Job working(String name, Job... prerequisites) {

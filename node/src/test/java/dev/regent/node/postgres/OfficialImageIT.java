@@ -55,15 +55,15 @@ class OfficialImageIT {
                 "POSTGRES_OWN", "own"));
 
     try (TestMember one = TestMember.member("one", folder)) {
-      Bootstrap bootstrap = new PostgresComponents(one.me, one.settings, List.of()).bootstrap;
+      Bootstrap bootstrap = Installation.of(one.me, one.settings, List.of()).bootstrap();
       assertThatThrownBy(() -> bootstrap.run(variables, scripts))
           .hasMessageContainingAll("1.sql", "syntax error at or near \"selekt\"");
       assertThat(one.settings.dataDirectory().resolve("PG_VERSION")).doesNotExist();
 
       Files.writeString(scripts.resolve("1.sql"), "create table step (id serial, name text);");
       bootstrap.run(variables, scripts);
-      one.ask("start", one.postgres.start());
-      one.ask("promote", one.postgres.promote(new Epoch(1)));
+      one.ask("start", one.postgres.server().start());
+      one.ask("promote", one.postgres.server().promote(new Epoch(1)));
 
       try (Connection shop = one.session("my%20shop", "Shop", PASSWORD);
           Statement statement = shop.createStatement();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.core.values.ReplicationView;
 import dev.regent.node.addon.upgrade.server.UpgradeSteps;
+import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.network.tls.TestCertificates;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.PostgresException;
@@ -192,24 +193,24 @@ public final class TestMember implements AutoCloseable {
 
   /** Initializes a new database system and promotes it. */
   public TestMember asFirstPrimary() {
-    DataTemplates.fill(me, settings, () -> ask("initialize", postgres.initialize()));
-    ask("start", postgres.start());
-    ask("promote", postgres.promote(new Epoch(1)));
-    postgres.admitInside(true);
+    DataTemplates.fill(me, settings, () -> ask("initialize", postgres.directory().initialize()));
+    ask("start", postgres.server().start());
+    ask("promote", postgres.server().promote(new Epoch(1)));
+    postgres.server().admitInside(true);
     return this;
   }
 
   /** Clones the primary, and waits until this member streams from it. */
   public TestMember asStandbyOf(TestMember primary) throws Exception {
-    ask("clone", postgres.cloneFrom(primary.upstream()));
-    ask("start", postgres.start());
-    ask("follow", postgres.follow(primary.upstream()));
+    ask("clone", postgres.directory().cloneFrom(primary.upstream()));
+    ask("start", postgres.server().start());
+    ask("follow", postgres.replication().follow(primary.upstream()));
     primary.awaitStreaming(this);
     return this;
   }
 
   public Copy copy() {
-    DataDirectory there = ask("inspect", postgres.inspect());
+    DataDirectory there = ask("inspect", postgres.directory().inspect());
     return ((DataDirectory.Present) there).copy().orElseThrow();
   }
 
@@ -225,6 +226,7 @@ public final class TestMember implements AutoCloseable {
   private String standby(String name) {
     return postgres
         .replication()
+        .poll()
         .thenApply(view -> view.standby(name).map(ReplicationView.Standby::state).orElse(""))
         .exceptionally(
             failure -> {
@@ -246,7 +248,7 @@ public final class TestMember implements AutoCloseable {
   }
 
   private JdbcPostgres create(PostgresSettings with, List<Upstream> peers) {
-    JdbcPostgres created = new JdbcPostgres(me, with, peers);
+    JdbcPostgres created = new JdbcPostgres(me, with, peers, new JobHealth());
     created.extend(new UpgradeSteps(me, with, created.context(), Optional::empty));
     return created;
   }
@@ -304,7 +306,7 @@ public final class TestMember implements AutoCloseable {
    * Opens a client session. Like a fence that admits clients, it first resumes suspended processes.
    */
   public Connection session(String database, String user, String password) throws SQLException {
-    postgres.admitInside(true);
+    postgres.server().admitInside(true);
     return reader(database, user, password);
   }
 
@@ -389,7 +391,9 @@ public final class TestMember implements AutoCloseable {
 
   @Override
   public void close() {
-    ask("kill", postgres.kill());
-    postgres.admitInside(true); // Ends the thread and the shell that suspend the server's workers.
+    ask("kill", postgres.server().kill());
+    postgres
+        .server()
+        .admitInside(true); // Ends the thread and the shell that suspend the server's workers.
   }
 }

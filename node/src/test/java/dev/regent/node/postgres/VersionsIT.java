@@ -32,18 +32,19 @@ class VersionsIT {
         TestMember two = TestMember.ofVersion(major, "two", folder).asStandbyOf(one)) {
       one.app("create table t as select 1 as n");
 
-      one.ask("stop", one.postgres.stop());
-      two.ask("detach", two.postgres.detach());
-      two.ask("promote", two.postgres.promote(new Epoch(2)));
-      one.ask("start", one.postgres.start());
-      one.ask("follow", one.postgres.follow(two.upstream()));
+      one.ask("stop", one.postgres.server().stop());
+      two.ask("detach", two.postgres.replication().detach());
+      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      one.ask("start", one.postgres.server().start());
+      one.ask("follow", one.postgres.replication().follow(two.upstream()));
       two.awaitStreaming(one);
-      two.ask("list", two.postgres.setSyncStandbys(InSyncSet.of(List.of(one.copy()), 1)));
+      two.ask(
+          "list", two.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(one.copy()), 1)));
       two.app("insert into t values (2)");
 
-      one.ask("detach", one.postgres.detach());
-      two.ask("kill", two.postgres.kill());
-      one.ask("promote", one.postgres.promote(new Epoch(3)));
+      one.ask("detach", one.postgres.replication().detach());
+      two.ask("kill", two.postgres.server().kill());
+      one.ask("promote", one.postgres.server().promote(new Epoch(3)));
       one.app("insert into t values (3)");
       assertThat(FormerServer.text(one.app(), "select sum(n) from t")).isEqualTo("6");
 
@@ -55,10 +56,10 @@ class VersionsIT {
   @Test
   void runsWithItsOwnVersionWhereAnotherIsConfigured() throws Exception {
     try (TestMember one = TestMember.ofVersion(17, "one", folder).asFirstPrimary()) {
-      one.ask("stop", one.postgres.stop());
+      one.ask("stop", one.postgres.server().stop());
       one.postgres = one.with(Binaries.of(18));
-      one.ask("start", one.postgres.start());
-      assertThat(one.postgres.running().version()).startsWith("17.");
+      one.ask("start", one.postgres.server().start());
+      assertThat(one.postgres.server().running().version()).startsWith("17.");
     }
   }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.backup.BackupAddOn;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.http.OperatorToken;
 import dev.regent.node.network.settings.SettingsReplica;
@@ -17,6 +17,8 @@ import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.config.OfflineSettings;
 import dev.regent.node.postgres.config.Secrets;
 import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.reload.ConfigurationSources;
+import dev.regent.node.reload.SettingsDescription;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
@@ -27,7 +29,6 @@ import dev.regent.node.settings.cluster.ClusterSettingsFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -246,27 +247,18 @@ class DamagedSecretsTest {
 
   /** Returns the answer to {@code regent config show} of a node whose file has been edited. */
   private Object show(NodeSettings running, Config started, Supplier<Config> files) {
-    ProcessServices services =
-        (ProcessServices)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {ProcessServices.class},
-                (proxy, method, arguments) ->
-                    switch (method.getName()) {
-                      case "files" -> files.get();
-                      case "withDerived" -> arguments[0];
-                      default -> false;
-                    });
     ConfigurationSources sources =
         new ConfigurationSources(
-            services,
+            files,
+            config -> config,
+            true,
             new SettingsReplica(ClusterSettingsFile.in(folder), ClusterSettings.NONE, it -> {}));
     sources.applied(started);
     return new SettingsDescription(
             running,
             sources,
             new SettingsDescription.Running(
-                WrittenSettings.of(started), key -> true, List.of(), Map.of(), Optional.empty()))
+                WrittenSettings.of(started), List.of(), Map.of(), Optional.empty()))
         .of("");
   }
 }

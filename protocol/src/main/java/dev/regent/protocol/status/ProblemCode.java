@@ -154,7 +154,8 @@ public enum ProblemCode {
   ARBITER_OVERLOADED,
   ARBITER_NEAR_CAPACITY,
 
-  // The diagnosis itself.
+  // The node itself, and its diagnosis.
+  BACKGROUND_JOB_FAILED,
   CHECK_FAILED,
   /** Reported by another version of Regent, without a code or with one that is unknown here. */
   UNCLASSIFIED;

@@ -26,7 +26,7 @@ public final class Database {
   private final Streaming streaming;
   private final Directories directories;
   private final WalKeeping walKeeping;
-  private final RemoteWrite remoteWrite;
+  private final RemoteWriteSwitch remoteWrite;
 
   /** Whether a stop or kill was requested. Its result then reports the exit. */
   private boolean ending;
@@ -45,7 +45,7 @@ public final class Database {
     this.streaming = new Streaming(node);
     this.directories = new Directories(node);
     this.walKeeping = new WalKeeping(node);
-    this.remoteWrite = new RemoteWrite(node);
+    this.remoteWrite = new RemoteWriteSwitch(node);
   }
 
   /** The commit level may have changed since the last start. */

@@ -1,13 +1,13 @@
 package dev.regent.node.addon.backup;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.api.AddOn;
-import dev.regent.node.addon.api.MemberContext;
-import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.addon.backup.command.BackupCommand;
 import dev.regent.node.addon.backup.command.RestoreCommand;
 import dev.regent.node.addon.backup.member.BackupExtension;
 import dev.regent.node.addon.backup.repository.BackupSection;
+import dev.regent.node.api.AddOn;
+import dev.regent.node.api.MemberContext;
+import dev.regent.node.api.MemberExtension;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

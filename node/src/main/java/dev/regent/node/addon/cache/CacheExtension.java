@@ -1,9 +1,10 @@
 package dev.regent.node.addon.cache;
 
-import dev.regent.node.addon.api.Job;
-import dev.regent.node.addon.api.MemberContext;
-import dev.regent.node.addon.api.MemberExtension;
-import dev.regent.node.addon.api.ServerContext;
+import dev.regent.node.api.MemberContext;
+import dev.regent.node.api.MemberExtension;
+import dev.regent.node.jobs.Job;
+import dev.regent.node.jobs.PeriodicJob.Plan;
+import dev.regent.node.postgres.extension.ServerContext;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.WrittenSettings;
@@ -17,7 +18,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
 final class CacheExtension implements MemberExtension {
   private static final Logger LOG = LoggerFactory.getLogger(CacheExtension.class);
   private static final Duration TICK = Duration.ofSeconds(2);
+
+  /** A round reads the hot set at {@code cache.read-rate}, which may be low. */
+  private static final Duration ROUND_DEADLINE = Duration.ofDays(7);
 
   /** Whether replay lags by more than 16 MB, or a query waits for the disk. */
   private static final String IS_DISK_BUSY =
@@ -60,13 +64,9 @@ final class CacheExtension implements MemberExtension {
   }
 
   @Override
-  public boolean isReloadable(String key) {
-    return CacheSettings.contains(key);
-  }
-
-  @Override
-  public Map<Job, Duration> backgroundJobs() {
-    return Map.of(new Job("warming the cache", this::tick), TICK);
+  public List<Plan> backgroundJobs() {
+    Job job = new Job("warming the cache", this::tick);
+    return List.of(new Plan("cache-warming", job, TICK, ROUND_DEADLINE));
   }
 
   private void tick() throws InterruptedException {

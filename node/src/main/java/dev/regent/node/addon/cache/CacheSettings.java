@@ -25,10 +25,6 @@ record CacheSettings(boolean isWarming, long readRate) {
         section.bytes("read-rate", MIN_READ_RATE, "must be at least 1MB, such as 50MB"));
   }
 
-  static boolean contains(String key) {
-    return key.startsWith("cache.");
-  }
-
   static CacheSettings of(WrittenSettings written) {
     return read(
         ConfigFactory.parseMap(

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.cache;
 
-import dev.regent.node.addon.api.MemberContext;
+import dev.regent.node.api.MemberContext;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;

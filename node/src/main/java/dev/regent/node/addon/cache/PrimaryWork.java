@@ -1,6 +1,6 @@
 package dev.regent.node.addon.cache;
 
-import dev.regent.node.addon.api.ServerContext;
+import dev.regent.node.postgres.extension.ServerContext;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.CacheStatus;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package dev.regent.node.addon.fleet;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.fleet.cli.ArbiterCommand;
 import dev.regent.node.addon.fleet.cli.FleetDoctorCommand;
 import dev.regent.node.addon.fleet.cli.FleetStatusCommand;
 import dev.regent.node.addon.fleet.process.SharedArbiter;
+import dev.regent.node.api.AddOn;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

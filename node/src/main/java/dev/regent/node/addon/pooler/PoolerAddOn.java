@@ -1,12 +1,12 @@
 package dev.regent.node.addon.pooler;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.api.AddOn;
-import dev.regent.node.addon.api.MemberContext;
-import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.addon.pooler.pgbouncer.PoolerCommand;
 import dev.regent.node.addon.pooler.polling.PoolerExtension;
 import dev.regent.node.addon.pooler.proxy.ProxyCommand;
+import dev.regent.node.api.AddOn;
+import dev.regent.node.api.MemberContext;
+import dev.regent.node.api.MemberExtension;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

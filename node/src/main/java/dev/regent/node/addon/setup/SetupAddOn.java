@@ -1,7 +1,7 @@
 package dev.regent.node.addon.setup;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.api.AddOn;
+import dev.regent.node.api.AddOn;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

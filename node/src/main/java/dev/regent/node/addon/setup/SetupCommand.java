@@ -1,6 +1,5 @@
 package dev.regent.node.addon.setup;
 
-import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.setup.bundle.ListedMember;
 import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.host.Host;
@@ -10,6 +9,7 @@ import dev.regent.node.addon.setup.task.CopyPasswords;
 import dev.regent.node.addon.setup.task.CreateCluster;
 import dev.regent.node.addon.setup.task.Join;
 import dev.regent.node.addon.setup.task.Undo;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.disk.Ownership;

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.upgrade;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.api.AddOn;
-import dev.regent.node.addon.api.MemberContext;
-import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.addon.upgrade.cli.UpgradeCommand;
+import dev.regent.node.api.AddOn;
+import dev.regent.node.api.MemberContext;
+import dev.regent.node.api.MemberExtension;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

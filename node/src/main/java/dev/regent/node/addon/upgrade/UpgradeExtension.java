@@ -1,11 +1,6 @@
 package dev.regent.node.addon.upgrade;
 
 import dev.regent.core.decision.state.Effect;
-import dev.regent.node.addon.api.Job;
-import dev.regent.node.addon.api.MemberContext;
-import dev.regent.node.addon.api.MemberExtension;
-import dev.regent.node.addon.api.ServerContext;
-import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.addon.upgrade.cli.RollbackCheck;
 import dev.regent.node.addon.upgrade.report.RollbackReport;
 import dev.regent.node.addon.upgrade.report.UpgradeExamination;
@@ -14,6 +9,12 @@ import dev.regent.node.addon.upgrade.report.UpgradeWatch;
 import dev.regent.node.addon.upgrade.server.FormerCopy;
 import dev.regent.node.addon.upgrade.server.UpgradeCheck;
 import dev.regent.node.addon.upgrade.server.UpgradeSteps;
+import dev.regent.node.api.MemberContext;
+import dev.regent.node.api.MemberExtension;
+import dev.regent.node.jobs.Job;
+import dev.regent.node.jobs.PeriodicJob.Plan;
+import dev.regent.node.postgres.extension.ServerContext;
+import dev.regent.node.postgres.extension.ServerExtension;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.messages.Answer;
@@ -23,7 +24,6 @@ import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -121,11 +121,12 @@ final class UpgradeExtension implements MemberExtension {
   }
 
   @Override
-  public Map<Job, Duration> backgroundJobs() {
+  public List<Plan> backgroundJobs() {
     return watch
         .map(it -> new Job("checking the last upgrade", () -> it.refresh(ownStatus())))
-        .map(job -> Map.of(job, UpgradeWatch.PERIOD))
-        .orElse(Map.of());
+        .map(job -> new Plan("upgrade-watch", job, UpgradeWatch.PERIOD, Duration.ofMinutes(30)))
+        .stream()
+        .toList();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.actors;
 
+import dev.regent.node.jobs.Poller;
 import dev.regent.protocol.status.Finding;
 import java.time.Duration;
 import java.util.List;

@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.values.Health;
-import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.jobs.Poller;
+import dev.regent.node.postgres.api.Diagnostics;
+import dev.regent.node.postgres.api.Replication;
 import dev.regent.node.runtime.Failures;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -16,7 +18,7 @@ public final class DatabaseProbe {
 
   /** Reports PostgreSQL's health. A server that does not answer is reported as unresponsive. */
   public static Behavior<Poller.Command> ofHealth(
-      Postgres postgres, Duration period, ActorRef<Event> coordinator) {
+      Diagnostics postgres, Duration period, ActorRef<Event> coordinator) {
     return Poller.create(
         Duration.ZERO,
         period,
@@ -31,11 +33,11 @@ public final class DatabaseProbe {
 
   /** Reports PostgreSQL's replication. Reports nothing while it does not answer. */
   public static Behavior<Poller.Command> ofReplication(
-      Postgres postgres, Duration period, ActorRef<Event> coordinator) {
+      Replication postgres, Duration period, ActorRef<Event> coordinator) {
     return Poller.create(
         Duration.ZERO,
         period,
-        postgres::replication,
+        postgres::poll,
         (view, failure) -> {
           if (view != null) {
             coordinator.tell(new Event.ReplicationSeen(view));

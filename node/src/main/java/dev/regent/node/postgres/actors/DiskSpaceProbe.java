@@ -3,6 +3,7 @@ package dev.regent.node.postgres.actors;
 import static java.util.Objects.requireNonNull;
 
 import dev.regent.core.decision.state.Event;
+import dev.regent.node.jobs.Poller;
 import dev.regent.node.runtime.Failures;
 import java.time.Duration;
 import java.util.Optional;

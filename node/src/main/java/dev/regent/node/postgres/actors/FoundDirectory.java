@@ -36,4 +36,20 @@ public final class FoundDirectory {
               adoptable.past());
     };
   }
+
+  /**
+   * Checks a data directory that {@code regent adopt} has marked. The first data member must have
+   * the primary's directory, and every other member a standby's. That may no longer be true if the
+   * member list was reordered after the directory was marked.
+   */
+  public static DataDirectory checkAdoptionRole(DataDirectory found, boolean isFounder) {
+    boolean misplaced =
+        found instanceof DataDirectory.Adoptable adoptable && adoptable.standbys() == isFounder;
+    return misplaced
+        ? new DataDirectory.Alien(
+            "the data directory is marked for adoption in the wrong role: the first"
+                + " data member must adopt the primary's directory, and the others a"
+                + " standby's. Nothing was changed; see regent adopt --help")
+        : found;
+  }
 }

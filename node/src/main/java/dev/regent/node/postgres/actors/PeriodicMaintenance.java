@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.actors;
 
+import dev.regent.node.jobs.Poller;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.api.Upstream;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the maintenance jobs of the local PostgreSQL periodically, such as updating its replication
  * slots. If the list of the other data members has changed, each run first passes the new list to
- * {@link Postgres#peers}, until that call succeeds.
+ * {@code Replication.peers}, until that call succeeds.
  */
 public final class PeriodicMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicMaintenance.class);
@@ -33,8 +34,8 @@ public final class PeriodicMaintenance {
 
   /**
    * Creates the periodic maintenance for one PostgreSQL server. The two arguments are normally
-   * {@link Postgres#peers}, which sets the other data members, and {@link Postgres#runMaintenance},
-   * which runs the jobs.
+   * {@code Replication.peers}, which sets the other data members, and {@link
+   * Postgres#runMaintenance}, which runs the jobs.
    */
   public PeriodicMaintenance(
       Function<List<Upstream>, CompletionStage<Void>> peers,

@@ -50,8 +50,10 @@ public final class ServerActuator {
     return Behaviors.setup(
         context -> {
           ActorRef<Command> self = context.getSelf();
-          postgres.onExit(() -> self.tell(new Exited()));
-          postgres.onComplaint(said -> coordinator.tell(new Event.ProcessFailed(said)));
+          postgres.server().onExit(() -> self.tell(new Exited()));
+          postgres
+              .replication()
+              .onComplaint(said -> coordinator.tell(new Event.ProcessFailed(said)));
           return new ServerActuator(postgres, upstreams, coordinator, self)
               .in(new Stage(0, false, false));
         });
@@ -101,7 +103,7 @@ public final class ServerActuator {
               case Ended ended -> startWhenEnded(stage.ended());
               case Execute(Effect.Checkpoint(Optional<MemberId> successor, Duration patience)) -> {
                 successor
-                    .map(to -> postgres.handOverSlots(upstreams.apply(to), patience))
+                    .map(to -> postgres.replication().handOverSlots(upstreams.apply(to), patience))
                     .map(slots -> slots.handle((done, failure) -> hindrance(failure)))
                     .orElse(CompletableFuture.completedStage(Optional.empty()))
                     .thenCompose(this::checkpoint)
@@ -110,6 +112,7 @@ public final class ServerActuator {
               }
               case Execute(Effect.PrepareUpgrade(int version, MemberId to, Duration patience)) -> {
                 postgres
+                    .directory()
                     .prepareUpgrade(version)
                     .handle((done, failure) -> hindrance(failure))
                     .thenCompose(
@@ -123,6 +126,7 @@ public final class ServerActuator {
               }
               case Execute(Effect.PrepareRestore(String systemId, String keptSystemId)) -> {
                 postgres
+                    .directory()
                     .prepareRestore(systemId, keptSystemId)
                     .handle((done, failure) -> hindrance(failure))
                     .thenCompose(this::checkpoint)
@@ -131,17 +135,21 @@ public final class ServerActuator {
               }
               case Execute(Effect.DrainConsumers drain) -> {
                 postgres
+                    .directory()
                     .drainConsumers()
                     .handle((done, failure) -> hindrance(failure))
                     .thenAccept(hindrance -> coordinator.tell(new Event.Checkpointed(hindrance)));
                 yield Behaviors.same();
               }
               case Execute(Effect.Stop stop) -> {
-                await(postgres.stop());
+                await(postgres.server().stop());
                 yield in(stage.ending());
               }
               case Execute(Effect.Demote(Copy successor)) -> {
-                await(postgres.demote(successor, end -> coordinator.tell(new Event.ShutDown(end))));
+                await(
+                    postgres
+                        .server()
+                        .demote(successor, end -> coordinator.tell(new Event.ShutDown(end))));
                 yield in(stage.ending());
               }
               case Execute(Effect.Kill kill) -> {
@@ -149,7 +157,10 @@ public final class ServerActuator {
                 yield in(stage.ending());
               }
               case Execute(Effect.Promote(Epoch epoch, int timeline)) -> {
-                report(Operation.PROMOTE, postgres.promote(epoch, timeline), Event.Promoted::new);
+                report(
+                    Operation.PROMOTE,
+                    postgres.server().promote(epoch, timeline),
+                    Event.Promoted::new);
                 yield Behaviors.same();
               }
               case Execute(Effect.ToReplication effect) -> {
@@ -175,12 +186,16 @@ public final class ServerActuator {
 
   private CompletionStage<Optional<String>> awaitSlots(Upstream successor, Duration patience) {
     return postgres
+        .replication()
         .awaitCopiedSlots(successor, patience)
         .handle((done, failure) -> hindrance(failure));
   }
 
   private CompletionStage<Optional<String>> checkpoint(Optional<String> before) {
-    return postgres.checkpoint().handle((done, failure) -> before.or(() -> hindrance(failure)));
+    return postgres
+        .server()
+        .checkpoint()
+        .handle((done, failure) -> before.or(() -> hindrance(failure)));
   }
 
   private static Optional<String> hindrance(@Nullable Throwable failure) {
@@ -193,8 +208,8 @@ public final class ServerActuator {
     }
     report(
         Operation.START,
-        postgres.start().exceptionallyCompose(this::startFailed),
-        end -> new Event.Started(end, postgres.confirmed()));
+        postgres.server().start().exceptionallyCompose(this::startFailed),
+        end -> new Event.Started(end, postgres.server().confirmed()));
     return in(new Stage(0, false, false));
   }
 
@@ -208,6 +223,7 @@ public final class ServerActuator {
    */
   private CompletionStage<Position> startFailed(Throwable failure) {
     return postgres
+        .directory()
         .inspect()
         .handle(
             (found, another) -> {
@@ -224,14 +240,17 @@ public final class ServerActuator {
       case Effect.FetchWal(List<MemberId> members) ->
           report(
               Operation.FETCH_WAL,
-              postgres.fetchWal(members.stream().map(upstreams).toList()),
+              postgres.replication().fetchWal(members.stream().map(upstreams).toList()),
               Event.WalFetched::new);
       case Effect.SaveWal(List<PromotionRecord> history, String reason) -> {
         Map<Integer, Lsn> starts = new HashMap<>();
         history.forEach(promotion -> starts.put(promotion.timeline(), promotion.switchLsn()));
-        report(Operation.SAVE_WAL, postgres.saveWal(starts, reason), done -> new Event.WalSaved());
+        report(
+            Operation.SAVE_WAL,
+            postgres.directory().saveWal(starts, reason),
+            done -> new Event.WalSaved());
       }
-      case Effect.RecordConfirmed(Position position) -> postgres.recordConfirmed(position);
+      case Effect.RecordConfirmed(Position position) -> postgres.server().recordConfirmed(position);
     }
   }
 
@@ -240,43 +259,52 @@ public final class ServerActuator {
       case Effect.Follow(MemberId upstream) ->
           report(
               Operation.FOLLOW,
-              postgres.follow(upstreams.apply(upstream)),
+              postgres.replication().follow(upstreams.apply(upstream)),
               done -> new Event.Followed(upstream));
       case Effect.Detach(Epoch epoch) ->
           report(
-              Operation.DETACH, postgres.detach(), position -> new Event.Detached(epoch, position));
+              Operation.DETACH,
+              postgres.replication().detach(),
+              position -> new Event.Detached(epoch, position));
       case Effect.SetSyncStandbys(InSyncSet list) ->
           report(
               Operation.SET_SYNC_STANDBYS,
-              postgres.setSyncStandbys(list),
+              postgres.replication().setSyncStandbys(list),
               after -> new Event.SyncStandbysSet(list, after));
     }
   }
 
   private void rejoin(Effect.ToRejoin effect) {
     switch (effect) {
-      case Effect.Initialize initialize -> reportMade(Operation.INITIALIZE, postgres.initialize());
+      case Effect.Initialize initialize ->
+          reportMade(Operation.INITIALIZE, postgres.directory().initialize());
       case Effect.Rewind(MemberId primary) ->
           reportMade(
               Operation.REWIND,
-              postgres.rewindTo(upstreams.apply(primary)).exceptionallyCompose(this::rewindFailed));
+              postgres
+                  .directory()
+                  .rewindTo(upstreams.apply(primary))
+                  .exceptionallyCompose(this::rewindFailed));
       case Effect.Clone(MemberId source) ->
-          reportMade(Operation.CLONE, postgres.cloneFrom(upstreams.apply(source)));
+          reportMade(Operation.CLONE, postgres.directory().cloneFrom(upstreams.apply(source)));
       case Effect.Upgrade(int version) ->
           report(
               Operation.UPGRADE,
-              postgres.upgrade(version),
+              postgres.directory().upgrade(version),
               made -> new Event.Upgraded(FoundDirectory.of(made)));
-      case Effect.UseUpgraded use -> reportMade(Operation.UPGRADE, postgres.useUpgraded());
+      case Effect.UseUpgraded use ->
+          reportMade(Operation.UPGRADE, postgres.directory().useUpgraded());
       case Effect.InspectRestored inspect ->
           report(
               Operation.UPGRADE,
-              postgres.inspectRestored(),
+              postgres.directory().inspectRestored(),
               made -> new Event.Upgraded(FoundDirectory.of(made)));
-      case Effect.UseRestored use -> reportMade(Operation.UPGRADE, postgres.useRestored());
-      case Effect.UseFormer use -> reportMade(Operation.CLONE, postgres.useFormer());
+      case Effect.UseRestored use ->
+          reportMade(Operation.UPGRADE, postgres.directory().useRestored());
+      case Effect.UseFormer use -> reportMade(Operation.CLONE, postgres.directory().useFormer());
       case Effect.CheckForWrites(long replyId) ->
           postgres
+              .directory()
               .isUnwritten()
               .whenComplete(
                   (unwritten, failure) ->
@@ -284,6 +312,7 @@ public final class ServerActuator {
                           new Event.CheckedForWrites(replyId, failure != null || !unwritten)));
       case Effect.DropFormer drop ->
           postgres
+              .directory()
               .dropFormer()
               .exceptionally(
                   failure -> {
@@ -305,6 +334,7 @@ public final class ServerActuator {
    */
   private CompletionStage<DataDirectory.Present> rewindFailed(Throwable failure) {
     return postgres
+        .directory()
         .inspect()
         .handle(
             (found, another) -> {
@@ -333,6 +363,7 @@ public final class ServerActuator {
    */
   private void kill() {
     postgres
+        .server()
         .kill()
         .whenComplete(
             (done, failure) -> {

@@ -1,5 +1,6 @@
 package dev.regent.node.settings.cluster;
 
+import dev.regent.node.settings.Setting;
 import dev.regent.node.settings.syntax.ValueLimits;
 import java.util.List;
 import java.util.Optional;
@@ -12,35 +13,13 @@ import java.util.regex.Pattern;
  * settings that it receives.
  */
 public final class AllowedSettings {
-  private static final String USE_FILE = ": set it in application.conf";
-
-  private static final Pattern OF_REGENT =
-      Pattern.compile(
-          "replication\\..*|timing\\..*|cache\\..*"
-              + "|postgres\\.(clients|hba|probe-deadline|stop-deadline|backup-overdue-after|clone-limit)"
-              + "|backup\\.(retention|interval|start-time|full-interval|verify-interval)");
+  private static final String USE_FILE = Setting.Scope.USE_FILE;
 
   private record Rule(Pattern names, String reason) {
     Rule(String names, String reason) {
       this(Pattern.compile(names), reason);
     }
   }
-
-  /** The reasons why Regent's other settings are excluded. The first matching rule applies. */
-  private static final List<Rule> REGENT_RULES =
-      List.of(
-          new Rule("members", "is changed with regent add and regent remove"),
-          new Rule("cluster", "cannot be changed"),
-          new Rule(
-              "hooks\\..*|fence\\.nft|postgres\\.binaries|backup\\.pgbackrest",
-              "controls which programs run on the members" + USE_FILE),
-          new Rule("backup\\.options\\..*", "may contain a secret or name a program" + USE_FILE),
-          new Rule(
-              "backup\\.(repository|stanza)", "decides where copies of the data go" + USE_FILE),
-          new Rule(
-              "postgres\\.ident|tls\\.enabled|management\\.(reading|former-operators)",
-              "controls who has access to the cluster" + USE_FILE),
-          new Rule(".*", "depends on each member's machine" + USE_FILE));
 
   /** The PostgreSQL parameters that are excluded, besides those that Regent sets itself. */
   private static final List<Rule> POSTGRES_RULES =
@@ -84,7 +63,7 @@ public final class AllowedSettings {
             () ->
                 key.startsWith(SettingKeys.POSTGRES)
                     ? ofPostgres(key.substring(SettingKeys.POSTGRES.length()))
-                    : reason(key, OF_REGENT.matcher(key).matches() ? List.of() : REGENT_RULES));
+                    : Setting.of(key).scope().objection().map(reason -> key + " " + reason));
   }
 
   /**
@@ -100,7 +79,7 @@ public final class AllowedSettings {
 
   private static Optional<String> ofPostgres(String name) {
     if (!name.contains(".")) {
-      return reason(name, POSTGRES_RULES);
+      return reason(name);
     }
     if (HARMLESS_EXTENSION.matcher(name).matches()) {
       return Optional.empty();
@@ -112,8 +91,8 @@ public final class AllowedSettings {
             : name + " is not a setting" + suggestion);
   }
 
-  private static Optional<String> reason(String name, List<Rule> rules) {
-    return rules.stream()
+  private static Optional<String> reason(String name) {
+    return POSTGRES_RULES.stream()
         .filter(rule -> rule.names().matcher(name).matches())
         .findFirst()
         .map(rule -> name + " " + rule.reason());

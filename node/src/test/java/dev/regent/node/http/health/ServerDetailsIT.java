@@ -26,11 +26,13 @@ class ServerDetailsIT {
       own.put("max_files_per_process", "900");
       one.ask(
           "configure",
-          one.postgres.configure(PostgresSettingsBuilder.from(one.settings).own(own).build()));
+          one.postgres
+              .settings()
+              .configure(PostgresSettingsBuilder.from(one.settings).own(own).build()));
       assertThat(details(one).pendingRestart()).isTrue();
 
-      one.ask("stop", one.postgres.stop());
-      one.ask("start", one.postgres.start());
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("start", one.postgres.server().start());
       assertThat(details(one).pendingRestart()).isFalse();
       assertThat(details(one).xlog()).isInstanceOf(ServerDetails.StandbyXlog.class);
     }
@@ -39,7 +41,9 @@ class ServerDetailsIT {
   /** Completes the query first, so that a slow machine does not exceed the route's timeout. */
   private static ServerDetails.Values details(TestMember member) {
     return new ServerDetails(
-            sql -> CompletableFuture.completedFuture(member.ask("query", member.postgres.ask(sql))))
+            sql ->
+                CompletableFuture.completedFuture(
+                    member.ask("query", member.postgres.diagnostics().ask(sql))))
         .get()
         .toCompletableFuture()
         .join()

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.values.ReplicationView;
-import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.jobs.Poller;
+import dev.regent.node.postgres.api.Replication;
 import dev.regent.protocol.values.Lsn;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -27,10 +28,10 @@ class DatabaseProbeTest {
   private final ActorRef<Poller.Command> probe =
       kit.spawn(
           DatabaseProbe.ofReplication(
-              (Postgres)
+              (Replication)
                   Proxy.newProxyInstance(
-                      Postgres.class.getClassLoader(),
-                      new Class<?>[] {Postgres.class},
+                      Replication.class.getClassLoader(),
+                      new Class<?>[] {Replication.class},
                       (self, method, arguments) -> {
                         CompletableFuture<ReplicationView> question = new CompletableFuture<>();
                         questions.add(question);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.postgres.api.Replication;
+import dev.regent.node.postgres.api.Server;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Lsn;
@@ -50,8 +52,11 @@ class ServerActuatorTest {
     return (Postgres)
         Proxy.newProxyInstance(
             Postgres.class.getClassLoader(),
-            new Class<?>[] {Postgres.class},
+            new Class<?>[] {Postgres.class, Server.class, Replication.class},
             (self, method, arguments) -> {
+              if (method.getDeclaringClass() == Postgres.class) {
+                return self;
+              }
               if (method.getName().equals("confirmed")) {
                 return Position.NONE;
               }

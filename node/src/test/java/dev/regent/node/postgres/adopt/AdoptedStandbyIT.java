@@ -40,16 +40,16 @@ class AdoptedStandbyIT {
 
   static void found(TestMember member) throws Exception {
     mark(member, true);
-    member.ask("adopt", member.postgres.initialize());
-    member.ask("start", member.postgres.start());
-    member.ask("promote", member.postgres.promote(new Epoch(1)));
+    member.ask("adopt", member.postgres.directory().initialize());
+    member.ask("start", member.postgres.server().start());
+    member.ask("promote", member.postgres.server().promote(new Epoch(1)));
     member.app("create table later as select 7 as n");
   }
 
   static void joins(TestMember standby, TestMember primary) throws Exception {
-    standby.ask("join", standby.postgres.cloneFrom(primary.upstream()));
-    assertThat(standby.ask("start", standby.postgres.start()).timeline()).isEqualTo(2);
-    standby.ask("follow", standby.postgres.follow(primary.upstream()));
+    standby.ask("join", standby.postgres.directory().cloneFrom(primary.upstream()));
+    assertThat(standby.ask("start", standby.postgres.server().start()).timeline()).isEqualTo(2);
+    standby.ask("follow", standby.postgres.replication().follow(primary.upstream()));
     primary.awaitStreaming(standby);
     primary.app("create table streamed (n int)");
     String streamed = "select n from later where to_regclass('streamed') is not null";
@@ -57,17 +57,17 @@ class AdoptedStandbyIT {
             Polling.until(
                 TIMEOUT, LOOK, () -> FormerServer.text(standby.app(), streamed).equals("7")))
         .isTrue();
-    standby.ask("detach", standby.postgres.detach());
-    standby.ask("promote", standby.postgres.promote(new Epoch(2)));
+    standby.ask("detach", standby.postgres.replication().detach());
+    standby.ask("promote", standby.postgres.server().promote(new Epoch(2)));
     standby.app("drop table streamed");
   }
 
   /** The WAL has been fetched, and then the server that replays it dies. */
   static void isInterrupted(TestMember standby, TestMember primary) throws Exception {
     JdbcPostgres mortal = standby.with(OddBinaries.dyingAtReplay(standby));
-    assertThatThrownBy(() -> standby.ask("join", mortal.cloneFrom(primary.upstream())))
+    assertThatThrownBy(() -> standby.ask("join", mortal.directory().cloneFrom(primary.upstream())))
         .hasMessageContaining("exited with status 137");
-    assertThat(standby.ask("inspect", mortal.inspect()))
+    assertThat(standby.ask("inspect", mortal.directory().inspect()))
         .isInstanceOf(DataDirectory.Adoptable.class);
     assertThat(new AdoptionRequest(standby.me, standby.settings, false).unmark()).isPresent();
   }
@@ -130,9 +130,9 @@ class AdoptedStandbyIT {
       mark(two, false);
       found(one);
 
-      assertThatThrownBy(() -> two.ask("join", two.postgres.cloneFrom(one.upstream())))
+      assertThatThrownBy(() -> two.ask("join", two.postgres.directory().cloneFrom(one.upstream())))
           .hasMessageContaining("belongs to another database system");
-      assertThat(two.ask("inspect", two.postgres.inspect()))
+      assertThat(two.ask("inspect", two.postgres.directory().inspect()))
           .isInstanceOf(DataDirectory.Adoptable.class);
       assertThat(new AdoptionRequest(two.me, two.settings, false).unmark()).isEmpty();
     }

@@ -77,9 +77,9 @@ class AdoptionIT {
   }
 
   private static PromotionRecord found(TestMember member) {
-    member.ask("adopt", member.postgres.initialize());
-    member.ask("start", member.postgres.start());
-    return member.ask("promote", member.postgres.promote(new Epoch(1)));
+    member.ask("adopt", member.postgres.directory().initialize());
+    member.ask("start", member.postgres.server().start());
+    return member.ask("promote", member.postgres.server().promote(new Epoch(1)));
   }
 
   private static String sales(TestMember member) throws SQLException {
@@ -91,7 +91,7 @@ class AdoptionIT {
   void primaryKeepsRowsRolesSettingsAndGuests() throws Exception {
     try (TestMember one = TestMember.member("one", folder, Map.of())) {
       shop(one);
-      assertThat(one.ask("inspect", one.postgres.inspect()))
+      assertThat(one.ask("inspect", one.postgres.directory().inspect()))
           .as("not marked")
           .isInstanceOfSatisfying(
               DataDirectory.Present.class, found -> assertThat(found.copy()).isEmpty());
@@ -102,7 +102,7 @@ class AdoptionIT {
           .anyMatch(each -> each.startsWith("the replication slot capture is kept"))
           .noneMatch(each -> each.contains("shared_buffers"));
       marking(one, true).mark();
-      assertThat(one.ask("inspect", one.postgres.inspect()))
+      assertThat(one.ask("inspect", one.postgres.directory().inspect()))
           .isInstanceOfSatisfying(
               DataDirectory.Adoptable.class, found -> assertThat(found.standbys()).isFalse());
 
@@ -148,8 +148,8 @@ class AdoptionIT {
       marking(one, true).mark();
       found(one);
       two.asStandbyOf(one);
-      two.ask("detach", two.postgres.detach());
-      two.ask("promote", two.postgres.promote(new Epoch(2)));
+      two.ask("detach", two.postgres.replication().detach());
+      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
       assertThat(sales(two)).isEqualTo("1000");
       assertThat(setting(two, "work_mem")).isEqualTo("7MB");
     }
@@ -182,10 +182,10 @@ class AdoptionIT {
         assertThat(lines).isLessThan(100);
       }
       marking(one, true).mark(); // Simulate a crash before the mark was removed.
-      assertThat(one.ask("inspect", one.postgres.inspect()))
+      assertThat(one.ask("inspect", one.postgres.directory().inspect()))
           .isInstanceOf(DataDirectory.Present.class);
-      one.ask("start", one.postgres.start());
-      one.ask("promote", one.postgres.promote(new Epoch(1)));
+      one.ask("start", one.postgres.server().start());
+      one.ask("promote", one.postgres.server().promote(new Epoch(1)));
       assertThat(sales(one)).isEqualTo("1000");
       one.app("begin read write; create table t (n int); commit");
     }
@@ -204,10 +204,10 @@ class AdoptionIT {
             .as("after %d lines", lines)
             .containsExactlyInAnyOrderEntriesOf(before);
       }
-      one.ask("start", one.postgres.start());
+      one.ask("start", one.postgres.server().start());
       assertThat(marking(one, true).unmark())
           .hasValueSatisfying(it -> assertThat(it).contains("stop it"));
-      one.ask("kill", one.postgres.kill());
+      one.ask("kill", one.postgres.server().kill());
       assertThat(marking(one, true).unmark()).isEmpty();
       assertThat(files(one)).containsExactlyInAnyOrderEntriesOf(before);
 
@@ -226,7 +226,7 @@ class AdoptionIT {
 
       marking(one, true).mark();
       found(one);
-      one.ask("kill", one.postgres.kill());
+      one.ask("kill", one.postgres.server().kill());
       assertThat(marking(one, true).unmark())
           .hasValueSatisfying(it -> assertThat(it).contains("clients may have written"));
     }
@@ -256,11 +256,12 @@ class AdoptionIT {
   private static boolean adopts(TestMember member, int lines) throws IOException {
     JdbcPostgres node = member.with(OddBinaries.dyingAfter(lines, member));
     try {
-      member.ask("adopt", node.initialize());
+      member.ask("adopt", node.directory().initialize());
       return true;
     } catch (PostgresException e) {
       assertThat(e).hasMessageContaining("exited with status 137");
-      assertThat(member.ask("inspect", node.inspect())).isInstanceOf(DataDirectory.Adoptable.class);
+      assertThat(member.ask("inspect", node.directory().inspect()))
+          .isInstanceOf(DataDirectory.Adoptable.class);
       return false;
     }
   }

@@ -30,9 +30,9 @@ class AdoptionRequestIT {
   void aServerThatRunsIsLeftAloneUntilItIsToBeStopped() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
       FormerServer former = FormerServer.make(one).start();
-      assertThatThrownBy(() -> one.ask("look", one.postgres.refuseForeignServer()))
+      assertThatThrownBy(() -> one.ask("look", one.postgres.directory().refuseForeignServer()))
           .hasMessageContaining("a PostgreSQL that Regent did not start is running in");
-      one.ask("inspect", one.postgres.inspect());
+      one.ask("inspect", one.postgres.directory().inspect());
       assertThat(former.text("postgres", "select 1")).isEqualTo("1");
 
       AdoptionRequest marking = new AdoptionRequest(one.me, one.settings, true);
@@ -42,11 +42,11 @@ class AdoptionRequestIT {
       assertThat(marking.assess().server()).isEmpty();
       assertThat(marking.assess().obstacles()).isEmpty();
       marking.mark();
-      assertThat(one.ask("inspect", one.postgres.inspect()))
+      assertThat(one.ask("inspect", one.postgres.directory().inspect()))
           .isInstanceOf(DataDirectory.Adoptable.class);
 
       former.start(); // The server still starts without Regent.
-      assertThatThrownBy(() -> one.ask("look", one.postgres.refuseForeignServer()))
+      assertThatThrownBy(() -> one.ask("look", one.postgres.directory().refuseForeignServer()))
           .hasMessageContaining("did not start");
       former.stop();
       assertThat(marking.unmark()).isEmpty();
@@ -99,7 +99,7 @@ class AdoptionRequestIT {
           .singleElement()
           .asString()
           .contains("not shut down cleanly (pg_control: in production)");
-      assertThat(one.ask("inspect", one.postgres.inspect()))
+      assertThat(one.ask("inspect", one.postgres.directory().inspect()))
           .isInstanceOfSatisfying(
               DataDirectory.Alien.class,
               alien ->
@@ -239,7 +239,7 @@ class AdoptionRequestIT {
           .singleElement()
           .asString()
           .contains("already belongs to this cluster");
-      one.ask("look", one.postgres.refuseForeignServer());
+      one.ask("look", one.postgres.directory().refuseForeignServer());
     }
   }
 }

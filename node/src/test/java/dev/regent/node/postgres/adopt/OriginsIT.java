@@ -64,9 +64,9 @@ class OriginsIT {
   private static void serves(TestMember member, int sales) throws Exception {
     assertThat(look(member).obstacles()).isEmpty();
     new AdoptionRequest(member.me, member.settings, true).mark();
-    member.ask("adopt", member.postgres.initialize());
-    member.ask("start", member.postgres.start());
-    member.ask("promote", member.postgres.promote(new Epoch(1)));
+    member.ask("adopt", member.postgres.directory().initialize());
+    member.ask("start", member.postgres.server().start());
+    member.ask("promote", member.postgres.server().promote(new Epoch(1)));
     assertThat(
             FormerServer.text(
                 member.session("shop", "clerk", "secret"), "select count(*) from sale"))

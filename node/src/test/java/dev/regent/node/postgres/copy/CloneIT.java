@@ -91,7 +91,7 @@ class CloneIT {
       one.app("create table whole as select 1 as n");
       one.createDamagedTable(1000, 12_000);
       two.asStandbyOf(one);
-      assertThat(two.ask("caveats", two.postgres.caveats()))
+      assertThat(two.ask("caveats", two.postgres.diagnostics().caveats()))
           .extracting(Finding::problem)
           .containsExactly(
               "public.damaged in the database app has damaged pages, both here and on the member"
@@ -99,7 +99,9 @@ class CloneIT {
       one.app("truncate damaged");
       assertThat(
               Polling.until(
-                  TIMEOUT, LOOK, () -> two.ask("caveats", two.postgres.caveats()).isEmpty()))
+                  TIMEOUT,
+                  LOOK,
+                  () -> two.ask("caveats", two.postgres.diagnostics().caveats()).isEmpty()))
           .isTrue();
     }
   }
@@ -112,7 +114,7 @@ class CloneIT {
     try (TestMember one = TestMember.member("one", folder, sparing).asFirstPrimary();
         TestMember two = TestMember.member("two", folder, sparing)) {
       assumeTrue(Files.exists(one.settings.binaries().resolve(ProgramBaseBackup.PROGRAM)));
-      two.ask("clone", two.postgres.cloneFrom(one.upstream()));
+      two.ask("clone", two.postgres.directory().cloneFrom(one.upstream()));
       for (int i = 0; i < 5; i++) {
         try (Session session = one.superuser()) {
           session.run("select pg_logical_emit_message(false, 'x', repeat('x', 12 << 20))");
@@ -120,8 +122,8 @@ class CloneIT {
         }
         one.checkpoint();
       }
-      two.ask("start", two.postgres.start());
-      two.ask("follow", two.postgres.follow(one.upstream()));
+      two.ask("start", two.postgres.server().start());
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
       one.awaitStreaming(two);
     }
   }
@@ -131,7 +133,7 @@ class CloneIT {
     Path disk = Files.createDirectories(folder.resolve("disk"));
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
-      two.ask("stop", two.postgres.stop());
+      two.ask("stop", two.postgres.server().stop());
       Path wal = two.settings.dataDirectory().resolve("pg_wal");
       Files.move(wal, disk.resolve("wal"));
       Files.createSymbolicLink(wal, disk.resolve("wal"));
@@ -140,7 +142,7 @@ class CloneIT {
         assertThat(wal.toRealPath().getParent()).isEqualTo(disk.resolve("wal").toRealPath());
         assertThat(disk.resolve("wal")).isDirectoryNotContaining("glob:**/0*");
         assertThat(disk.resolve("wal").toFile().list()).as("the old copy's is gone").hasSize(1);
-        two.ask("stop", two.postgres.stop());
+        two.ask("stop", two.postgres.server().stop());
       }
     }
   }
@@ -182,11 +184,11 @@ class CloneIT {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder, own).asStandbyOf(one)) {
       List<ProcessFailure> said = new CopyOnWriteArrayList<>();
-      two.postgres.onComplaint(said::add);
-      two.ask("stop", two.postgres.stop());
+      two.postgres.replication().onComplaint(said::add);
+      two.ask("stop", two.postgres.server().stop());
       Durable.deleteTree(two.settings.dataDirectory().resolve("pg_wal"));
       Files.createDirectory(two.settings.dataDirectory().resolve("pg_wal"));
-      assertThatThrownBy(() -> two.ask("start", two.postgres.start()))
+      assertThatThrownBy(() -> two.ask("start", two.postgres.server().start()))
           .hasMessageContaining("could not locate required checkpoint record");
       assertThat(said.getLast()).matches(ProcessFailure::ofData);
     }

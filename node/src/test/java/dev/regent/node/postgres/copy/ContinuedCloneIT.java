@@ -54,13 +54,13 @@ class ContinuedCloneIT {
           .isEqualTo(file);
       assertSame(one, two);
 
-      two.ask("stop", two.postgres.stop());
+      two.ask("stop", two.postgres.server().stop());
       change(one);
       one.createDamagedTable(10_000, 1_500_000);
       assertThat(megabytesSentBy(() -> two.asStandbyOf(one)))
           .as("what has changed, and some WAL segments of 16 MB, but not the table of 300 MB")
           .isLessThan(100);
-      assertThat(two.ask("caveats", two.postgres.caveats()))
+      assertThat(two.ask("caveats", two.postgres.diagnostics().caveats()))
           .extracting(Finding::problem)
           .singleElement()
           .asString()
@@ -74,9 +74,9 @@ class ContinuedCloneIT {
     Path begun = two.settings.dataDirectory().resolveSibling("data.regent/clone");
     two.postgres = two.with(OddBinaries.copyingUntilCancelled(two));
     CompletableFuture<DataDirectory.Present> clone =
-        two.postgres.cloneFrom(one.upstream()).toCompletableFuture();
+        two.postgres.directory().cloneFrom(one.upstream()).toCompletableFuture();
     assertThat(Polling.until(TIMEOUT, LOOK, () -> isNearlyComplete(begun))).isTrue();
-    two.ask("stop", two.postgres.stop());
+    two.ask("stop", two.postgres.server().stop());
     assertThatThrownBy(clone::join).hasMessageContaining("cloning one");
     two.postgres = two.reborn();
     return begun;

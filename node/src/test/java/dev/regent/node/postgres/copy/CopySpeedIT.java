@@ -57,34 +57,40 @@ class CopySpeedIT {
 
       double first = alone(one);
       double clone =
-          felt(one, "clone", () -> two.ask("clone", two.postgres.cloneFrom(one.upstream())));
+          felt(
+              one,
+              "clone",
+              () -> two.ask("clone", two.postgres.directory().cloneFrom(one.upstream())));
       double second = alone(one);
       LOG.info("{} GB: clone / pg_basebackup alone = {}", GIGABYTES, clone / (first + second) * 2);
       stream(two, one);
 
-      two.ask("stop", two.postgres.stop());
+      two.ask("stop", two.postgres.server().stop());
       changeOnePercent(one, 10);
       felt(
           one,
           "clone over an old copy",
-          () -> two.ask("clone", two.postgres.cloneFrom(one.upstream())));
+          () -> two.ask("clone", two.postgres.directory().cloneFrom(one.upstream())));
       stream(two, one);
 
-      two.ask("detach", two.postgres.detach());
+      two.ask("detach", two.postgres.replication().detach());
       changeOnePercent(one, 20);
-      one.ask("kill", one.postgres.kill());
-      two.ask("promote", two.postgres.promote(new Epoch(2)));
+      one.ask("kill", one.postgres.server().kill());
+      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
       changeOnePercent(two, 30);
-      one.ask("start", one.postgres.start());
-      one.ask("kill", one.postgres.kill());
-      felt(two, "rewind", () -> one.ask("rewind", one.postgres.rewindTo(two.upstream())));
+      one.ask("start", one.postgres.server().start());
+      one.ask("kill", one.postgres.server().kill());
+      felt(
+          two,
+          "rewind",
+          () -> one.ask("rewind", one.postgres.directory().rewindTo(two.upstream())));
       stream(one, two);
     }
   }
 
   private static void stream(TestMember standby, TestMember primary) throws Exception {
-    standby.ask("start", standby.postgres.start());
-    standby.ask("follow", standby.postgres.follow(primary.upstream()));
+    standby.ask("start", standby.postgres.server().start());
+    standby.ask("follow", standby.postgres.replication().follow(primary.upstream()));
     primary.awaitStreaming(standby);
     // A real node does this every few seconds.
     standby.ask("slots", standby.postgres.runMaintenance());

@@ -52,15 +52,15 @@ class RewindIT {
     assertThat(Polling.until(TIMEOUT, LOOK, () -> two.appText(there).equals("t"))).isTrue();
     assertThat(Polling.until(TIMEOUT, LOOK, () -> two.appText(SUMS).equals(one.appText(SUMS))))
         .isTrue();
-    two.ask("detach", two.postgres.detach());
+    two.ask("detach", two.postgres.replication().detach());
     one.app("insert into t select -n, repeat('y', 100) from generate_series(1, 5000) n");
     one.app("delete from t where n between 1 and 100");
     alone.run();
-    one.ask("kill", one.postgres.kill());
-    two.ask("promote", two.postgres.promote(new Epoch(2)));
+    one.ask("kill", one.postgres.server().kill());
+    two.ask("promote", two.postgres.server().promote(new Epoch(2)));
     two.app("insert into t select n, repeat('z', 100) from generate_series(20001, 30000) n");
-    one.ask("start", one.postgres.start());
-    one.ask("kill", one.postgres.kill());
+    one.ask("start", one.postgres.server().start());
+    one.ask("kill", one.postgres.server().kill());
   }
 
   private static void nextSegments(TestMember member) throws Exception {
@@ -74,8 +74,8 @@ class RewindIT {
   }
 
   private static void assertSame(TestMember one, TestMember two) throws Exception {
-    one.ask("start", one.postgres.start());
-    one.ask("follow", one.postgres.follow(two.upstream()));
+    one.ask("start", one.postgres.server().start());
+    one.ask("follow", one.postgres.replication().follow(two.upstream()));
     two.awaitStreaming(one);
     two.app("insert into t values (1000000, 'last')");
     String expected = two.appText(SUMS);
@@ -91,7 +91,7 @@ class RewindIT {
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       diverge(one, two);
       Copy before = one.copy();
-      one.ask("rewind", one.postgres.rewindTo(two.upstream()));
+      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
       assertThat(one.copy()).isNotEqualTo(before).isNotEqualTo(two.copy());
       Path data = one.settings.dataDirectory();
       assertThat(data.resolve("standby.signal")).exists();
@@ -99,7 +99,7 @@ class RewindIT {
       assertThat(Files.readString(data.resolve("regent.conf"))).contains("'one'");
       assertThat(data.resolveSibling("data.regent/rewind")).doesNotExist();
       assertSame(one, two);
-      Position end = one.ask("stop", one.postgres.stop()).orElseThrow();
+      Position end = one.ask("stop", one.postgres.server().stop()).orElseThrow();
       assertThat(end.timeline()).isEqualTo(3);
     }
   }
@@ -112,24 +112,24 @@ class RewindIT {
       Path data = one.settings.dataDirectory();
       Path disk = Files.createDirectory(data.resolveSibling("disk")).toRealPath();
       Path walDisk = disk.resolveSibling("wal");
-      one.ask("stop", one.postgres.stop());
+      one.ask("stop", one.postgres.server().stop());
       new DataMove(data).to(disk, line -> {});
       Files.move(data.resolve("pg_wal"), walDisk);
       Files.createSymbolicLink(data.resolve("pg_wal"), Path.of("../../wal"));
       Path unreadable = Files.createDirectory(walDisk.resolve("lost+found"));
       Files.setPosixFilePermissions(unreadable, Set.of());
       one.postgres = one.reborn();
-      one.ask("start", one.postgres.start());
-      one.ask("promote", one.postgres.promote(new Epoch(1)));
-      one.postgres.admitInside(true);
+      one.ask("start", one.postgres.server().start());
+      one.ask("promote", one.postgres.server().promote(new Epoch(1)));
+      one.postgres.server().admitInside(true);
 
       diverge(one, two.asStandbyOf(one));
-      one.ask("rewind", one.postgres.rewindTo(two.upstream()));
+      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
       assertSame(one, two);
-      one.ask("stop", one.postgres.stop());
+      one.ask("stop", one.postgres.server().stop());
 
       Files.setPosixFilePermissions(disk, PosixFilePermissions.fromString("r-x------"));
-      assertThatThrownBy(() -> one.ask("clone", one.postgres.cloneFrom(two.upstream())))
+      assertThatThrownBy(() -> one.ask("clone", one.postgres.directory().cloneFrom(two.upstream())))
           .hasMessageContaining("cannot write to %s, where Regent creates clones", disk);
       Files.setPosixFilePermissions(disk, PosixFilePermissions.fromString("rwx------"));
       one.asStandbyOf(two);
@@ -157,7 +157,7 @@ class RewindIT {
             one.checkpoint(); // This removes the WAL from before the previous checkpoint.
             one.checkpoint();
           });
-      one.ask("rewind", one.postgres.rewindTo(two.upstream()));
+      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
       assertSame(one, two);
     }
   }
@@ -173,10 +173,10 @@ class RewindIT {
           two.superuserText("select min(name) from pg_ls_waldir() where name ~ '^000000030'");
       Files.delete(two.settings.dataDirectory().resolve("pg_wal").resolve(first));
 
-      assertThatThrownBy(() -> one.ask("rewind", one.postgres.rewindTo(two.upstream())))
+      assertThatThrownBy(() -> one.ask("rewind", one.postgres.directory().rewindTo(two.upstream())))
           .hasMessageContaining("does not have WAL that the rewound copy needs: " + first);
 
-      one.ask("clone", one.postgres.cloneFrom(two.upstream()));
+      one.ask("clone", one.postgres.directory().cloneFrom(two.upstream()));
       assertSame(one, two);
     }
   }
@@ -203,18 +203,18 @@ class RewindIT {
           one,
           two,
           () -> {
-            one.ask("kill", one.postgres.kill());
+            one.ask("kill", one.postgres.server().kill());
             Processes.signal("CONT", copying);
           });
-      one.ask("rewind", one.postgres.rewindTo(two.upstream()));
+      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
       assertSame(one, two);
       String slots =
           "select string_agg(slot_name, ',') from pg_replication_slots where plugin is not null";
       assertThat(one.appText(slots)).isEqualTo("kept");
 
-      two.ask("kill", two.postgres.kill());
-      one.ask("detach", one.postgres.detach());
-      one.ask("promote", one.postgres.promote(new Epoch(3)));
+      two.ask("kill", two.postgres.server().kill());
+      one.ask("detach", one.postgres.replication().detach());
+      one.ask("promote", one.postgres.server().promote(new Epoch(3)));
       String rows =
           "select count(*) from pg_logical_slot_get_changes('kept', null, null) where data ~ 'INSERT'";
       try (Session session = one.sessions().open("app", TIMEOUT)) {
@@ -243,10 +243,10 @@ class RewindIT {
                 }
               },
               Thread::startVirtualThread);
-      one.ask("rewind", one.postgres.rewindTo(two.upstream()));
-      one.ask("start", one.postgres.start());
+      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
+      one.ask("start", one.postgres.server().start());
       writer.join();
-      one.ask("kill", one.postgres.kill());
+      one.ask("kill", one.postgres.server().kill());
       assertSame(one, two);
     }
   }
@@ -271,15 +271,15 @@ class RewindIT {
                   }
                 },
                 Thread::startVirtualThread);
-        one.ask("rewind", one.postgres.rewindTo(two.upstream()));
+        one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
         enough.set(true);
         writer.join();
-        one.ask("start", one.postgres.start());
+        one.ask("start", one.postgres.server().start());
       } finally {
         enough.set(true);
         Processes.signal("CONT", walWriter);
       }
-      one.ask("kill", one.postgres.kill());
+      one.ask("kill", one.postgres.server().kill());
       assertSame(one, two);
     }
   }
@@ -294,7 +294,7 @@ class RewindIT {
         session.run("revoke execute on function pg_stat_file(text, boolean) from rewind");
         session.run("revoke pg_checkpoint from rewind");
       }
-      assertThatThrownBy(() -> one.ask("rewind", one.postgres.rewindTo(two.upstream())))
+      assertThatThrownBy(() -> one.ask("rewind", one.postgres.directory().rewindTo(two.upstream())))
           .hasMessageContaining("grant execute on function pg_stat_file(text, boolean) to rewind")
           .hasMessageContaining("grant pg_checkpoint to rewind");
       assertThat(one.copy()).isEqualTo(before);
@@ -313,13 +313,13 @@ class RewindIT {
           Files.delete(segment);
         }
       }
-      assertThatThrownBy(() -> one.ask("rewind", one.postgres.rewindTo(two.upstream())))
+      assertThatThrownBy(() -> one.ask("rewind", one.postgres.directory().rewindTo(two.upstream())))
           .hasMessageContaining("pg_rewind exited with status 1");
       one.postgres = one.reborn();
-      assertThat(one.ask("inspect", one.postgres.inspect()))
+      assertThat(one.ask("inspect", one.postgres.directory().inspect()))
           .isInstanceOf(DataDirectory.Absent.class);
       assertThat(data.resolveSibling("data.regent/rewind")).as("S13: kept aside").exists();
-      one.ask("clone", one.postgres.cloneFrom(two.upstream()));
+      one.ask("clone", one.postgres.directory().cloneFrom(two.upstream()));
       assertThat(data.resolveSibling("data.regent/rewind")).doesNotExist();
       assertSame(one, two);
     }
@@ -329,9 +329,9 @@ class RewindIT {
   void withoutTheProgramNothingIsTouched() throws Exception {
     try (TestMember one = TestMember.bareMember("one", folder).asFirstPrimary();
         TestMember two = TestMember.bareMember("two", folder)) {
-      one.ask("kill", one.postgres.kill());
+      one.ask("kill", one.postgres.server().kill());
       Copy before = one.copy();
-      assertThatThrownBy(() -> one.ask("rewind", one.postgres.rewindTo(two.upstream())))
+      assertThatThrownBy(() -> one.ask("rewind", one.postgres.directory().rewindTo(two.upstream())))
           .hasMessageContaining("do not include pg_rewind");
       assertThat(one.copy()).isEqualTo(before);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.DataDirectory;
@@ -72,7 +73,7 @@ class SqlBaseBackupIT {
         TestMember two = TestMember.bareMember("two", folder).asStandbyOf(one)) {
       one.checkpoint();
       assertThat(told(one)).isEqualTo(read(one));
-      Position end = one.ask("stop", one.postgres.stop()).orElseThrow();
+      Position end = one.ask("stop", one.postgres.server().stop()).orElseThrow();
       assertThat(Polling.until(TIMEOUT, LOOK, () -> replayed(two).equals(end.lsn()))).isTrue();
       two.checkpoint();
       assertThat(told(two)).isEqualTo(read(two));
@@ -87,16 +88,16 @@ class SqlBaseBackupIT {
       one.app("create table t as select repeat('x', 1000) from generate_series(1, 300000)");
       Path grown = two.settings.dataDirectory().resolveSibling("data.regent/clone/base");
       CompletableFuture<DataDirectory.Present> clone =
-          two.postgres.cloneFrom(one.upstream()).toCompletableFuture();
+          two.postgres.directory().cloneFrom(one.upstream()).toCompletableFuture();
       assertThat(Polling.until(TIMEOUT, Duration.ofMillis(2), () -> Files.exists(grown))).isTrue();
       assertThat(one.appText("select slot_name || ' ' || wal_status from pg_replication_slots"))
           .as("this member's own slot, which stays")
           .isEqualTo("regent_two reserved");
       long start = System.nanoTime();
-      two.ask("stop", two.postgres.stop());
+      two.ask("stop", two.postgres.server().stop());
       assertThatThrownBy(clone::join).hasMessageContaining("cloning one");
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
-      assertThat(two.ask("inspect", two.postgres.inspect()))
+      assertThat(two.ask("inspect", two.postgres.directory().inspect()))
           .isInstanceOf(DataDirectory.Absent.class);
       two.asStandbyOf(one);
     }
@@ -108,8 +109,8 @@ class SqlBaseBackupIT {
     try (TestMember one = TestMember.bareMember("one", folder).asFirstPrimary();
         TestMember two = TestMember.bareMember("two", folder)) {
       CompletableFuture<DataDirectory.Present> clone =
-          two.postgres.cloneFrom(one.upstream()).toCompletableFuture();
-      two.ask("stop", two.postgres.stop());
+          two.postgres.directory().cloneFrom(one.upstream()).toCompletableFuture();
+      two.ask("stop", two.postgres.server().stop());
       assertThatThrownBy(clone::join).hasMessageContaining("cloning one");
     }
   }
@@ -137,9 +138,9 @@ class SqlBaseBackupIT {
     try (TestMember one = TestMember.bareMember("one", folder).asFirstPrimary();
         TestMember two = TestMember.bareMember("two", folder)) {
       PostgresSettings limited = PostgresSettingsBuilder.from(two.settings).cloneLimit(10).build();
-      two.postgres = new JdbcPostgres(two.me, limited, List.of(one.upstream()));
+      two.postgres = new JdbcPostgres(two.me, limited, List.of(one.upstream()), new JobHealth());
       long start = System.nanoTime();
-      two.ask("clone", two.postgres.cloneFrom(one.upstream()));
+      two.ask("clone", two.postgres.directory().cloneFrom(one.upstream()));
       long megabytes = Durable.sizeOf(two.settings.dataDirectory().resolve("base")) >> 20;
       assertThat(megabytes).isGreaterThan(15);
       assertThat(Duration.ofNanos(System.nanoTime() - start))
@@ -155,7 +156,8 @@ class SqlBaseBackupIT {
       try (Session session = one.superuser()) {
         session.run("create tablespace space location '%s'".formatted(space));
       }
-      assertThatThrownBy(() -> three.ask("clone", three.postgres.cloneFrom(one.upstream())))
+      assertThatThrownBy(
+              () -> three.ask("clone", three.postgres.directory().cloneFrom(one.upstream())))
           .hasMessageContaining("one has tablespaces");
     }
   }

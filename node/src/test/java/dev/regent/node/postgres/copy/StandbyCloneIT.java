@@ -58,11 +58,11 @@ class StandbyCloneIT {
   }
 
   private static void roles(TestMember primary, TestMember standby, long epoch) throws Exception {
-    primary.ask("stop", primary.postgres.stop());
-    standby.ask("detach", standby.postgres.detach());
-    standby.ask("promote", standby.postgres.promote(new Epoch(epoch)));
-    primary.ask("start", primary.postgres.start());
-    primary.ask("follow", primary.postgres.follow(standby.upstream()));
+    primary.ask("stop", primary.postgres.server().stop());
+    standby.ask("detach", standby.postgres.replication().detach());
+    standby.ask("promote", standby.postgres.server().promote(new Epoch(epoch)));
+    primary.ask("start", primary.postgres.server().start());
+    primary.ask("follow", primary.postgres.replication().follow(standby.upstream()));
     standby.awaitStreaming(primary);
   }
 
@@ -103,22 +103,22 @@ class StandbyCloneIT {
       AtomicBoolean enough = new AtomicBoolean();
       CompletableFuture<Long> writer = writes(two, enough);
 
-      three.ask("clone", three.postgres.cloneFrom(one.upstream()));
+      three.ask("clone", three.postgres.directory().cloneFrom(one.upstream()));
       assertThat(writer).isNotDone();
       assertThat(three.copy()).isNotEqualTo(one.copy());
       assertThat(three.copy().member()).isEqualTo(three.me);
       assertThat(three.settings.dataDirectory().resolve("regent.promoting")).doesNotExist();
       assertThat(setting(one, "primary_conninfo")).contains(one.copy().applicationName());
       assertThat(setting(three, "primary_conninfo")).doesNotContain(one.copy().applicationName());
-      assertThat(three.ask("start", three.postgres.start()).timeline()).isEqualTo(3);
-      three.ask("follow", three.postgres.follow(two.upstream()));
+      assertThat(three.ask("start", three.postgres.server().start()).timeline()).isEqualTo(3);
+      three.ask("follow", three.postgres.replication().follow(two.upstream()));
       two.awaitStreaming(three);
       enough.set(true);
       writer.join();
 
       assertHas(three, SUMS, text(two, SUMS));
-      three.ask("detach", three.postgres.detach());
-      three.ask("promote", three.postgres.promote(new Epoch(3)));
+      three.ask("detach", three.postgres.replication().detach());
+      three.ask("promote", three.postgres.server().promote(new Epoch(3)));
       three.app("insert into t values (-1000000, 'last')");
     }
   }
@@ -132,11 +132,11 @@ class StandbyCloneIT {
       one.app("create table t as select n, repeat('x', 1000) from generate_series(1, 200000) n");
       assertHas(two, SUMS, text(one, SUMS));
       CompletableFuture<?> clone = begun(three, two, bare);
-      two.ask("detach", two.postgres.detach());
-      two.ask("promote", two.postgres.promote(new Epoch(2)));
+      two.ask("detach", two.postgres.replication().detach());
+      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
 
       assertThatThrownBy(clone::join).hasMessageContaining("promoted");
-      assertThat(three.ask("inspect", three.postgres.inspect()))
+      assertThat(three.ask("inspect", three.postgres.directory().inspect()))
           .isInstanceOf(DataDirectory.Absent.class);
       three.asStandbyOf(two);
     }
@@ -151,10 +151,10 @@ class StandbyCloneIT {
       Path on = folder.resolve("on");
       CompletableFuture<?> clone =
           begun(three.with(OddBinaries.copyingInTwoSteps(three, on)), three, two);
-      one.ask("kill", one.postgres.kill());
-      one.ask("start", one.postgres.start());
-      one.ask("promote", one.postgres.promote(new Epoch(2)));
-      two.ask("follow", two.postgres.follow(one.upstream()));
+      one.ask("kill", one.postgres.server().kill());
+      one.ask("start", one.postgres.server().start());
+      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
       one.app("create table t as select generate_series(1, 1000) as n");
       assertHas(two, SUMS, text(one, SUMS));
       one.checkpoint();
@@ -185,7 +185,8 @@ class StandbyCloneIT {
   private static CompletableFuture<?> begun(JdbcPostgres slow, TestMember clone, TestMember source)
       throws Exception {
     Path grown = clone.settings.dataDirectory().resolveSibling("data.regent/clone/base");
-    CompletableFuture<?> begun = slow.cloneFrom(source.upstream()).toCompletableFuture();
+    CompletableFuture<?> begun =
+        slow.directory().cloneFrom(source.upstream()).toCompletableFuture();
     assertThat(Polling.until(TIMEOUT, LOOK, () -> Files.exists(grown))).isTrue();
     assertThat(begun).isNotDone();
     return begun;

@@ -40,7 +40,7 @@ class TablespaceIT {
       one.app("insert into far select generate_series(1, 1000)");
 
       two.asStandbyOf(one);
-      two.ask("kill", two.postgres.kill());
+      two.ask("kill", two.postgres.server().kill());
       two.asStandbyOf(one);
 
       assertThat(sum(two)).isEqualTo("1000 500500").isEqualTo(sum(one));
@@ -54,17 +54,17 @@ class TablespaceIT {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder)) {
       two.asStandbyOf(one);
-      two.ask("kill", two.postgres.kill());
+      two.ask("kill", two.postgres.server().kill());
       try (Session session = one.superuser()) {
         session.run("create tablespace far location '%s'".formatted(space));
         session.run("drop tablespace far");
       }
       Files.delete(space);
-      two.ask("start", two.postgres.start());
-      two.ask("follow", two.postgres.follow(one.upstream()));
+      two.ask("start", two.postgres.server().start());
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
       Path data = two.settings.dataDirectory();
       assertThat(Polling.until(TIMEOUT, LOOK, () -> !Processes.any(data))).isTrue();
-      assertThatThrownBy(() -> two.ask("start", two.postgres.start()))
+      assertThatThrownBy(() -> two.ask("start", two.postgres.server().start()))
           .hasMessageContaining("directory \"%s\" does not exist".formatted(space));
     }
   }

@@ -35,19 +35,19 @@ class CopyFileIT {
       assertThat(boot(one)).isEqualTo(ANY);
       assertThat(boot(two)).isEqualTo(CopyFile.boot());
 
-      one.ask("stop", one.postgres.stop());
-      two.ask("detach", two.postgres.detach());
+      one.ask("stop", one.postgres.server().stop());
+      two.ask("detach", two.postgres.replication().detach());
       assertThat(boot(two)).isEqualTo(CopyFile.boot());
-      two.ask("promote", two.postgres.promote(new Epoch(2)));
+      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
       assertThat(boot(two)).isEqualTo(ANY);
 
-      one.ask("start", one.postgres.start());
+      one.ask("start", one.postgres.server().start());
       assertThat(boot(one)).isEqualTo(ANY);
-      one.ask("follow", one.postgres.follow(two.upstream()));
+      one.ask("follow", one.postgres.replication().follow(two.upstream()));
       assertThat(boot(one)).isEqualTo(CopyFile.boot());
 
-      two.ask("kill", two.postgres.kill());
-      two.ask("start", two.postgres.start());
+      two.ask("kill", two.postgres.server().kill());
+      two.ask("start", two.postgres.server().start());
       assertThat(boot(two)).isEqualTo(ANY);
       assertThat(two.copy()).isEqualTo(copy);
     }
@@ -62,28 +62,28 @@ class CopyFileIT {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       assertThat(boot(two)).isEqualTo(ANY);
-      one.ask("configure", one.postgres.configure(remoteWrite(one)));
+      one.ask("configure", one.postgres.settings().configure(remoteWrite(one)));
       assertThat(level(one)).isEqualTo("on");
 
-      two.ask("note", two.postgres.confirmFromMemory());
+      two.ask("note", two.postgres.replication().confirmFromMemory());
       assertThat(boot(two)).isEqualTo(CopyFile.boot());
-      one.ask("note", one.postgres.confirmFromMemory());
+      one.ask("note", one.postgres.replication().confirmFromMemory());
       assertThat(boot(one)).as("of a primary").isEqualTo(ANY);
-      one.ask("rely", one.postgres.relyOnMemory());
+      one.ask("rely", one.postgres.settings().relyOnMemory());
       assertThat(level(one)).isEqualTo("remote_write");
 
       follows(two, one);
       assertThat(boot(two)).isEqualTo(CopyFile.boot());
-      one.ask("configure", one.postgres.configure(one.settings));
+      one.ask("configure", one.postgres.settings().configure(one.settings));
       assertThat(level(one)).isEqualTo("on");
       follows(two, one);
       assertThat(boot(two)).as("statements may go on as they began").isEqualTo(CopyFile.boot());
 
       // This is a forced promotion, because the standby has not detached.
-      two.ask("promote", two.postgres.promote(new Epoch(2)));
-      two.ask("stop", two.postgres.stop());
+      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.ask("stop", two.postgres.server().stop());
       two.postgres = two.reborn();
-      two.ask("note", two.postgres.confirmFromMemory());
+      two.ask("note", two.postgres.replication().confirmFromMemory());
       assertThat(boot(two)).as("of a primary").isEqualTo(ANY);
     }
   }
@@ -97,17 +97,17 @@ class CopyFileIT {
         Statement statement = client.createStatement();
         ResultSet rows = statement.executeQuery("show synchronous_commit")) {
       rows.next();
-      assertThat(member.postgres.synchronousCommit()).isEqualTo(rows.getString(1));
+      assertThat(member.postgres.replication().synchronousCommit()).isEqualTo(rows.getString(1));
       return rows.getString(1);
     }
   }
 
   /** Follows the primary with a new node, which knows nothing of the previous one. */
   private static void follows(TestMember standby, TestMember primary) throws Exception {
-    standby.ask("stop", standby.postgres.stop());
+    standby.ask("stop", standby.postgres.server().stop());
     standby.postgres = standby.reborn();
-    standby.ask("start", standby.postgres.start());
-    standby.ask("follow", standby.postgres.follow(primary.upstream()));
+    standby.ask("start", standby.postgres.server().start());
+    standby.ask("follow", standby.postgres.replication().follow(primary.upstream()));
     primary.awaitStreaming(standby);
   }
 

@@ -58,7 +58,7 @@ class ProbesIT {
       operator.text("select pg_terminate_backend(pid) from (%s) others".formatted(EACH));
       assertThat(comesTo(one.postgres, Health.Busy.class)).isTrue();
       for (int probe = 0; probe < 4; probe++) {
-        assertThat(one.ask("probe", one.postgres.probe()))
+        assertThat(one.ask("probe", one.postgres.diagnostics().probe()))
             .as("nor has the node a session from before")
             .isInstanceOf(Health.Busy.class);
       }
@@ -87,7 +87,8 @@ class ProbesIT {
       // The signal takes effect only when the postmaster is next scheduled.
       assertThat(Polling.until(TIMEOUT, LOOK, () -> Processes.isStopped(postmaster))).isTrue();
       assertThat(operator.isTrue("select true")).as("old sessions work").isTrue();
-      assertThat(one.ask("probe", one.postgres.probe())).isInstanceOf(Health.Stopped.class);
+      assertThat(one.ask("probe", one.postgres.diagnostics().probe()))
+          .isInstanceOf(Health.Stopped.class);
       Processes.signal("CONT", postmaster);
       assertThat(comesTo(one.postgres, Health.Well.class)).as("it goes on").isTrue();
     }
@@ -111,7 +112,7 @@ class ProbesIT {
   private static void staysWell(TestMember one, String situation) throws Exception {
     long later = System.nanoTime() + LONG.toNanos();
     while (System.nanoTime() - later < 0) {
-      one.postgres.probe().toCompletableFuture().join();
+      one.postgres.diagnostics().probe().toCompletableFuture().join();
       Thread.sleep(LOOK);
     }
     assertThat(comesTo(one.postgres, Health.Well.class)).as(situation).isTrue();
@@ -120,6 +121,8 @@ class ProbesIT {
   private static boolean comesTo(JdbcPostgres postgres, Class<? extends Health> kind)
       throws Exception {
     return Polling.until(
-        TIMEOUT, LOOK, () -> kind.isInstance(postgres.probe().toCompletableFuture().join()));
+        TIMEOUT,
+        LOOK,
+        () -> kind.isInstance(postgres.diagnostics().probe().toCompletableFuture().join()));
   }
 }

@@ -38,12 +38,12 @@ class InternalWritersIT {
         long backend = client.unwrap(PGConnection.class).getBackendPID();
         ProcessHandle postmaster = ProcessHandle.of(backend).orElseThrow().parent().orElseThrow();
 
-        one.postgres.admitInside(false);
+        one.postgres.server().admitInside(false);
         assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> Processes.isStopped(backend)))
             .isTrue();
         assertThat(suspended(postmaster)).containsExactly(backend);
 
-        one.postgres.admitInside(true);
+        one.postgres.server().admitInside(true);
         assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> suspended(postmaster).isEmpty()))
             .isTrue();
       }
@@ -56,19 +56,19 @@ class InternalWritersIT {
       one.app("create table held (outcome text)");
 
       CompletableFuture<Boolean> continued = hold(one, "continued");
-      one.postgres.admitInside(true);
+      one.postgres.server().admitInside(true);
       assertThat(continued.join()).isTrue();
 
       CompletableFuture<Boolean> reset = hold(one, "reset");
-      one.postgres.discardHeldRequests();
-      one.postgres.admitInside(true);
+      one.postgres.server().discardHeldRequests();
+      one.postgres.server().admitInside(true);
       assertThat(reset.join()).isFalse();
 
       CompletableFuture<Boolean> stopped = hold(one, "stopped");
-      one.ask("stop", one.postgres.stop());
+      one.ask("stop", one.postgres.server().stop());
       assertThat(stopped.join()).isFalse();
 
-      one.ask("start", one.postgres.start());
+      one.ask("start", one.postgres.server().start());
       try (Connection reader = one.reader("app", "app", "app:it's \\secret");
           ResultSet rows =
               reader.createStatement().executeQuery("select string_agg(outcome, ' ') from held")) {
@@ -85,7 +85,7 @@ class InternalWritersIT {
     long backend = client.unwrap(PGConnection.class).getBackendPID();
     ProcessHandle process = ProcessHandle.of(backend).orElseThrow();
     await(() -> Processes.title(process).filter(ProcessTitles::isIdleSession).isPresent());
-    member.postgres.admitInside(false);
+    member.postgres.server().admitInside(false);
     await(() -> Processes.isStopped(backend));
     CompletableFuture<Boolean> inserted =
         CompletableFuture.supplyAsync(() -> insert(client, outcome), Thread::startVirtualThread);

@@ -54,7 +54,7 @@ class ServerLogIT {
       throws Exception {
     Map<String, String> settings = Map.of("log_min_duration_statement", "20ms");
     try (TestMember one = TestMember.member("one", folder, settings).asFirstPrimary()) {
-      one.ask("reload", one.postgres.configure(one.settings));
+      one.ask("reload", one.postgres.settings().configure(one.settings));
       assertThatThrownBy(() -> one.app("select from needle")).isInstanceOf(SQLException.class);
       assertThatThrownBy(() -> one.session("app", "app", "wrong")).isInstanceOf(SQLException.class);
       one.app("select pg_sleep(0.05), '%s' as z".formatted("x".repeat(10_000)));

@@ -109,17 +109,17 @@ class BackupServerIT {
   void itNeverCountsAsAStandbyEvenUnderAMembersName() throws Exception {
     Copy two = new Copy(new MemberId("two"), "0123456789abcdef");
     configure(BARMAN);
-    one.ask("wait", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two), 1)));
+    one.ask("wait", one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(two), 1)));
     Connection impostor = connect(two.applicationName());
     try {
-      ReplicationView view = one.ask("look", one.postgres.replication());
+      ReplicationView view = one.ask("look", one.postgres.replication().poll());
 
       assertThat(view.standby(two.applicationName())).isEmpty();
       assertThat(senders("true", 0)).as("it is disconnected before it streams").isTrue();
 
     } finally {
       impostor.abort(Runnable::run);
-      one.ask("nobody", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+      one.ask("nobody", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
     }
   }
 
@@ -171,8 +171,9 @@ class BackupServerIT {
     PostgresSettings.Clients clients = new PostgresSettings.Clients(List.of(), List.of(lines));
     one.ask(
         "configure",
-        one.postgres.configure(
-            PostgresSettingsBuilder.from(one.settings).clients(clients).build()));
+        one.postgres
+            .settings()
+            .configure(PostgresSettingsBuilder.from(one.settings).clients(clients).build()));
   }
 
   private Connection connect(String applicationName) throws SQLException {

@@ -61,10 +61,10 @@ class IdleFailoverSlotIT {
       one.ask(
           "rejoin",
           version == 17
-              ? one.postgres.rewindTo(two.upstream())
-              : one.postgres.cloneFrom(two.upstream()));
-      one.ask("start", one.postgres.start());
-      one.ask("follow", one.postgres.follow(two.upstream()));
+              ? one.postgres.directory().rewindTo(two.upstream())
+              : one.postgres.directory().cloneFrom(two.upstream()));
+      one.ask("start", one.postgres.server().start());
+      one.ask("follow", one.postgres.replication().follow(two.upstream()));
       insert(two, "select pg_drop_replication_slot('plain')");
       awaitCopies(two, one);
       awaitStatus(two, "early FAILOVER", "late FAILOVER");
@@ -95,9 +95,9 @@ class IdleFailoverSlotIT {
           CREATE.formatted("b", true));
       awaitCopies(one, two);
 
-      one.ask("kill", one.postgres.kill());
-      two.ask("promote", two.postgres.promote(new Epoch(1).nextGeneration(1), 50));
-      two.postgres.admitInside(true);
+      one.ask("kill", one.postgres.server().kill());
+      two.ask("promote", two.postgres.server().promote(new Epoch(1).nextGeneration(1), 50));
+      two.postgres.server().admitInside(true);
       insert(two, CREATE.formatted("later", true));
       two.ask("maintenance", two.postgres.runMaintenance());
       assertThat(findings(two))
@@ -189,7 +189,7 @@ class IdleFailoverSlotIT {
               TIMEOUT,
               POLL_INTERVAL,
               () -> {
-                standby.postgres.replication().toCompletableFuture().join();
+                standby.postgres.replication().poll().toCompletableFuture().join();
                 return second.isTrue(complete);
               });
       assertThat(copied).as("%s has copies of both slots", standby.me).isTrue();
@@ -201,28 +201,28 @@ class IdleFailoverSlotIT {
   private static void awaitStatus(TestMember member, String... slots) throws Exception {
     Supplier<List<String>> listed =
         () ->
-            member.postgres.logicalSlots().stream()
+            member.postgres.diagnostics().logicalSlots().stream()
                 .map(it -> it.name() + " " + it.state())
                 .toList();
     Polling.until(
         TIMEOUT,
         POLL_INTERVAL,
         () -> {
-          member.postgres.replication().toCompletableFuture().join();
+          member.postgres.replication().poll().toCompletableFuture().join();
           return listed.get().equals(List.of(slots));
         });
     assertThat(listed.get()).containsExactly(slots);
   }
 
   private static void failOver(TestMember from, TestMember to, int epoch) {
-    from.ask("kill", from.postgres.kill());
-    to.ask("detach", to.postgres.detach());
-    to.ask("promote", to.postgres.promote(new Epoch(epoch)));
-    to.postgres.admitInside(true);
+    from.ask("kill", from.postgres.server().kill());
+    to.ask("detach", to.postgres.replication().detach());
+    to.ask("promote", to.postgres.server().promote(new Epoch(epoch)));
+    to.postgres.server().admitInside(true);
   }
 
   private static List<Finding> findings(TestMember member) {
-    return new MissingSlots(member.postgres::ask).findings();
+    return new MissingSlots(member.postgres.diagnostics()::ask).findings();
   }
 
   private static String decodedInserts(Session session, String slot) throws Exception {

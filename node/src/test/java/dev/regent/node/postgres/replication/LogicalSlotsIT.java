@@ -55,7 +55,9 @@ class LogicalSlotsIT {
         TestMember two = member("two").asStandbyOf(one)) {
       try (Session first = one.superuser();
           Session second = two.superuser()) {
-        one.ask("wait", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
+        one.ask(
+            "wait",
+            one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
         assertThat(first.text("show synchronized_standby_slots")).isEqualTo("regent_two");
         // PostgreSQL may synchronize a new slot at once, so its worker is held back for a moment.
         String worker = "select pid from pg_stat_activity where backend_type = 'slotsync worker'";
@@ -64,7 +66,9 @@ class LogicalSlotsIT {
         Processes.signal("STOP", pid);
         first.run(CREATE);
         assertThatThrownBy(
-                () -> one.ask("slots", one.postgres.handOverSlots(two.upstream(), SHORTLY)))
+                () ->
+                    one.ask(
+                        "slots", one.postgres.replication().handOverSlots(two.upstream(), SHORTLY)))
             .as("it is not synchronized yet")
             .hasMessageContaining("two has no copy yet of these replication slots")
             .hasMessageContaining("capture");
@@ -83,17 +87,17 @@ class LogicalSlotsIT {
                   return second.isTrue(COPIED);
                 });
         assertThat(copied).as("the standby has it, as its reader goes on").isTrue();
-        one.ask("slots", one.postgres.awaitCopiedSlots(two.upstream(), SHORTLY));
+        one.ask("slots", one.postgres.replication().awaitCopiedSlots(two.upstream(), SHORTLY));
 
-        one.ask("nobody", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+        one.ask("nobody", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
         assertThat(first.text("show synchronized_standby_slots")).isEmpty();
       }
-      one.ask("kill", one.postgres.kill());
-      two.ask("detach", two.postgres.detach());
-      two.ask("promote", two.postgres.promote(new Epoch(2)));
+      one.ask("kill", one.postgres.server().kill());
+      two.ask("detach", two.postgres.replication().detach());
+      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
 
-      one.ask("start", one.postgres.start());
-      one.ask("follow", one.postgres.follow(two.upstream()));
+      one.ask("start", one.postgres.server().start());
+      one.ask("follow", one.postgres.replication().follow(two.upstream()));
       two.awaitStreaming(one);
       try (Session first = one.superuser()) {
         boolean copied =
@@ -101,7 +105,7 @@ class LogicalSlotsIT {
                 TIMEOUT,
                 LOOK,
                 () -> {
-                  one.postgres.replication().toCompletableFuture().join();
+                  one.postgres.replication().poll().toCompletableFuture().join();
                   return first.isTrue(COPIED);
                 });
         assertThat(copied).as("the former primary has a copy").isTrue();
@@ -114,15 +118,18 @@ class LogicalSlotsIT {
       TestMember primary, TestMember successor) throws Exception {
     try (Session client = primary.superuser();
         Session observer = primary.superuser()) {
-      primary.ask("slots", primary.postgres.handOverSlots(successor.upstream(), TIMEOUT));
-      primary.ask("checkpoint", primary.postgres.checkpoint());
+      primary.ask(
+          "slots", primary.postgres.replication().handOverSlots(successor.upstream(), TIMEOUT));
+      primary.ask("checkpoint", primary.postgres.server().checkpoint());
       CompletableFuture<Void> creation =
           Calls.run("creating", TIMEOUT, () -> client.run(CREATE.replace("capture", "late")));
       await(
           "the creation waits",
           observer,
           "select exists(select from pg_stat_activity where wait_event = 'transactionid')");
-      assertThat(primary.ask("stop", primary.postgres.stop())).as("a clean shutdown").isPresent();
+      assertThat(primary.ask("stop", primary.postgres.server().stop()))
+          .as("a clean shutdown")
+          .isPresent();
       assertThat(creation).failsWithin(TIMEOUT);
     }
   }
@@ -132,12 +139,12 @@ class LogicalSlotsIT {
   void aPrimaryThatTellsNoSlotsIsFollowedAllTheSame() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two")) {
-      two.ask("clone", two.postgres.cloneFrom(one.upstream()));
-      two.ask("start", two.postgres.start());
+      two.ask("clone", two.postgres.directory().cloneFrom(one.upstream()));
+      two.ask("start", two.postgres.server().start());
       try (Session first = one.superuser();
           Session second = two.superuser()) {
         first.run("alter database regent_members rename to another");
-        two.ask("follow", two.postgres.follow(one.upstream()));
+        two.ask("follow", two.postgres.replication().follow(one.upstream()));
         one.awaitStreaming(two);
         await(
             "copying slots has failed",
@@ -158,7 +165,7 @@ class LogicalSlotsIT {
       }
       PostgresSettings replica =
           PostgresSettingsBuilder.from(one.settings).own(Map.of("wal_level", "replica")).build();
-      assertThat(one.ask("configure", one.postgres.configure(replica)))
+      assertThat(one.ask("configure", one.postgres.settings().configure(replica)))
           .contains(
               new PendingSetting("wal_level", "logical, which this slot needs: capture", false));
       assertThat(restarted(one)).isEqualTo("logical");
@@ -170,8 +177,8 @@ class LogicalSlotsIT {
   }
 
   private static String restarted(TestMember member) throws Exception {
-    member.ask("stop", member.postgres.stop());
-    member.ask("start", member.postgres.start());
+    member.ask("stop", member.postgres.server().stop());
+    member.ask("start", member.postgres.server().start());
     try (Session session = member.superuser()) {
       return session.text("show wal_level");
     }

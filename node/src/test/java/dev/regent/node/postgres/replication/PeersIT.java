@@ -45,7 +45,7 @@ class PeersIT {
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       removes(one);
       assertThatThrownBy(() -> one.app("select 1")).hasMessageContaining("pg_hba.conf");
-      one.ask("admit", one.postgres.admit(true));
+      one.ask("admit", one.postgres.server().admit(true));
       one.app("select 1");
       serve(one, two.upstream());
       one.app("select 1");
@@ -67,9 +67,9 @@ class PeersIT {
   @Test
   void theNextStartKnowsWhatAServerThatDoesNotRunWasTold() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
-      one.ask("stop", one.postgres.stop());
-      one.ask("peers", one.postgres.peers(List.of(THREE)));
-      one.ask("start", one.postgres.start());
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("peers", one.postgres.replication().peers(List.of(THREE)));
+      one.ask("start", one.postgres.server().start());
       one.ask("slots", one.postgres.runMaintenance());
       assertThat(slots(one)).isEqualTo("regent_three");
       assertThat(addresses(one)).contains("192.0.2.3").doesNotContain("127.0.0.1");
@@ -89,7 +89,7 @@ class PeersIT {
   }
 
   private static void serve(TestMember member, Upstream... others) {
-    member.ask("peers", member.postgres.peers(List.of(others)));
+    member.ask("peers", member.postgres.replication().peers(List.of(others)));
     member.ask("slots", member.postgres.runMaintenance());
   }
 

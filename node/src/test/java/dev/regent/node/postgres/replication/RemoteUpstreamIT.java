@@ -37,9 +37,11 @@ class RemoteUpstreamIT {
         TestMember two = TestMember.member("two", folder).asStandbyOf(one);
         TestMember three = TestMember.member("three", folder).asStandbyOf(one)) {
       one.app("create table t (n int)");
-      three.postgres.locate(
-          name -> name.equals("two") ? Optional.of(two.upstream()) : Optional.empty());
-      three.ask("follow", three.postgres.follow(there(one)));
+      three
+          .postgres
+          .replication()
+          .locate(name -> name.equals("two") ? Optional.of(two.upstream()) : Optional.empty());
+      three.ask("follow", three.postgres.replication().follow(there(one)));
       await(() -> isSentBy(one, three));
 
       configure(three, "two");
@@ -48,11 +50,11 @@ class RemoteUpstreamIT {
       one.app("insert into t values (1)");
       await(() -> rows(three).equals("1"));
 
-      three.postgres.catchUp(true);
+      three.postgres.replication().catchUp(true);
       await(() -> isSentBy(one, three) && look(three).receiving());
       assertThat(look(three).remote().upstream()).isEmpty();
 
-      three.postgres.catchUp(false);
+      three.postgres.replication().catchUp(false);
       await(() -> isSentBy(two, three));
     }
   }
@@ -77,12 +79,12 @@ class RemoteUpstreamIT {
         TestMember three = TestMember.member("three", folder, archiving()).asStandbyOf(one)) {
       one.app("create table t (n int)");
       await(() -> look(two).lsn().equals(look(one).lsn()));
-      three.ask("follow", three.postgres.follow(there(one)));
+      three.ask("follow", three.postgres.replication().follow(there(one)));
       configure(three, PostgresSettings.Remote.ARCHIVE);
       await(() -> !isSentBy(one, three));
-      one.ask("stop", one.postgres.stop());
-      two.ask("promote", two.postgres.promote(new Epoch(2)));
-      three.ask("follow", three.postgres.follow(there(two)));
+      one.ask("stop", one.postgres.server().stop());
+      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      three.ask("follow", three.postgres.replication().follow(there(two)));
 
       two.app("insert into t values (1)");
       Lsn inserted = look(two).lsn();
@@ -98,7 +100,7 @@ class RemoteUpstreamIT {
     try (TestMember one = TestMember.member("one", folder, own).asFirstPrimary();
         TestMember two = TestMember.member("two", folder, own).asStandbyOf(one)) {
       one.app("create table t (n int)");
-      two.ask("follow", two.postgres.follow(there(one)));
+      two.ask("follow", two.postgres.replication().follow(there(one)));
       configure(two, PostgresSettings.Remote.ARCHIVE);
       await(() -> !isSentBy(one, two));
       assertThat(look(two).receiving()).isTrue();
@@ -115,7 +117,8 @@ class RemoteUpstreamIT {
         query.execute("begin; lock table t in access share mode");
         one.app("alter table t add note text");
         session.text("select pg_switch_wal()");
-        await(() -> look(two).receiving() && !two.postgres.standbyProblems().isEmpty());
+        await(
+            () -> look(two).receiving() && !two.postgres.diagnostics().standbyProblems().isEmpty());
 
         configure(two, "");
         await(() -> look(two).receiving() && isSentBy(one, two));
@@ -134,7 +137,7 @@ class RemoteUpstreamIT {
         PostgresSettingsBuilder.from(standby.settings)
             .remote(new PostgresSettings.Remote(Duration.ZERO, upstream))
             .build();
-    standby.ask("configure", standby.postgres.configure(next));
+    standby.ask("configure", standby.postgres.settings().configure(next));
   }
 
   private static boolean isSentBy(TestMember sender, TestMember standby) throws Exception {
@@ -146,7 +149,7 @@ class RemoteUpstreamIT {
   }
 
   private static ReplicationView look(TestMember standby) throws Exception {
-    return standby.ask("look", standby.postgres.replication());
+    return standby.ask("look", standby.postgres.replication().poll());
   }
 
   private static String rows(TestMember member) throws Exception {

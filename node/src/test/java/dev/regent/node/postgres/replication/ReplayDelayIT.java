@@ -40,10 +40,10 @@ class ReplayDelayIT {
           PostgresSettingsBuilder.from(two.settings)
               .remote(new PostgresSettings.Remote(Duration.ofHours(1), ""))
               .build();
-      two.ask("configure", two.postgres.configure(later));
+      two.ask("configure", two.postgres.settings().configure(later));
       assertThat(look(two).remote().delay()).as("of a primary in the same site").isZero();
 
-      two.ask("follow", two.postgres.follow(there));
+      two.ask("follow", two.postgres.replication().follow(there));
       await(() -> isDelayed(two));
       write(one, two);
       assertThat(rows(two)).isEqualTo("0");
@@ -51,28 +51,28 @@ class ReplayDelayIT {
       try (Session session = one.superuser()) {
         session.run("select pg_terminate_backend(pid) from pg_stat_replication");
       }
-      two.ask("follow nobody", two.postgres.follow(at(one, FreePorts.choose())));
+      two.ask("follow nobody", two.postgres.replication().follow(at(one, FreePorts.choose())));
       assertThat(isDelayed(two)).as("delayed while the primary cannot be reached").isTrue();
       assertThat(rows(two)).isEqualTo("0");
 
-      two.ask("follow", two.postgres.follow(there));
+      two.ask("follow", two.postgres.replication().follow(there));
       await(() -> !look(two).receiving() && look(two).remote().backlog());
       assertThat(rows(two)).as("after a broken link").isEqualTo("0");
 
-      two.ask("stop", two.postgres.stop());
-      Position end = two.ask("start", two.postgres.start());
+      two.ask("stop", two.postgres.server().stop());
+      Position end = two.ask("start", two.postgres.server().start());
       await(() -> look(two).remote().backlog());
       assertThat(look(two).position()).as("the unreplayed WAL counts").isEqualTo(end);
-      two.ask("follow", two.postgres.follow(there));
+      two.ask("follow", two.postgres.replication().follow(there));
       assertThat(isDelayed(two)).isTrue();
       assertThat(rows(two)).as("after a restart").isEqualTo("0");
 
       one.app("insert into t values (1)");
-      two.postgres.catchUp(true);
+      two.postgres.replication().catchUp(true);
       await(() -> !isDelayed(two) && rows(two).equals("2"));
-      two.postgres.catchUp(false);
+      two.postgres.replication().catchUp(false);
       await(() -> isDelayed(two));
-      two.ask("follow as before", two.postgres.follow(one.upstream()));
+      two.ask("follow as before", two.postgres.replication().follow(one.upstream()));
       assertThat(isDelayed(two)).isFalse();
     }
   }
@@ -86,14 +86,14 @@ class ReplayDelayIT {
           PostgresSettingsBuilder.from(two.settings)
               .remote(new PostgresSettings.Remote(Duration.ofHours(1), ""))
               .build();
-      two.ask("configure", two.postgres.configure(later));
-      two.ask("follow", two.postgres.follow(at(one, one.settings.port())));
+      two.ask("configure", two.postgres.settings().configure(later));
+      two.ask("follow", two.postgres.replication().follow(at(one, one.settings.port())));
       await(() -> isDelayed(two));
       write(one, two);
       write(one, two);
       assertThat(rows(two)).isEqualTo("0");
-      one.ask("power loss", one.postgres.kill());
-      two.ask("promote", two.postgres.promote(new Epoch(5)));
+      one.ask("power loss", one.postgres.server().kill());
+      two.ask("promote", two.postgres.server().promote(new Epoch(5)));
       assertThat(rows(two)).isEqualTo("2");
     }
   }
@@ -125,7 +125,7 @@ class ReplayDelayIT {
   }
 
   private static ReplicationView look(TestMember standby) throws Exception {
-    return standby.ask("look", standby.postgres.replication());
+    return standby.ask("look", standby.postgres.replication().poll());
   }
 
   /** Whether PostgreSQL currently delays replay. A real node polls replication continuously. */

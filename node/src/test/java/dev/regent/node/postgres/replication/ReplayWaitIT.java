@@ -33,14 +33,18 @@ class ReplayWaitIT {
         TestMember two = TestMember.remoteApplying("two", folder).asStandbyOf(one);
         Session primary = one.superuser();
         Session standby = two.superuser()) {
-      one.ask("peers", one.postgres.peers(List.of(two.upstream())));
+      one.ask("peers", one.postgres.replication().peers(List.of(two.upstream())));
       one.ask(
           "configure",
-          one.postgres.configure(
-              PostgresSettingsBuilder.from(one.settings)
-                  .replayPatience(Duration.ofMillis(500))
-                  .build()));
-      one.ask("wait for two", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
+          one.postgres
+              .settings()
+              .configure(
+                  PostgresSettingsBuilder.from(one.settings)
+                      .replayPatience(Duration.ofMillis(500))
+                      .build()));
+      one.ask(
+          "wait for two",
+          one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
       one.app("create table sale (id int)");
 
       delay(two, standby, "3s");
@@ -51,7 +55,7 @@ class ReplayWaitIT {
                   () -> {
                     primary.run("select pg_logical_emit_message(true, '', repeat('x', 100000))");
                     poll(one);
-                    return one.postgres.synchronousCommit().equals("on");
+                    return one.postgres.replication().synchronousCommit().equals("on");
                   }))
           .isTrue();
       ReplicationView.Standby seen = poll(one);
@@ -69,7 +73,7 @@ class ReplayWaitIT {
   }
 
   private static ReplicationView.Standby poll(TestMember primary) {
-    return primary.ask("poll", primary.postgres.replication()).standbys().getFirst();
+    return primary.ask("poll", primary.postgres.replication().poll()).standbys().getFirst();
   }
 
   private static void awaitLevel(TestMember primary, String level) throws Exception {

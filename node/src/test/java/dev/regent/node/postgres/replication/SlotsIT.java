@@ -45,17 +45,17 @@ class SlotsIT {
       runMaintenance(two);
       assertThat(one.superuserText("select count(*) from pg_replication_slots")).isEqualTo("2");
       assertThat(two.superuserText("select count(*) from pg_replication_slots")).isEqualTo("2");
-      three.ask("stop", three.postgres.stop());
+      three.ask("stop", three.postgres.server().stop());
       writeSegments(one, 3);
       awaitReplayed(one, two);
       two.checkpoint();
       runMaintenance(two);
-      one.ask("kill", one.postgres.kill());
-      two.ask("promote", two.postgres.promote(new Epoch(2)));
+      one.ask("kill", one.postgres.server().kill());
+      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
       writeSegments(two, 3);
 
-      three.ask("start", three.postgres.start());
-      three.ask("follow", three.postgres.follow(two.upstream()));
+      three.ask("start", three.postgres.server().start());
+      three.ask("follow", three.postgres.replication().follow(two.upstream()));
       two.awaitStreaming(three);
       awaitReplayed(two, three);
     }
@@ -67,10 +67,10 @@ class SlotsIT {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one);
         Session admin = one.superuser()) {
-      two.ask("stop", two.postgres.stop());
+      two.ask("stop", two.postgres.server().stop());
       admin.run("alter role replicator nologin");
-      two.ask("start", two.postgres.start());
-      two.ask("follow", two.postgres.follow(one.upstream()));
+      two.ask("start", two.postgres.server().start());
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
       admin.run("alter role replicator login");
       one.awaitStreaming(two);
       assertThat(admin.isTrue(isUsed)).isFalse();
@@ -86,8 +86,8 @@ class SlotsIT {
         TestMember two = member("two").asStandbyOf(one);
         Session admin = one.superuser()) {
       admin.run("alter role replicator nologin");
-      two.ask("follow", two.postgres.follow(one.upstream()));
-      two.ask("detach", two.postgres.detach());
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
+      two.ask("detach", two.postgres.replication().detach());
       admin.run("alter role replicator login");
 
       runMaintenance(two);
@@ -101,9 +101,9 @@ class SlotsIT {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one);
         TestMember three = member("three").asStandbyOf(one)) {
-      one.ask("kill", one.postgres.kill());
-      two.ask("promote", two.postgres.promote(new Epoch(1).nextGeneration(1), 152));
-      three.ask("follow", three.postgres.follow(two.upstream()));
+      one.ask("kill", one.postgres.server().kill());
+      two.ask("promote", two.postgres.server().promote(new Epoch(1).nextGeneration(1), 152));
+      three.ask("follow", three.postgres.replication().follow(two.upstream()));
       assertThat(three.settings.dataDirectory().resolve("pg_wal").toFile().list())
           .as("known before the stream begins")
           .hasSizeGreaterThan(149);
@@ -150,15 +150,15 @@ class SlotsIT {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one)) {
       one.app("create table t (n int)");
-      two.ask("stop", two.postgres.stop());
+      two.ask("stop", two.postgres.server().stop());
       writeSegments(one, 13);
-      two.ask("start", two.postgres.start());
-      two.ask("follow", two.postgres.follow(one.upstream()));
+      two.ask("start", two.postgres.server().start());
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
       assertThat(
               Polling.until(
                   Duration.ofSeconds(3),
                   Duration.ofMillis(10),
-                  () -> two.ask("look", two.postgres.replication()).receiving()))
+                  () -> two.ask("look", two.postgres.replication().poll()).receiving()))
           .isFalse();
     }
   }
@@ -171,18 +171,18 @@ class SlotsIT {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = TestMember.member("two", folder, settings).asStandbyOf(one)) {
       List<ProcessFailure> said = new CopyOnWriteArrayList<>();
-      two.postgres.onComplaint(said::add);
+      two.postgres.replication().onComplaint(said::add);
       one.app("create table t (n int)");
-      two.ask("stop", two.postgres.stop());
+      two.ask("stop", two.postgres.server().stop());
       writeSegments(one, 13);
-      two.ask("start", two.postgres.start());
-      two.ask("follow", two.postgres.follow(one.upstream()));
+      two.ask("start", two.postgres.server().start());
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
       assertThat(
               Polling.until(
                   TIMEOUT,
                   LOOK,
                   () -> {
-                    two.ask("look", two.postgres.replication());
+                    two.ask("look", two.postgres.replication().poll());
                     return said.stream().anyMatch(ProcessFailure::isWalRemoved);
                   }))
           .isTrue();
@@ -234,11 +234,11 @@ class SlotsIT {
       // The copy has the same xmin, like the slot of a standby outside the cluster.
       one.superuserText("select pg_copy_physical_replication_slot('regent_two', 'outside')");
       Lsn needed = kept(one, "outside");
-      one.ask("stop", one.postgres.stop());
-      two.ask("detach", two.postgres.detach());
-      two.ask("promote", two.postgres.promote(new Epoch(2)));
-      one.ask("start", one.postgres.start());
-      one.ask("follow", one.postgres.follow(two.upstream()));
+      one.ask("stop", one.postgres.server().stop());
+      two.ask("detach", two.postgres.replication().detach());
+      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      one.ask("start", one.postgres.server().start());
+      one.ask("follow", one.postgres.replication().follow(two.upstream()));
       two.awaitStreaming(one);
       assertThat(one.superuserText(holders)).as("PostgreSQL itself keeps the xmin").isEqualTo("2");
       one.superuserText("select pg_copy_physical_replication_slot('outside', 'cascading')");

@@ -48,7 +48,7 @@ class SubscriptionsIT {
       await(
           "it is raised as soon as it runs",
           () -> {
-            one.ask("replication", one.postgres.replication());
+            one.ask("replication", one.postgres.replication().poll());
             return pair.target.text(LEVEL).equals("on");
           });
 
@@ -73,8 +73,8 @@ class SubscriptionsIT {
         assertThat(primary.text(pause)).isEqualTo("5s");
       }
 
-      one.ask("stop", one.postgres.stop());
-      one.ask("start", one.postgres.start());
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("start", one.postgres.server().start());
       one.ask("maintenance", one.postgres.runMaintenance());
       try (Session standby = one.superuser()) {
         assertThat(standby.text(pause)).isEqualTo("100ms");
@@ -91,7 +91,7 @@ class SubscriptionsIT {
       pair.source.run("insert into public.t values (1)");
       await("the first row", () -> pair.has(1));
 
-      one.postgres.admitInside(false);
+      one.postgres.server().admitInside(false);
       String worker =
           pair.target.text(
               "select pid from pg_stat_subscription where subname = 's' and relid is null");
@@ -99,12 +99,14 @@ class SubscriptionsIT {
       pair.source.run("insert into public.t values (2)");
       assertThat(pair.has(1)).isTrue();
 
-      one.postgres.admitInside(true);
+      one.postgres.server().admitInside(true);
       await("the second row", () -> pair.has(2));
-      one.postgres.admitInside(false);
+      one.postgres.server().admitInside(false);
       awaitSuspended(worker);
       pair.endSessions();
-      assertThat(one.ask("stop", one.postgres.stop())).as("the end of its WAL").isPresent();
+      assertThat(one.ask("stop", one.postgres.server().stop()))
+          .as("the end of its WAL")
+          .isPresent();
     }
   }
 
@@ -143,14 +145,14 @@ class SubscriptionsIT {
       pair.source.run("insert into public.t values (1)");
       await("the first row", () -> pair.has(1));
 
-      pair.one.postgres.admitInside(false);
+      pair.one.postgres.server().admitInside(false);
       awaitSuspended(worker);
       pair.source.run("insert into public.t values (2)");
       Thread.sleep(200); // This is twenty times the usual replication delay.
       assertThat(pair.has(1)).isTrue();
       assertThat(pair.source.isTrue("select count(*) = 1 from public.t")).isTrue();
 
-      pair.one.postgres.admitInside(true);
+      pair.one.postgres.server().admitInside(true);
       await("the second row", () -> pair.has(2));
       pair.target.run("select pg_terminate_backend(%s)".formatted(worker));
       loop.join();

@@ -49,7 +49,8 @@ class RolesIT {
   void nodeIsNeverLockedOut() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Statement boss = administrator(one)) {
-      one.ask("probe", one.postgres.probe()); // This opens a session before the change.
+      one.ask(
+          "probe", one.postgres.diagnostics().probe()); // This opens a session before the change.
       one.ask("keep", one.postgres.runMaintenance());
       List<String> acts =
           new ArrayList<>(
@@ -68,7 +69,7 @@ class RolesIT {
       }
       for (String act : acts) {
         boss.execute(act);
-        assertThat(one.ask("probe", one.postgres.probe()))
+        assertThat(one.ask("probe", one.postgres.diagnostics().probe()))
             .as(act)
             .isNotInstanceOf(Health.Unresponsive.class);
         one.ask("keep", one.postgres.runMaintenance());
@@ -101,7 +102,7 @@ class RolesIT {
   }
 
   private static boolean isAtLeast17(TestMember one) {
-    String version = one.ask("version", one.postgres.version());
+    String version = one.ask("version", one.postgres.directory().version());
     return Integer.parseInt(version.replaceFirst("\\D.*", "")) >= 17;
   }
 
@@ -233,7 +234,7 @@ class RolesIT {
     Files.writeString(file, "mistyped");
     one.ask("keep", one.postgres.runMaintenance());
     Files.writeString(file, "third replicator");
-    assertThat(one.ask("passwords", one.postgres.passwordProblems(Optional.empty())))
+    assertThat(one.ask("passwords", one.postgres.diagnostics().passwordProblems(Optional.empty())))
         .singleElement()
         .asString()
         .contains("run regent passwords --allow-withdrawn on the primary");
@@ -250,7 +251,9 @@ class RolesIT {
   }
 
   private static String passwordProblems(TestMember one) {
-    return one.ask("passwords", one.postgres.passwordProblems(Optional.empty())).stream()
+    return one
+        .ask("passwords", one.postgres.diagnostics().passwordProblems(Optional.empty()))
+        .stream()
         .map(Finding::problem)
         .collect(Collectors.joining());
   }
@@ -259,7 +262,7 @@ class RolesIT {
   void aPasswordChangeIsConfirmedOnlyWhenAFailoverWouldKeepIt() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       Copy absent = CopyFile.fresh(new MemberId("two"));
-      one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(absent), 1)));
+      one.ask("list", one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(absent), 1)));
       Files.writeString(one.settings.secrets().resolve("app"), "new app");
       Passwords passwords = new Passwords(one.settings);
 
@@ -267,7 +270,7 @@ class RolesIT {
       assertThatThrownBy(() -> passwords.awaitStandbys(Duration.ofSeconds(1)))
           .hasMessageContaining("a failover may undo the change");
 
-      one.ask("list", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+      one.ask("list", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
       passwords.awaitStandbys(TIMEOUT);
     }
   }
@@ -275,7 +278,7 @@ class RolesIT {
   @Test
   void aPasswordChangeThatCannotReachTheServerSaysToRepeatIt() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
-      one.ask("stop", one.postgres.stop());
+      one.ask("stop", one.postgres.server().stop());
       assertThatThrownBy(new Passwords(one.settings)::apply)
           .hasMessageContaining("run this command again on the current primary");
     }
@@ -313,7 +316,8 @@ class RolesIT {
       }
       one.ask("keep", one.postgres.runMaintenance());
       assertThat(one.sessions().position(one.upstream(), TIMEOUT).timeline()).isPositive();
-      assertThat(one.ask("probe", one.postgres.probe())).isInstanceOf(Health.Well.class);
+      assertThat(one.ask("probe", one.postgres.diagnostics().probe()))
+          .isInstanceOf(Health.Well.class);
     }
   }
 

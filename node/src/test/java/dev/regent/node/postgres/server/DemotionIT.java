@@ -52,13 +52,13 @@ class DemotionIT {
         SilentClients silent = new SilentClients(one.settings.port())) {
       CompletableFuture<Position> shutDown = new CompletableFuture<>();
       CompletableFuture<Optional<Position>> stop =
-          one.postgres.demote(two.copy(), shutDown::complete).toCompletableFuture();
+          one.postgres.server().demote(two.copy(), shutDown::complete).toCompletableFuture();
       Position end = shutDown.get(60, TimeUnit.SECONDS);
       assertThat(stop).as("an archive_command still runs").isNotDone();
       long decoding = decoder.unwrap(PGConnection.class).getBackendPID();
       assertThat(ProcessHandle.of(decoding)).as("the decoder's").isEmpty();
-      assertThat(two.ask("detach", two.postgres.detach())).isEqualTo(end);
-      two.ask("promote", two.postgres.promote(new Epoch(2)));
+      assertThat(two.ask("detach", two.postgres.replication().detach())).isEqualTo(end);
+      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
 
       Files.createFile(open);
       assertThat(stop.get(60, TimeUnit.SECONDS)).contains(end);
@@ -68,7 +68,7 @@ class DemotionIT {
       try (Stream<Path> left = Files.list(data.resolve("pg_wal/archive_status"))) {
         assertThat(left).as("not archived").noneMatch(it -> it.toString().endsWith(".ready"));
       }
-      assertThat(one.ask("start", one.postgres.start())).isEqualTo(end);
+      assertThat(one.ask("start", one.postgres.server().start())).isEqualTo(end);
     }
   }
 
@@ -89,12 +89,12 @@ class DemotionIT {
       two.asStandbyOf(one);
       CompletableFuture<Position> shutDown = new CompletableFuture<>();
       CompletableFuture<Optional<Position>> stop =
-          one.postgres.demote(two.copy(), shutDown::complete).toCompletableFuture();
+          one.postgres.server().demote(two.copy(), shutDown::complete).toCompletableFuture();
       CompletableFuture.anyOf(shutDown, stop).join();
       assertThat(shutDown).as("the end of the WAL is reported before the server exits").isDone();
       Files.createFile(open);
       assertThat(one.ask("demote", stop)).as("it was not killed").contains(shutDown.join());
-      assertThat(two.ask("detach", two.postgres.detach())).isEqualTo(shutDown.join());
+      assertThat(two.ask("detach", two.postgres.replication().detach())).isEqualTo(shutDown.join());
     }
   }
 
@@ -103,15 +103,15 @@ class DemotionIT {
   void ownSessionsEndWithTheLastCheckpointAndAreBackWhereNoStopFollows() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.superuser()) {
-      one.ask("probe", one.postgres.probe());
-      one.ask("look", one.postgres.replication());
+      one.ask("probe", one.postgres.diagnostics().probe());
+      one.ask("look", one.postgres.replication().poll());
       String others =
           "select count(*) from pg_stat_activity where application_name = 'regent' and pid <> pg_backend_pid()";
       assertThat(session.text(others)).isEqualTo("3");
 
-      one.ask("checkpoint", one.postgres.checkpoint());
+      one.ask("checkpoint", one.postgres.server().checkpoint());
       assertThat(session.text(others)).isEqualTo("0");
-      assertThat(one.ask("probe", one.postgres.probe()))
+      assertThat(one.ask("probe", one.postgres.diagnostics().probe()))
           .as("that it is asked nothing is no bad sign")
           .isNotInstanceOf(Health.Unresponsive.class);
       assertThat(
@@ -121,6 +121,7 @@ class DemotionIT {
                   () ->
                       one.postgres
                           .replication()
+                          .poll()
                           .handle((view, no) -> no == null)
                           .toCompletableFuture()
                           .join()))
@@ -135,7 +136,7 @@ class DemotionIT {
         TestMember two = TestMember.member("two", folder).asStandbyOf(one);
         Session busy = one.superuser()) {
       Processes.signal("STOP", Long.parseLong(busy.text("select pg_backend_pid()")));
-      assertThat(one.ask("demote", one.postgres.demote(two.copy(), end -> {}))).isEmpty();
+      assertThat(one.ask("demote", one.postgres.server().demote(two.copy(), end -> {}))).isEmpty();
       assertThat(Processes.any(one.settings.dataDirectory())).isFalse();
     }
   }

@@ -177,8 +177,10 @@ class EncryptionIT {
             Optional.of(new PostgresSettings.Certificate(certificate, key)));
     member.ask(
         "configure",
-        member.postgres.configure(
-            PostgresSettingsBuilder.from(member.settings).clients(clients).build()));
+        member
+            .postgres
+            .settings()
+            .configure(PostgresSettingsBuilder.from(member.settings).clients(clients).build()));
   }
 
   private static BigInteger serialNumber(TestMember member)

@@ -48,26 +48,26 @@ class HbaClientAccessIT {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
       assertThatThrownBy(one::app).isInstanceOf(SQLException.class).satisfies(this::isRefused);
       for (int round = 0; round < 3; round++) {
-        assertThat(one.ask("admit", one.postgres.admit(true))).isTrue();
-        assertThat(one.ask("admit again", one.postgres.admit(true))).isTrue();
+        assertThat(one.ask("admit", one.postgres.server().admit(true))).isTrue();
+        assertThat(one.ask("admit again", one.postgres.server().admit(true))).isTrue();
         one.app("select 1");
-        assertThat(one.ask("block", one.postgres.admit(false))).isFalse();
-        assertThat(one.ask("block again", one.postgres.admit(false))).isFalse();
+        assertThat(one.ask("block", one.postgres.server().admit(false))).isFalse();
+        assertThat(one.ask("block again", one.postgres.server().admit(false))).isFalse();
         assertThatThrownBy(one::app).satisfies(this::isRefused);
       }
-      assertThat(one.ask("probe", one.postgres.probe())).isEqualTo(new Health.Well());
+      assertThat(one.ask("probe", one.postgres.diagnostics().probe())).isEqualTo(new Health.Well());
     }
   }
 
   @Test
   void startIsShutWhateverWasBefore() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
-      one.ask("admit", one.postgres.admit(true));
-      one.ask("kill", one.postgres.kill());
-      assertThat(one.ask("admit nobody", one.postgres.admit(true))).isFalse();
-      one.ask("start", one.postgres.start());
+      one.ask("admit", one.postgres.server().admit(true));
+      one.ask("kill", one.postgres.server().kill());
+      assertThat(one.ask("admit nobody", one.postgres.server().admit(true))).isFalse();
+      one.ask("start", one.postgres.server().start());
       assertThatThrownBy(one::app).satisfies(this::isRefused);
-      one.ask("admit", one.postgres.admit(true));
+      one.ask("admit", one.postgres.server().admit(true));
       one.app("select 1");
     }
   }
@@ -75,13 +75,13 @@ class HbaClientAccessIT {
   @Test
   void shuttingEndsEverySessionOfAClient() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
-      one.ask("admit", one.postgres.admit(true));
+      one.ask("admit", one.postgres.server().admit(true));
       try (Connection idle = one.app();
           Connection busy = one.app();
           Statement statement = busy.createStatement()) {
         CompletableFuture<Void> query = start(statement, "select pg_sleep(60)");
         await(() -> count(one, "query like 'select pg_sleep%'") == 1);
-        one.ask("block", one.postgres.admit(false));
+        one.ask("block", one.postgres.server().admit(false));
         assertThat(count(one, "usename = 'app'")).isZero();
         assertThatThrownBy(query::join).isInstanceOf(CompletionException.class);
         assertThat(idle.isValid(1)).isFalse();
@@ -93,17 +93,17 @@ class HbaClientAccessIT {
   @Test
   void shuttingEndsWhoHasYetToAuthenticate() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
-      one.ask("admit", one.postgres.admit(true));
+      one.ask("admit", one.postgres.server().admit(true));
       try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), one.settings.port());
           Socket asked = new Socket(InetAddress.getLoopbackAddress(), one.settings.port())) {
         asked.setSoTimeout((int) TIMEOUT.toMillis());
         startup(asked);
         assertThat(asked.getInputStream().read()).as("asks for a password").isEqualTo('R');
-        one.ask("block", one.postgres.admit(false));
+        one.ask("block", one.postgres.server().admit(false));
         assertThat(ended(asked)).isTrue();
         assertThat(ended(silent)).isTrue();
       }
-      assertThat(one.ask("probe", one.postgres.probe())).isEqualTo(new Health.Well());
+      assertThat(one.ask("probe", one.postgres.diagnostics().probe())).isEqualTo(new Health.Well());
     }
   }
 
@@ -114,10 +114,10 @@ class HbaClientAccessIT {
       try (Session session = one.superuser()) {
         session.run("create role decoder login replication password 'decoder'");
       }
-      one.ask("admit", one.postgres.admit(true));
+      one.ask("admit", one.postgres.server().admit(true));
       try (Connection decoder = one.decoder()) {
         assertThat(count(one, "usename = 'decoder' and backend_type = 'walsender'")).isEqualTo(1);
-        one.ask("block", one.postgres.admit(false));
+        one.ask("block", one.postgres.server().admit(false));
         assertThat(count(one, "usename = 'decoder'")).isZero();
         assertThat(decoder.isValid(1)).isFalse();
       }
@@ -132,8 +132,8 @@ class HbaClientAccessIT {
       await(() -> !workers(one).isEmpty());
       List<ProcessHandle> workers = workers(one);
       assertThat(workers).hasSize(1);
-      one.ask("admit", one.postgres.admit(true));
-      one.ask("block", one.postgres.admit(false));
+      one.ask("admit", one.postgres.server().admit(true));
+      one.ask("block", one.postgres.server().admit(false));
       assertThat(workers(one)).isEqualTo(workers);
     }
   }
@@ -142,27 +142,27 @@ class HbaClientAccessIT {
   @Test
   void accessIsNotBelievedToBeBlockedWhileClientsGetIn() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
-      one.ask("kill", one.postgres.kill());
+      one.ask("kill", one.postgres.server().kill());
       Path taken = folder.resolve("hba");
       one.postgres = one.with(OddBinaries.readingHosts(taken, one));
       Files.writeString(
           taken,
           HostAuthentication.render(List.of(), true)
               + HostAuthentication.firstClientRules(List.of()));
-      assertThatThrownBy(() -> one.ask("start", one.postgres.start()))
+      assertThatThrownBy(() -> one.ask("start", one.postgres.server().start()))
           .hasMessageContaining("clients are still admitted");
       assertThat(Processes.any(one.settings.dataDirectory())).isFalse();
       Files.writeString(taken, HostAuthentication.render(List.of(), true));
-      one.ask("start", one.postgres.start());
+      one.ask("start", one.postgres.server().start());
       Files.writeString(
           taken,
           HostAuthentication.render(List.of(), true)
               + HostAuthentication.firstClientRules(List.of()));
-      one.ask("admit", one.postgres.admit(true));
-      assertThatThrownBy(() -> one.ask("block", one.postgres.admit(false)))
+      one.ask("admit", one.postgres.server().admit(true));
+      assertThatThrownBy(() -> one.ask("block", one.postgres.server().admit(false)))
           .hasMessageContaining("clients are still admitted");
       Files.writeString(taken, HostAuthentication.render(List.of(), true));
-      assertThat(one.ask("block", one.postgres.admit(false))).isFalse();
+      assertThat(one.ask("block", one.postgres.server().admit(false))).isFalse();
     }
   }
 
@@ -170,12 +170,12 @@ class HbaClientAccessIT {
   @Test
   void stopThatCannotWriteTheAccessFileIsAStop() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
-      one.ask("admit", one.postgres.admit(true));
+      one.ask("admit", one.postgres.server().admit(true));
       Path inTheWay = one.settings.dataDirectory().resolve("pg_hba.conf.tmp");
       Files.createDirectories(inTheWay.resolve("full"));
-      assertThatThrownBy(() -> one.ask("block", one.postgres.admit(false)))
+      assertThatThrownBy(() -> one.ask("block", one.postgres.server().admit(false)))
           .hasMessageContaining("pg_hba.conf.tmp");
-      assertThat(one.ask("stop", one.postgres.stop())).isPresent();
+      assertThat(one.ask("stop", one.postgres.server().stop())).isPresent();
     }
   }
 
@@ -184,20 +184,20 @@ class HbaClientAccessIT {
   void serverThatEndedIsShutOnlyWhenItsSessionsAreGone() throws Exception {
     CompletableFuture<Void> query;
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
-      one.ask("admit", one.postgres.admit(true));
+      one.ask("admit", one.postgres.server().admit(true));
       // Closing this statement would wait for the query.
       Statement statement = one.app().createStatement();
       query = start(statement, BUSY);
       await(() -> count(one, "state = 'active' and usename = 'app'") == 1);
       CompletableFuture<Void> exit = new CompletableFuture<>();
-      one.postgres.onExit(() -> exit.complete(null));
+      one.postgres.server().onExit(() -> exit.complete(null));
       long postmaster = Processes.postmaster(one.settings.dataDirectory());
       ProcessHandle.of(postmaster).orElseThrow().destroyForcibly();
       exit.get(1, TimeUnit.MINUTES);
-      assertThatThrownBy(() -> one.ask("block", one.postgres.admit(false)))
+      assertThatThrownBy(() -> one.ask("block", one.postgres.server().admit(false)))
           .hasMessageContaining("still run");
-      one.ask("kill", one.postgres.kill());
-      assertThat(one.ask("block", one.postgres.admit(false))).isFalse();
+      one.ask("kill", one.postgres.server().kill());
+      assertThat(one.ask("block", one.postgres.server().admit(false))).isFalse();
     }
     assertThatThrownBy(query::join).isInstanceOf(CompletionException.class);
   }
@@ -206,10 +206,10 @@ class HbaClientAccessIT {
   @Test
   void stopBlocksClientsItself() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
-      one.ask("admit", one.postgres.admit(true));
+      one.ask("admit", one.postgres.server().admit(true));
       try (Connection client = one.app()) {
-        var stopping = one.postgres.stop();
-        assertThat(one.ask("block", one.postgres.admit(false))).isFalse();
+        var stopping = one.postgres.server().stop();
+        assertThat(one.ask("block", one.postgres.server().admit(false))).isFalse();
         assertThat(one.ask("stop", stopping)).isPresent();
         assertThat(client.isValid(1)).isFalse();
       }
@@ -220,20 +220,20 @@ class HbaClientAccessIT {
   void peersGetInWhileClientsAreBlockedAndStay() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder);
         TestMember two = TestMember.member("two", folder)) {
-      one.ask("admit", one.postgres.admit(true));
-      two.ask("clone", two.postgres.cloneFrom(one.upstream()));
-      two.ask("start", two.postgres.start());
-      two.ask("follow", two.postgres.follow(one.upstream()));
+      one.ask("admit", one.postgres.server().admit(true));
+      two.ask("clone", two.postgres.directory().cloneFrom(one.upstream()));
+      two.ask("start", two.postgres.server().start());
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
       one.awaitStreaming(two);
       // The WAL senders of the clone and of the slot's creation may not have exited yet.
       String senders =
           "select pid from pg_stat_replication where application_name = '%s'"
               .formatted(two.copy().applicationName());
       String sender = one.superuserText(senders);
-      one.ask("block", one.postgres.admit(false));
+      one.ask("block", one.postgres.server().admit(false));
       assertThat(one.superuserText(senders)).isNotEmpty().isEqualTo(sender);
-      two.ask("detach", two.postgres.detach());
-      two.ask("follow again", two.postgres.follow(one.upstream()));
+      two.ask("detach", two.postgres.replication().detach());
+      two.ask("follow again", two.postgres.replication().follow(one.upstream()));
       await(
           () ->
               !one.superuserText(senders + " and state = 'streaming' and pid <> " + sender)

@@ -62,35 +62,37 @@ class NoLoginIT {
       one.app("create table t (n int)");
       lock(one);
       await(() -> isLocked(two)); // The standby may not have replayed the lock yet.
-      one.ask("power loss", one.postgres.kill());
+      one.ask("power loss", one.postgres.server().kill());
 
-      two.ask("stop", two.postgres.stop());
-      Position start = two.ask("start", two.postgres.start());
+      two.ask("stop", two.postgres.server().stop());
+      Position start = two.ask("start", two.postgres.server().start());
       assertThatThrownBy(two::superuser).isInstanceOf(SQLException.class);
-      ReplicationView view = two.ask("look", two.postgres.replication());
+      ReplicationView view = two.ask("look", two.postgres.replication().poll());
       assertThat(view.inRecovery()).isTrue();
       assertThat(view.lsn()).isEqualTo(start.lsn());
       // Otherwise the server would be killed and restarted with the same lock.
       for (int probe = 0; probe < 3; probe++) {
-        assertThat(two.ask("probe", two.postgres.probe())).isInstanceOf(Health.Busy.class);
+        assertThat(two.ask("probe", two.postgres.diagnostics().probe()))
+            .isInstanceOf(Health.Busy.class);
       }
       await(
           () -> {
-            two.postgres.replication().toCompletableFuture().join();
-            return two.postgres.loginProblem().isPresent();
+            two.postgres.replication().poll().toCompletableFuture().join();
+            return two.postgres.diagnostics().loginProblem().isPresent();
           });
-      assertThat(two.postgres.loginProblem().orElseThrow().remedy()).contains("system catalog");
-      assertThat(two.postgres.refusesLogins()).isTrue();
+      assertThat(two.postgres.diagnostics().loginProblem().orElseThrow().remedy())
+          .contains("system catalog");
+      assertThat(two.postgres.diagnostics().refusesLogins()).isTrue();
 
-      Position told = two.ask("detach", two.postgres.detach());
+      Position told = two.ask("detach", two.postgres.replication().detach());
       assertThat(told).isEqualTo(start);
-      two.ask("list", two.postgres.setSyncStandbys(InSyncSet.EMPTY));
-      PromotionRecord promotion = two.ask("promote", two.postgres.promote(new Epoch(5)));
+      two.ask("list", two.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
+      PromotionRecord promotion = two.ask("promote", two.postgres.server().promote(new Epoch(5)));
       assertThat(promotion).isEqualTo(new PromotionRecord(new Epoch(5), two.me, 6, told.lsn()));
       two.app("insert into t values (1)");
-      two.ask("caveats", two.postgres.caveats());
-      assertThat(two.postgres.loginProblem()).isEmpty();
-      assertThat(two.postgres.refusesLogins()).isFalse();
+      two.ask("caveats", two.postgres.diagnostics().caveats());
+      assertThat(two.postgres.diagnostics().loginProblem()).isEmpty();
+      assertThat(two.postgres.diagnostics().refusesLogins()).isFalse();
     }
   }
 
@@ -103,36 +105,45 @@ class NoLoginIT {
         Statement statement = client.createStatement()) {
       statement.execute("create table t (n int)");
       Copy ghost = new Copy(new MemberId("three"), "0123456789abcdef");
-      one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy(), ghost), 2)));
+      one.ask(
+          "list",
+          one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(two.copy(), ghost), 2)));
       CompletableFuture<Void> commit =
           CompletableFuture.runAsync(
               () -> unchecked(() -> statement.execute("insert into t values (1)")),
               Thread::startVirtualThread);
-      await(() -> one.postgres.replication().toCompletableFuture().join().standbys().size() == 1);
+      await(
+          () ->
+              one.postgres.replication().poll().toCompletableFuture().join().standbys().size()
+                  == 1);
       await(() -> waits(one)); // An INSERT that began after the lock would wait for the catalogs.
       lock(one);
       assertThat(commit).isNotDone();
       Lsn after =
-          one.ask("one", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
+          one.ask(
+              "one",
+              one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
       assertThat(after).isGreaterThan(Lsn.ZERO);
       commit.get(1, TimeUnit.MINUTES); // The standby has returned, and confirms the commit.
 
-      two.ask("kill", two.postgres.kill());
+      two.ask("kill", two.postgres.server().kill());
       CompletableFuture<Void> another =
           CompletableFuture.runAsync(
               () -> unchecked(() -> statement.execute("insert into t values (2)")),
               Thread::startVirtualThread);
-      one.ask("none", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+      one.ask("none", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
       another.get(1, TimeUnit.MINUTES);
 
-      one.ask("first", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
+      one.ask(
+          "first",
+          one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
       CompletableFuture<Void> last =
           CompletableFuture.runAsync(
               () -> unchecked(() -> statement.execute("insert into t values (3)")),
               Thread::startVirtualThread);
       await(() -> last.isDone() || waits(one));
       assertThat(last).as("waits for the first standby that joins").isNotDone();
-      one.ask("none", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+      one.ask("none", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
       last.get(1, TimeUnit.MINUTES);
     }
   }
@@ -158,23 +169,24 @@ class NoLoginIT {
       // The checkpoint that follows the promotion could otherwise end at any time.
       one.checkpoint();
       String last = looks.text(CHECKPOINT);
-      one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(ghost), 1)));
+      one.ask("list", one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(ghost), 1)));
       assertThat(looks.text(CHECKPOINT)).as("clients wait for no checkpoint").isEqualTo(last);
-      one.ask("unlist", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+      one.ask("unlist", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
       for (int round = 0; round < 20; round++) {
         loading.execute("set synchronous_commit = off");
         loading.execute("insert into t select generate_series(1, 20000)");
         CompletableFuture<Void> checkpoint =
             CompletableFuture.runAsync(
                 () -> unchecked(one::checkpoint), Thread::startVirtualThread);
-        one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(ghost), 1)));
+        one.ask(
+            "list", one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(ghost), 1)));
         CompletableFuture<Void> commit =
             CompletableFuture.runAsync(
                 () -> unchecked(() -> statement.execute("insert into t values (1)")),
                 Thread::startVirtualThread);
         await(() -> commit.isDone() || looks.isTrue(WAITS));
         assertThat(commit).as("round %d", round).isNotDone();
-        one.ask("unlist", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+        one.ask("unlist", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
         commit.get(1, TimeUnit.MINUTES);
         checkpoint.get(1, TimeUnit.MINUTES);
       }
@@ -218,18 +230,22 @@ class NoLoginIT {
               "alter database template1 allow_connections false",
               "drop database postgres with (force)")) {
         administrator.execute(act);
-        one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
+        one.ask(
+            "list",
+            one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
         one.ask("keep", one.postgres.runMaintenance());
-        assertThat(one.ask("look", one.postgres.replication()).standbys()).hasSize(1);
-        one.ask("unlist", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
+        assertThat(one.ask("look", one.postgres.replication().poll()).standbys()).hasSize(1);
+        one.ask("unlist", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
         told.add(
-            one.ask("caveats", one.postgres.caveats()).stream().map(Finding::problem).toList());
+            one.ask("caveats", one.postgres.diagnostics().caveats()).stream()
+                .map(Finding::problem)
+                .toList());
       }
       List<String> closed = List.of("databases that refuse all clients: postgres");
       assertThat(told).containsExactly(closed, closed, List.of());
-      one.ask("power loss", one.postgres.kill());
-      two.ask("detach", two.postgres.detach());
-      two.ask("promote", two.postgres.promote(new Epoch(5)));
+      one.ask("power loss", one.postgres.server().kill());
+      two.ask("detach", two.postgres.replication().detach());
+      two.ask("promote", two.postgres.server().promote(new Epoch(5)));
       two.app("create table t (n int)");
     }
   }

@@ -53,27 +53,29 @@ class ReconfigurationIT {
       assertThat(
               one.ask(
                   "configure",
-                  one.postgres.configure(
-                      with(
-                          one,
-                          "remote_apply",
-                          Map.of("work_mem", "7MB", "max_connections", "40")))))
+                  one.postgres
+                      .settings()
+                      .configure(
+                          with(
+                              one,
+                              "remote_apply",
+                              Map.of("work_mem", "7MB", "max_connections", "40")))))
           .containsExactly(new PendingSetting("max_connections", "30", true));
       assertThat(shown(session, "synchronous_commit")).isEqualTo("remote_apply");
       assertThat(shown(session, "work_mem")).isEqualTo("7MB");
-      assertThat(one.postgres.synchronousCommit()).isEqualTo("remote_apply");
+      assertThat(one.postgres.replication().synchronousCommit()).isEqualTo("remote_apply");
 
       PostgresSettings valid = with(one, "on", Map.of("work_mem", "9MB"));
-      assertThat(one.ask("validate", one.postgres.validate(valid))).isTrue();
+      assertThat(one.ask("validate", one.postgres.settings().validate(valid))).isTrue();
       PostgresSettings reserved = with(one, "on", Map.of("fsync", "off"));
-      assertThatThrownBy(() -> one.ask("validate", one.postgres.validate(reserved)))
+      assertThatThrownBy(() -> one.ask("validate", one.postgres.settings().validate(reserved)))
           .hasMessageContaining("fsync is set by Regent");
       assertThat(shown(session, "work_mem")).as("a validation changes nothing").isEqualTo("7MB");
-      assertThat(one.ask("pending", one.postgres.pendingSettings()))
+      assertThat(one.ask("pending", one.postgres.settings().pendingSettings()))
           .containsExactly(new PendingSetting("max_connections", "30", true));
 
-      one.ask("stop", one.postgres.stop());
-      one.ask("start", one.postgres.start());
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("start", one.postgres.server().start());
       try (Connection later = one.app()) {
         assertThat(shown(later, "max_connections")).isEqualTo("40");
       }
@@ -85,31 +87,31 @@ class ReconfigurationIT {
     try (TestMember one = TestMember.primary("one", folder)) {
       PostgresSettings lower =
           with(one, "on", Map.of("max_connections", "20", "max_wal_senders", "5"));
-      assertThat(one.ask("configure", one.postgres.configure(lower)))
+      assertThat(one.ask("configure", one.postgres.settings().configure(lower)))
           .containsExactly(
               new PendingSetting("max_connections", "30", true),
               new PendingSetting("max_wal_senders", "20", true));
 
-      one.ask("stop", one.postgres.stop());
-      one.ask("start", one.postgres.start());
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("start", one.postgres.server().start());
       try (Connection session = one.app()) {
         assertThat(shown(session, "max_connections")).as("on a hot standby").isEqualTo("30");
       }
 
-      one.postgres.lowerLimitsAtNextStart(true);
-      one.ask("stop", one.postgres.stop());
-      one.ask("start", one.postgres.start());
-      assertThat(one.postgres.standbyProblems())
+      one.postgres.server().lowerLimitsAtNextStart(true);
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("start", one.postgres.server().start());
+      assertThat(one.postgres.diagnostics().standbyProblems())
           .extracting(Finding::code)
           .containsExactly(ProblemCode.LIMITS_BEING_LOWERED);
-      one.ask("promote", one.postgres.promote(new Epoch(2)));
+      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
 
       try (Connection session = one.app()) {
         assertThat(shown(session, "max_connections")).isEqualTo("20");
         assertThat(shown(session, "max_wal_senders")).isEqualTo("15");
       }
-      assertThat(one.postgres.standbyProblems()).isEmpty();
-      assertThat(one.ask("configure", one.postgres.configure(lower))).isEmpty();
+      assertThat(one.postgres.diagnostics().standbyProblems()).isEmpty();
+      assertThat(one.ask("configure", one.postgres.settings().configure(lower))).isEmpty();
     }
   }
 
@@ -139,12 +141,15 @@ class ReconfigurationIT {
               "host=127.0.0.1 port=%d user=app sslcert=%2$s/member.crt sslkey=%2$s/member.key"
                   .formatted(one.settings.port(), tls));
 
-      one.ask("configure", one.postgres.configure(mapping.apply("staff two app")));
+      one.ask("configure", one.postgres.settings().configure(mapping.apply("staff two app")));
       assertThatThrownBy(() -> commands.run(Duration.ofMinutes(1), login))
           .hasMessageContaining("certificate authentication failed");
-      one.ask("configure", one.postgres.configure(mapping.apply("staff /^on.$ app")));
+      one.ask("configure", one.postgres.settings().configure(mapping.apply("staff /^on.$ app")));
       assertThatThrownBy(
-              () -> one.ask("configure", one.postgres.configure(mapping.apply("staff /( app"))))
+              () ->
+                  one.ask(
+                      "configure",
+                      one.postgres.settings().configure(mapping.apply("staff /( app"))))
           .hasMessageContaining("PostgreSQL cannot read pg_ident.conf");
 
       assertThat(commands.run(Duration.ofMinutes(1), login)).isEqualTo("app");
@@ -167,14 +172,16 @@ class ReconfigurationIT {
               Map.of("max_connections", "30", "session_preload_libraries", "no_library"),
               Map.of("max_connections", "30", "shared_buffers", "900GB"))) {
         assertThatThrownBy(
-                () -> one.ask("configure", one.postgres.configure(with(one, "off", mistake))))
+                () ->
+                    one.ask(
+                        "configure", one.postgres.settings().configure(with(one, "off", mistake))))
             .hasMessageContaining(
                 mistake.keySet().stream()
                     .filter(name -> !name.equals("max_connections"))
                     .findFirst()
                     .orElseThrow());
         assertThat(shown(session, "synchronous_commit")).isEqualTo("on");
-        assertThat(one.postgres.synchronousCommit()).isEqualTo("on");
+        assertThat(one.postgres.replication().synchronousCommit()).isEqualTo("on");
       }
     }
   }
@@ -188,24 +195,27 @@ class ReconfigurationIT {
       assertThat(
               one.ask(
                   "write",
-                  one.postgres.configure(
-                      with(
-                          one,
-                          "on",
-                          Map.of(
-                              "max_connections",
-                              "30",
-                              "shared_preload_libraries",
-                              "auto_explain",
-                              "track_commit_timestamp",
-                              "on")))))
+                  one.postgres
+                      .settings()
+                      .configure(
+                          with(
+                              one,
+                              "on",
+                              Map.of(
+                                  "max_connections",
+                                  "30",
+                                  "shared_preload_libraries",
+                                  "auto_explain",
+                                  "track_commit_timestamp",
+                                  "on")))))
           .containsExactly(new PendingSetting("track_commit_timestamp", "off", true));
-      assertThat(one.ask("take out", one.postgres.configure(with(one, "on", libraries)))).isEmpty();
+      assertThat(one.ask("take out", one.postgres.settings().configure(with(one, "on", libraries))))
+          .isEmpty();
 
       assertThat(
               one.ask(
                   "take out what is in force",
-                  one.postgres.configure(with(one, "on", Map.of("work_mem", "7MB")))))
+                  one.postgres.settings().configure(with(one, "on", Map.of("work_mem", "7MB")))))
           .containsExactly(
               new PendingSetting("max_connections", "30", true),
               new PendingSetting("shared_preload_libraries", "auto_explain", true));
@@ -218,26 +228,26 @@ class ReconfigurationIT {
   void aFileWithWhichNoServerStartsIsSetAside() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       PostgresSettings right = with(one, "on", Map.of("max_connections", "30", "jit", "off"));
-      one.ask("change", one.postgres.configure(right));
+      one.ask("change", one.postgres.settings().configure(right));
       PostgresSettings.Clients unreadable =
           new PostgresSettings.Clients(List.of(), List.of("host all all 127.0.0.1/32 ldap"));
       for (PostgresSettings wrong :
           List.of(
               with(one, "on", Map.of("wal_level", "minimal")),
               PostgresSettingsBuilder.from(one.settings).clients(unreadable).build())) {
-        one.ask("stop", one.postgres.stop());
+        one.ask("stop", one.postgres.server().stop());
         one.postgres = one.reborn(wrong);
-        one.ask("start", one.postgres.start());
+        one.ask("start", one.postgres.server().start());
 
-        assertThat(one.postgres.settingsProblem())
+        assertThat(one.postgres.diagnostics().settingsProblem())
             .hasValueSatisfying(
                 trouble -> assertThat(trouble.problem()).containsAnyOf("wal_level", "pg_hba.conf"));
         try (Connection session = one.app()) {
           assertThat(shown(session, "max_connections")).isEqualTo("30");
           assertThat(shown(session, "jit")).isEqualTo("off");
         }
-        one.ask("correct", one.postgres.configure(right));
-        assertThat(one.postgres.settingsProblem()).isEmpty();
+        one.ask("correct", one.postgres.settings().configure(right));
+        assertThat(one.postgres.diagnostics().settingsProblem()).isEmpty();
       }
     }
   }
@@ -253,11 +263,11 @@ class ReconfigurationIT {
                   new PostgresSettings.Clients(
                       clients.networks(), List.of("host all all 10.0.0.0/8 ldap")))
               .build();
-      assertThatThrownBy(() -> one.ask("configure", one.postgres.configure(wrong)))
+      assertThatThrownBy(() -> one.ask("configure", one.postgres.settings().configure(wrong)))
           .hasMessageContaining("PostgreSQL cannot read pg_hba.conf");
 
-      one.ask("stop", one.postgres.stop());
-      one.ask("start", one.postgres.start());
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("start", one.postgres.server().start());
     }
   }
 }

@@ -38,7 +38,9 @@ class ReplayConflictsIT {
     try (TestMember one = TestMember.member("one", folder, own).asFirstPrimary();
         TestMember two = TestMember.member("two", folder, own).asStandbyOf(one);
         Session standby = two.superuser()) {
-      one.ask("wait for two", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
+      one.ask(
+          "wait for two",
+          one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
       one.app("set synchronous_commit = remote_apply; create table sale as select 1 as amount");
 
       // The report's snapshot conflicts with vacuum, because this standby sends no feedback.
@@ -50,8 +52,8 @@ class ReplayConflictsIT {
         one.app("vacuum (truncate false) sale");
         one.app("insert into sale values (3)");
 
-        await(two, () -> !two.postgres.standbyProblems().isEmpty());
-        assertThat(two.postgres.standbyProblems().getFirst().problem())
+        await(two, () -> !two.postgres.diagnostics().standbyProblems().isEmpty());
+        assertThat(two.postgres.diagnostics().standbyProblems().getFirst().problem())
             .contains("of role app in database app", "select count(*) from sale where")
             .doesNotContain("secret");
         query.execute("select 'the report is not cancelled'");
@@ -73,11 +75,12 @@ class ReplayConflictsIT {
           Statement query = report.createStatement()) {
         query.execute("begin; lock table sale in access share mode");
         one.app("alter table sale add note text; insert into sale values (4)");
-        await(two, () -> !two.postgres.standbyProblems().isEmpty());
+        await(two, () -> !two.postgres.diagnostics().standbyProblems().isEmpty());
 
-        one.ask("kill", one.postgres.kill());
-        two.ask("detach", two.postgres.detach());
-        CompletableFuture<?> promoted = two.postgres.promote(new Epoch(2)).toCompletableFuture();
+        one.ask("kill", one.postgres.server().kill());
+        two.ask("detach", two.postgres.replication().detach());
+        CompletableFuture<?> promoted =
+            two.postgres.server().promote(new Epoch(2)).toCompletableFuture();
         await(two, promoted::isDone);
         promoted.join();
       }
@@ -88,8 +91,8 @@ class ReplayConflictsIT {
         rows.next();
         assertThat(rows.getInt(1)).isEqualTo(2 + 3 + 4);
       }
-      two.ask("poll", two.postgres.replication());
-      assertThat(two.postgres.standbyProblems()).isEmpty();
+      two.ask("poll", two.postgres.replication().poll());
+      assertThat(two.postgres.diagnostics().standbyProblems()).isEmpty();
     }
   }
 
@@ -99,25 +102,28 @@ class ReplayConflictsIT {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       AtomicBoolean hasExited = new AtomicBoolean();
-      two.postgres.onExit(() -> hasExited.set(true));
+      two.postgres.server().onExit(() -> hasExited.set(true));
       one.ask(
           "raise",
-          one.postgres.configure(
-              PostgresSettingsBuilder.from(one.settings)
-                  .own(Map.of("max_connections", "40"))
-                  .build()));
-      one.ask("stop", one.postgres.stop());
-      one.ask("start", one.postgres.start());
-      one.ask("promote", one.postgres.promote(new Epoch(2)));
+          one.postgres
+              .settings()
+              .configure(
+                  PostgresSettingsBuilder.from(one.settings)
+                      .own(Map.of("max_connections", "40"))
+                      .build()));
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("start", one.postgres.server().start());
+      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
       one.app("create table later ()");
 
       await(two, hasExited::get);
-      two.ask("start", two.postgres.start());
+      two.ask("start", two.postgres.server().start());
 
       try (Session standby = two.superuser()) {
         assertThat(standby.text("show max_connections")).isEqualTo("40");
       }
-      assertThat(two.ask("metrics", two.postgres.walUsage()).databases()).isNotEmpty();
+      assertThat(two.ask("metrics", two.postgres.diagnostics().walUsage()).databases())
+          .isNotEmpty();
     }
   }
 
@@ -131,6 +137,7 @@ class ReplayConflictsIT {
                   member
                       .postgres
                       .replication()
+                      .poll()
                       .toCompletableFuture()
                       .exceptionally(failure -> null)
                       .join();

@@ -38,13 +38,14 @@ class ServerLifeIT {
   void orphanOfAnEarlierLifeIsEndedBeforeAnythingElse() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       CountDownLatch ended = new CountDownLatch(1);
-      one.postgres.onExit(ended::countDown);
+      one.postgres.server().onExit(ended::countDown);
       one.postgres = one.reborn();
-      assertThat(one.ask("inspect", one.postgres.inspect()))
+      assertThat(one.ask("inspect", one.postgres.directory().inspect()))
           .isInstanceOf(DataDirectory.Present.class);
       assertThat(ended.await(1, TimeUnit.SECONDS)).isTrue();
-      assertThat(one.ask("start after a crash", one.postgres.start()).timeline()).isEqualTo(2);
-      one.ask("promote", one.postgres.promote(new Epoch(2)));
+      assertThat(one.ask("start after a crash", one.postgres.server().start()).timeline())
+          .isEqualTo(2);
+      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
       one.app("create table t (n int)");
     }
   }
@@ -55,10 +56,10 @@ class ServerLifeIT {
     try (TestMember one = TestMember.primary("one", folder)) {
       Path lock = one.settings.dataDirectory().resolve("postmaster.pid");
       List<String> lines = new ArrayList<>(Files.readAllLines(lock));
-      one.ask("kill", one.postgres.kill());
+      one.ask("kill", one.postgres.server().kill());
       lines.set(0, Long.toString(innocent.pid()));
       Files.write(lock, lines);
-      one.ask("start", one.postgres.start());
+      one.ask("start", one.postgres.server().start());
       assertThat(innocent.isAlive()).isTrue();
     } finally {
       innocent.destroy();
@@ -69,9 +70,9 @@ class ServerLifeIT {
   @Test
   void emptyLockIsNoObstacle() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
-      one.ask("kill", one.postgres.kill());
+      one.ask("kill", one.postgres.server().kill());
       Files.writeString(one.settings.dataDirectory().resolve("postmaster.pid"), "");
-      one.ask("start", one.postgres.start());
+      one.ask("start", one.postgres.server().start());
     }
   }
 
@@ -84,14 +85,14 @@ class ServerLifeIT {
         TestMember two = TestMember.member("two", folder, own).asFirstPrimary()) {
       Path socket = sockets.resolve(".s.PGSQL." + two.settings.port());
       assertThat(socket).exists();
-      two.ask("kill", two.postgres.kill());
+      two.ask("kill", two.postgres.server().kill());
       Files.deleteIfExists(socket);
       Files.copy(
           one.settings.dataDirectory().resolve("postmaster.pid"),
           sockets.resolve(socket.getFileName() + ".lock"),
           StandardCopyOption.REPLACE_EXISTING);
 
-      two.ask("start", two.postgres.start());
+      two.ask("start", two.postgres.server().start());
       assertThat(socket).doesNotExist();
     }
   }
@@ -110,12 +111,12 @@ class ServerLifeIT {
   @Test
   void startThatIsOvertakenByAnEndLeavesNothingRunning() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
-      one.ask("kill", one.postgres.kill());
+      one.ask("kill", one.postgres.server().kill());
       int overtaken = 0;
       for (int moment = 0; moment < 20; moment++) {
-        CompletableFuture<Position> start = one.postgres.start().toCompletableFuture();
+        CompletableFuture<Position> start = one.postgres.server().start().toCompletableFuture();
         Thread.sleep(Duration.ofMillis(5L * moment));
-        one.ask("kill", one.postgres.kill());
+        one.ask("kill", one.postgres.server().kill());
         Throwable failure = start.handle((position, reason) -> reason).get(10, TimeUnit.SECONDS);
         // Otherwise the start completed first, and the server was stopped normally.
         if (failure != null) {
@@ -127,22 +128,22 @@ class ServerLifeIT {
         assertThat(Processes.any(one.settings.dataDirectory())).isFalse();
       }
       assertThat(overtaken).isPositive();
-      one.ask("start", one.postgres.start());
+      one.ask("start", one.postgres.server().start());
     }
   }
 
   @Test
   void startThatFailsSaysWhyAndLeavesNothingRunning() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
-      one.ask("stop", one.postgres.stop());
+      one.ask("stop", one.postgres.server().stop());
       // Occupy the port on IPv4 and IPv6, because the server needs only one of them.
       try (ServerSocket taken = new ServerSocket(one.settings.port())) {
-        assertThatThrownBy(() -> one.ask("start", one.postgres.start()))
+        assertThatThrownBy(() -> one.ask("start", one.postgres.server().start()))
             .hasMessageContaining("could not create any TCP/IP sockets");
         assertThat(Processes.any(one.settings.dataDirectory())).isFalse();
         assertThat(taken.isBound()).isTrue();
       }
-      one.ask("start", one.postgres.start());
+      one.ask("start", one.postgres.server().start());
     }
   }
 
@@ -153,16 +154,18 @@ class ServerLifeIT {
           Long.parseLong(
               Files.readAllLines(one.settings.dataDirectory().resolve("postmaster.pid"))
                   .getFirst());
-      one.ask("probe", one.postgres.probe());
+      one.ask("probe", one.postgres.diagnostics().probe());
       Processes.signal("STOP", pid);
       // On a busy machine, the signal takes effect slightly later.
       assertThat(
               Polling.until(
                   Duration.ofMinutes(1),
                   Duration.ofMillis(50),
-                  () -> one.ask("probe", one.postgres.probe()) instanceof Health.Stopped))
+                  () ->
+                      one.ask("probe", one.postgres.diagnostics().probe())
+                          instanceof Health.Stopped))
           .isTrue();
-      one.ask("kill", one.postgres.kill());
+      one.ask("kill", one.postgres.server().kill());
       assertThat(Processes.any(one.settings.dataDirectory())).isFalse();
     }
   }
@@ -174,9 +177,9 @@ class ServerLifeIT {
   @Test
   void clientsAreSuspendedNoLongerThanTheirServerLives() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
-      one.postgres.admitInside(false);
-      one.ask("kill", one.postgres.kill());
-      one.ask("start", one.postgres.start());
+      one.postgres.server().admitInside(false);
+      one.ask("kill", one.postgres.server().kill());
+      one.ask("start", one.postgres.server().start());
       try (Connection reader = one.reader("app", "app", "app:it's \\secret")) {
         for (int moment = 0; moment < 20; moment++) {
           assertThat(reader.isValid(10)).isTrue();
@@ -196,9 +199,9 @@ class ServerLifeIT {
             "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'regent'"
                 + " and pid <> pg_backend_pid()");
       }
-      one.postgres.admitInside(false);
+      one.postgres.server().admitInside(false);
       for (int moment = 0; moment < 20; moment++) {
-        one.ask("replication", one.postgres.replication());
+        one.ask("replication", one.postgres.replication().poll());
         Thread.sleep(20);
       }
     }
@@ -207,17 +210,17 @@ class ServerLifeIT {
   @Test
   void suspendedClientsCanBeEnded() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
-      one.ask("open", one.postgres.admit(true));
+      one.ask("open", one.postgres.server().admit(true));
       try (Connection client = one.app()) {
         long pid = client.unwrap(PGConnection.class).getBackendPID();
-        one.postgres.admitInside(false);
+        one.postgres.server().admitInside(false);
         assertThat(
                 Polling.until(
                     Duration.ofMinutes(1),
                     Duration.ofMillis(5),
                     () -> Files.readString(Path.of("/proc", pid + "", "stat")).contains(") T ")))
             .isTrue();
-        one.ask("block", one.postgres.admit(false));
+        one.ask("block", one.postgres.server().admit(false));
         assertThat(ProcessHandle.of(pid)).isEmpty();
       }
     }

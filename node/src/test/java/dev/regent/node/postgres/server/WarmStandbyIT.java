@@ -40,39 +40,42 @@ class WarmStandbyIT {
       one.app("create table t (n int)");
       try (Connection open = one.app()) {
         beginManySubtransactions(open, one);
-        two.ask("stop", two.postgres.stop());
-        Position start = two.ask("start", two.postgres.start());
+        two.ask("stop", two.postgres.server().stop());
+        Position start = two.ask("start", two.postgres.server().start());
         assertThatThrownBy(two::superuser).hasMessageContaining("not yet accepting connections");
-        assertThat(two.ask("probe", two.postgres.probe())).isInstanceOf(Health.Busy.class);
+        assertThat(two.ask("probe", two.postgres.diagnostics().probe()))
+            .isInstanceOf(Health.Busy.class);
 
-        two.ask("follow", two.postgres.follow(one.upstream()));
+        two.ask("follow", two.postgres.replication().follow(one.upstream()));
         one.awaitStreaming(two);
-        two.ask("list", two.postgres.setSyncStandbys(InSyncSet.EMPTY));
+        two.ask("list", two.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
         Lsn sampled =
-            one.ask("list", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
+            one.ask(
+                "list",
+                one.postgres.replication().setSyncStandbys(InSyncSet.of(List.of(two.copy()), 1)));
         // The standby confirms this commit although it accepts no sessions.
         one.app("insert into t values (1)");
-        one.ask("unlist", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
-        await(() -> two.ask("look", two.postgres.replication()).receiving());
+        one.ask("unlist", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
+        await(() -> two.ask("look", two.postgres.replication().poll()).receiving());
 
-        Position told = two.ask("detach", two.postgres.detach());
+        Position told = two.ask("detach", two.postgres.replication().detach());
         assertThat(told.timeline()).isEqualTo(start.timeline());
         assertThat(told.lsn()).isGreaterThan(sampled);
         one.app("insert into t values (2)");
-        assertThat(two.ask("detach again", two.postgres.detach())).isEqualTo(told);
+        assertThat(two.ask("detach again", two.postgres.replication().detach())).isEqualTo(told);
         assertThatThrownBy(two::superuser).isInstanceOf(SQLException.class);
 
-        PromotionRecord promotion = two.ask("promote", two.postgres.promote(new Epoch(5)));
+        PromotionRecord promotion = two.ask("promote", two.postgres.server().promote(new Epoch(5)));
         assertThat(promotion).isEqualTo(new PromotionRecord(new Epoch(5), two.me, 6, told.lsn()));
         assertThat(rows(two)).isEqualTo("1");
         two.app("insert into t values (3)");
 
-        one.ask("power loss", one.postgres.kill());
+        one.ask("power loss", one.postgres.server().kill());
       }
       // The outcome of that transaction will never be known.
-      Position end = one.ask("start", one.postgres.start());
+      Position end = one.ask("start", one.postgres.server().start());
       assertThatThrownBy(one::superuser).hasMessageContaining("not yet accepting connections");
-      PromotionRecord again = one.ask("promote", one.postgres.promote(new Epoch(7)));
+      PromotionRecord again = one.ask("promote", one.postgres.server().promote(new Epoch(7)));
       assertThat(again).isEqualTo(new PromotionRecord(new Epoch(7), one.me, 8, end.lsn()));
       assertThat(rows(one)).isEqualTo("2");
     }
@@ -85,17 +88,18 @@ class WarmStandbyIT {
       one.app("create table t (n int)");
       try (Connection open = one.app()) {
         beginManySubtransactions(open, one);
-        two.ask("stop", two.postgres.stop());
-        two.ask("start", two.postgres.start());
-        two.ask("follow", two.postgres.follow(one.upstream()));
+        two.ask("stop", two.postgres.server().stop());
+        two.ask("start", two.postgres.server().start());
+        two.ask("follow", two.postgres.replication().follow(one.upstream()));
         one.awaitStreaming(two);
         assertThatThrownBy(two::superuser).isInstanceOf(SQLException.class);
         open.commit();
       }
       one.checkpoint();
-      await(() -> two.ask("probe", two.postgres.probe()).equals(new Health.Well()));
-      await(() -> two.ask("look", two.postgres.replication()).receiving());
-      assertThat(two.ask("detach", two.postgres.detach()).lsn()).isGreaterThan(Lsn.ZERO);
+      await(() -> two.ask("probe", two.postgres.diagnostics().probe()).equals(new Health.Well()));
+      await(() -> two.ask("look", two.postgres.replication().poll()).receiving());
+      assertThat(two.ask("detach", two.postgres.replication().detach()).lsn())
+          .isGreaterThan(Lsn.ZERO);
     }
   }
 

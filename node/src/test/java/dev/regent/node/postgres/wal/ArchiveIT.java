@@ -78,12 +78,12 @@ class ArchiveIT {
       two.checkpoint();
       two.ask("slots", two.postgres.runMaintenance());
       two.checkpoint();
-      two.ask("detach", two.postgres.detach());
+      two.ask("detach", two.postgres.replication().detach());
       String other = segments(one, 1);
       String own = segments(one, 1);
-      one.ask("kill", one.postgres.kill());
+      one.ask("kill", one.postgres.server().kill());
 
-      two.ask("promote", two.postgres.promote(new Epoch(4)));
+      two.ask("promote", two.postgres.server().promote(new Epoch(4)));
       archiveIs(true);
       String newest = segments(two, 2);
       await("two archives", () -> archived().contains(newest));
@@ -95,7 +95,7 @@ class ArchiveIT {
       assertThat(lastBackup(two)).as("it survives the failover").contains(backup);
       assertThat(archived()).as("two has a part of it at most").doesNotContain(other);
       Files.writeString(folder.resolve(other), "refused");
-      one.ask("rewind", one.postgres.rewindTo(two.upstream()));
+      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
       assertThat(archived()).as("and what only the old primary had").contains(own);
     }
   }
@@ -113,26 +113,26 @@ class ArchiveIT {
       one.app("create table t (n int)");
       awaitReplayed(one, three);
       Copy copy = three.copy();
-      three.ask("stop", three.postgres.stop());
+      three.ask("stop", three.postgres.server().stop());
       segments(one, 1);
       awaitReplayed(one, two);
-      one.ask("kill", one.postgres.kill());
-      two.ask("promote", two.postgres.promote(new Epoch(2)));
+      one.ask("kill", one.postgres.server().kill());
+      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
       String last = segments(two, 1);
       await("two archives", () -> archived().contains(last));
       two.checkpoint();
       two.checkpoint();
 
       Path hidden = Files.move(folder.resolve(last), folder.resolve("hidden"));
-      three.ask("start", three.postgres.start());
+      three.ask("start", three.postgres.server().start());
       lacksWal(three, two);
-      three.ask("start", three.postgres.start());
+      three.ask("start", three.postgres.server().start());
       assertThat(rows(three)).as("not all of it is there").isZero();
 
       Files.move(hidden, folder.resolve(last));
       lacksWal(three, two);
       Path held = Files.createFile(folder.resolve("held"));
-      CompletionStage<Position> start = three.postgres.start();
+      CompletionStage<Position> start = three.postgres.server().start();
       await("it fetches", () -> Files.exists(folder.resolve("asked")));
       endFetchersSession(two);
       Files.delete(held);
@@ -140,10 +140,10 @@ class ArchiveIT {
       assertThat(rows(three)).as("its primary was gone meanwhile").isZero();
 
       lacksWal(three, two);
-      three.ask("start", three.postgres.start());
+      three.ask("start", three.postgres.server().start());
       assertThat(rows(three)).isEqualTo(2);
       assertThat(three.copy()).isEqualTo(copy);
-      three.ask("follow", three.postgres.follow(two.upstream()));
+      three.ask("follow", three.postgres.replication().follow(two.upstream()));
       two.awaitStreaming(three);
     }
   }
@@ -157,29 +157,31 @@ class ArchiveIT {
       archiveIs(true);
       one.app("create table t (n int)");
       awaitReplayed(one, two);
-      two.ask("detach", two.postgres.detach());
+      two.ask("detach", two.postgres.replication().detach());
       segments(one, 2);
-      one.ask("kill", one.postgres.kill());
-      one.ask("start", one.postgres.start());
-      one.ask("promote", one.postgres.promote(new Epoch(4)));
+      one.ask("kill", one.postgres.server().kill());
+      one.ask("start", one.postgres.server().start());
+      one.ask("promote", one.postgres.server().promote(new Epoch(4)));
       String last = segments(one, 1);
       await("one archives", () -> archived().contains(last));
       one.app("insert into t values (1)");
       awaitReplayed(one, three);
-      one.ask("kill", one.postgres.kill());
+      one.ask("kill", one.postgres.server().kill());
 
-      FetchedWal archived = two.ask("fetch", two.postgres.fetchWal(List.of(one.upstream())));
+      FetchedWal archived =
+          two.ask("fetch", two.postgres.replication().fetchWal(List.of(one.upstream())));
       assertThat(archived.end().timeline()).isEqualTo(5);
       assertThat(archived.newestTimeline()).isEqualTo(5);
       assertThat(archived.failures()).containsExactly("fetching from one failed");
       assertThat(rows(two)).isEqualTo(3);
 
-      Position end = two.ask("fetch", two.postgres.fetchWal(List.of(three.upstream()))).end();
+      Position end =
+          two.ask("fetch", two.postgres.replication().fetchWal(List.of(three.upstream()))).end();
       PromotionRecord promotion =
-          two.ask("promote", two.postgres.promote(Epoch.NONE.nextGeneration(10), 56));
+          two.ask("promote", two.postgres.server().promote(Epoch.NONE.nextGeneration(10), 56));
       assertThat(promotion.switchLsn()).isEqualTo(end.lsn());
       assertThat(rows(two)).isEqualTo(4);
-      three.ask("follow", three.postgres.follow(two.upstream()));
+      three.ask("follow", three.postgres.replication().follow(two.upstream()));
       two.awaitStreaming(three);
     }
   }
@@ -194,15 +196,18 @@ class ArchiveIT {
   /** Stops the standby once it reports that the primary has removed WAL that it needs. */
   private static void lacksWal(TestMember standby, TestMember primary) {
     CompletableFuture<Boolean> said = new CompletableFuture<>();
-    standby.postgres.onComplaint(
-        failure -> {
-          if (failure.restartMayHelp()) {
-            said.complete(true);
-          }
-        });
-    standby.ask("follow", standby.postgres.follow(primary.upstream()));
+    standby
+        .postgres
+        .replication()
+        .onComplaint(
+            failure -> {
+              if (failure.restartMayHelp()) {
+                said.complete(true);
+              }
+            });
+    standby.ask("follow", standby.postgres.replication().follow(primary.upstream()));
     assertThat(said).succeedsWithin(TIMEOUT);
-    standby.ask("kill", standby.postgres.kill());
+    standby.ask("kill", standby.postgres.server().kill());
   }
 
   /** An identical file is accepted, and a different one is refused. */
@@ -232,7 +237,10 @@ class ArchiveIT {
   }
 
   private static Optional<Instant> lastBackup(TestMember member) {
-    return member.ask("archive", member.postgres.walUsage()).archive().flatMap(Archive::backup);
+    return member
+        .ask("archive", member.postgres.diagnostics().walUsage())
+        .archive()
+        .flatMap(Archive::backup);
   }
 
   private void archiveIs(boolean open) throws IOException {

@@ -35,36 +35,38 @@ class ForeignHistoryIT {
   void s16AForeignHistoryFileKeepsNoCopyFromStartingOrBeingPromoted() throws Exception {
     try (TestMember primary = TestMember.primary("one", folder);
         TestMember kept = TestMember.member("two", folder).asStandbyOf(primary)) {
-      kept.ask("detach", kept.postgres.detach());
-      primary.ask("kill", primary.postgres.kill());
-      primary.ask("start", primary.postgres.start());
-      primary.ask("promote", primary.postgres.promote(new Epoch(3), PRIMARYS_TIMELINE));
+      kept.ask("detach", kept.postgres.replication().detach());
+      primary.ask("kill", primary.postgres.server().kill());
+      primary.ask("start", primary.postgres.server().start());
+      primary.ask("promote", primary.postgres.server().promote(new Epoch(3), PRIMARYS_TIMELINE));
 
       // The primary's timeline 4 branches off from timeline 2, like timeline 3 of this copy.
-      PromotionRecord own = kept.ask("promote", kept.postgres.promote(new Epoch(2), 3));
+      PromotionRecord own = kept.ask("promote", kept.postgres.server().promote(new Epoch(2), 3));
       kept.app("create table only_here as select 'the last copy' as text");
-      restart(kept, kept.postgres.stop());
-      Position end = kept.ask("detach", kept.postgres.detach());
+      restart(kept, kept.postgres.server().stop());
+      Position end = kept.ask("detach", kept.postgres.replication().detach());
 
       Path foreign = history(kept, PRIMARYS_TIMELINE);
-      kept.ask("follow", kept.postgres.follow(primary.upstream()));
+      kept.ask("follow", kept.postgres.replication().follow(primary.upstream()));
       assertThat(Polling.until(LIMIT, POLL_INTERVAL, () -> Files.exists(foreign))).isTrue();
-      assertThat(kept.ask("detach", kept.postgres.detach())).isEqualTo(end);
-      assertThat(restart(kept, kept.postgres.kill())).isEqualTo(end);
+      assertThat(kept.ask("detach", kept.postgres.replication().detach())).isEqualTo(end);
+      assertThat(restart(kept, kept.postgres.server().kill())).isEqualTo(end);
 
       // This timeline branches off from the copy's own timeline, but before the copy's rows.
       String branch = "3\t%s\tno recovery target specified\n".formatted(own.switchLsn());
       Files.writeString(foreign, Files.readString(history(kept, 3)) + branch);
-      assertThat(restart(kept, kept.postgres.stop())).isEqualTo(end);
+      assertThat(restart(kept, kept.postgres.server().stop())).isEqualTo(end);
 
       Files.copy(history(primary, PRIMARYS_TIMELINE), foreign);
-      assertThat(kept.ask("fetch", kept.postgres.fetchWal(List.of(primary.upstream()))).end())
+      assertThat(
+              kept.ask("fetch", kept.postgres.replication().fetchWal(List.of(primary.upstream())))
+                  .end())
           .isEqualTo(end);
-      PromotionRecord forced = kept.ask("promote", kept.postgres.promote(new Epoch(9), 9));
+      PromotionRecord forced = kept.ask("promote", kept.postgres.server().promote(new Epoch(9), 9));
       assertThat(forced.switchLsn()).isEqualTo(end.lsn());
       assertThat(new Timelines(kept.settings.dataDirectory()).startLsns(forced.timeline()))
           .containsOnlyKeys(2, 3, 9);
-      assertThat(restart(kept, kept.postgres.kill()).timeline()).isEqualTo(9);
+      assertThat(restart(kept, kept.postgres.server().kill()).timeline()).isEqualTo(9);
     }
   }
 
@@ -73,15 +75,17 @@ class ForeignHistoryIT {
   void noWalIsFetchedFromATimelineThatALocalHistoryFileSupersedes() throws Exception {
     try (TestMember source = TestMember.primary("one", folder);
         TestMember standby = TestMember.member("two", folder).asStandbyOf(source)) {
-      Position end = standby.ask("detach", standby.postgres.detach());
-      source.ask("kill", source.postgres.kill());
-      source.ask("start", source.postgres.start());
-      source.ask("promote", source.postgres.promote(new Epoch(2), 3));
+      Position end = standby.ask("detach", standby.postgres.replication().detach());
+      source.ask("kill", source.postgres.server().kill());
+      source.ask("start", source.postgres.server().start());
+      source.ask("promote", source.postgres.server().promote(new Epoch(2), 3));
       // Timeline 5 branches off at the same position as timeline 3, and no member has its WAL.
       Files.copy(history(source, 3), history(standby, 5));
 
       Position fetched =
-          standby.ask("fetch", standby.postgres.fetchWal(List.of(source.upstream()))).end();
+          standby
+              .ask("fetch", standby.postgres.replication().fetchWal(List.of(source.upstream())))
+              .end();
 
       assertThat(fetched.timeline()).isEqualTo(end.timeline());
       assertThat(history(standby, 5)).isNotEmptyFile();
@@ -91,7 +95,7 @@ class ForeignHistoryIT {
   /** Starts the server after it has stopped, and checks that its rows can be read. */
   private static Position restart(TestMember member, CompletionStage<?> stopping) throws Exception {
     member.ask("stop", stopping);
-    Position end = member.ask("start", member.postgres.start());
+    Position end = member.ask("start", member.postgres.server().start());
     assertThat(Polling.until(LIMIT, POLL_INTERVAL, () -> hasRow(member))).isTrue();
     return end;
   }

@@ -42,30 +42,31 @@ class SavedWalIT {
   void s16TheCommitsThatARewindDiscardsAreSavedAndNamed() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
-      two.ask("detach", two.postgres.detach());
-      PromotionRecord failover = two.ask("promote", two.postgres.promote(new Epoch(2)));
+      two.ask("detach", two.postgres.replication().detach());
+      PromotionRecord failover = two.ask("promote", two.postgres.server().promote(new Epoch(2)));
       one.app("create table only_here as select 'the last copy' as text");
       Position confirmed = new Position(2, failover.switchLsn());
       new ConfirmedWal(one.me, one.settings.dataDirectory()).write(confirmed);
-      one.ask("kill", one.postgres.kill());
-      Position end = one.ask("start", one.postgres.start());
-      assertThat(one.postgres.confirmed()).isEqualTo(confirmed);
+      one.ask("kill", one.postgres.server().kill());
+      Position end = one.ask("start", one.postgres.server().start());
+      assertThat(one.postgres.server().confirmed()).isEqualTo(confirmed);
       Map<Integer, Lsn> recorded =
           new HashMap<>(new Timelines(two.settings.dataDirectory()).startLsns(3));
 
       one.ask(
           "save",
-          one.postgres.saveWal(
-              Map.of(2, recorded.getOrDefault(2, Lsn.ZERO), 3, end.lsn()), "a test"));
+          one.postgres
+              .directory()
+              .saveWal(Map.of(2, recorded.getOrDefault(2, Lsn.ZERO), 3, end.lsn()), "a test"));
       assertThat(saved(one)).as("the successor has all WAL").isEmpty();
 
-      one.ask("save", one.postgres.saveWal(recorded, "a test"));
-      one.ask("save again", one.postgres.saveWal(recorded, "a test"));
-      one.ask("kill", one.postgres.kill());
-      one.ask("rewind", one.postgres.rewindTo(two.upstream()));
-      one.ask("start", one.postgres.start());
+      one.ask("save", one.postgres.directory().saveWal(recorded, "a test"));
+      one.ask("save again", one.postgres.directory().saveWal(recorded, "a test"));
+      one.ask("kill", one.postgres.server().kill());
+      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
+      one.ask("start", one.postgres.server().start());
 
-      assertThat(one.postgres.confirmed()).as("of another copy").isEqualTo(Position.NONE);
+      assertThat(one.postgres.server().confirmed()).as("of another copy").isEqualTo(Position.NONE);
       Path kept = folder.resolve("one/data.kept");
       Path only = kept.resolve(kept.toFile().list()[0]);
       assertThat(saved(one)).singleElement().asString().endsWith(" in " + only);
@@ -89,7 +90,7 @@ class SavedWalIT {
 
   private static void walThatDoesNotReachBackToTheBranchIsNotSaved(TestMember member)
       throws Exception {
-    member.ask("unlist", member.postgres.setSyncStandbys(InSyncSet.EMPTY));
+    member.ask("unlist", member.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
     Path data = member.settings.dataDirectory();
     Map<Integer, Lsn> recorded = new HashMap<>(new Timelines(data).startLsns(3));
     try (Session session = member.superuser()) {
@@ -110,10 +111,10 @@ class SavedWalIT {
   private void aPrimaryWhoseDataDirectoryDisappearsAcknowledgesNoMoreCommits(TestMember primary)
       throws Exception {
     CompletableFuture<Boolean> exited = new CompletableFuture<>();
-    primary.postgres.onExit(() -> exited.complete(true));
+    primary.postgres.server().onExit(() -> exited.complete(true));
     try (Connection open = primary.app()) {
       Files.move(primary.settings.dataDirectory(), folder.resolve("unmounted"));
-      assertThat(primary.ask("probe", primary.postgres.probe()))
+      assertThat(primary.ask("probe", primary.postgres.diagnostics().probe()))
           .isInstanceOf(Health.Unresponsive.class);
       assertThat(exited).succeedsWithin(LIMIT);
       assertThat(Polling.until(LIMIT, POLL_INTERVAL, () -> !open.isValid(0))).isTrue();
@@ -121,7 +122,7 @@ class SavedWalIT {
   }
 
   private static List<String> saved(TestMember member) {
-    return member.ask("caveats", member.postgres.caveats()).stream()
+    return member.ask("caveats", member.postgres.diagnostics().caveats()).stream()
         .filter(finding -> finding.code() == ProblemCode.WAL_KEPT)
         .map(Finding::problem)
         .toList();

@@ -2,7 +2,7 @@ package dev.regent.node.addon.backup.member;
 
 import java.time.Duration;
 
-/** Spaces out the attempts of an operation that keeps failing. Not thread-safe. */
+/** Spaces out the attempts of an operation. Not thread-safe. */
 final class Backoff {
   private final Duration first;
   private final Duration longest;
@@ -19,7 +19,7 @@ final class Backoff {
   }
 
   /** Starts a pause that is twice as long as the previous one. */
-  void failed() {
+  void postpone() {
     failedAt = System.nanoTime();
     pause = pause.isZero() ? first : pause.multipliedBy(2);
     if (pause.compareTo(longest) > 0) {

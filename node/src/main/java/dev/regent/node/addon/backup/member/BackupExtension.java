@@ -2,10 +2,6 @@ package dev.regent.node.addon.backup.member;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.addon.api.Job;
-import dev.regent.node.addon.api.MemberContext;
-import dev.regent.node.addon.api.MemberExtension;
-import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.member.Problems.Activity;
@@ -21,8 +17,13 @@ import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.addon.backup.rollback.UndoCheck;
+import dev.regent.node.api.MemberContext;
+import dev.regent.node.api.MemberExtension;
+import dev.regent.node.jobs.Job;
+import dev.regent.node.jobs.PeriodicJob.Plan;
 import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.postgres.extension.ServerExtension;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings;
@@ -123,11 +124,6 @@ public final class BackupExtension implements MemberExtension {
   }
 
   @Override
-  public boolean isReloadable(String key) {
-    return key.startsWith(PREFIX);
-  }
-
-  @Override
   public void checkReload(Config configuration) {
     BackupSettings next = BackupSection.read(configuration, member.settings());
     if (next.repository().isPresent() && member.server().isPresent()) {
@@ -162,14 +158,18 @@ public final class BackupExtension implements MemberExtension {
   }
 
   @Override
-  public Map<Job, Duration> backgroundJobs() {
-    Map<Job, Duration> jobs = new HashMap<>();
-    jobs.put(new Job("applying the backup settings", this::applySettings), TICK);
-    if (member.server().isPresent()) {
-      jobs.put(new Job("reading the backup repository", this::readRepository), TICK);
-      jobs.put(new Job("running the backup schedule", this::runSchedule), TICK);
-    }
-    return jobs;
+  public List<Plan> backgroundJobs() {
+    Job apply = new Job("applying the backup settings", this::applySettings);
+    Job read = new Job("reading the backup repository", this::readRepository);
+    Job schedule = new Job("running the backup schedule", this::runSchedule);
+    Plan onEveryMember = new Plan("backup-settings", apply, TICK, Duration.ofMinutes(15));
+    return member.server().isEmpty()
+        ? List.of(onEveryMember)
+        : List.of(
+            onEveryMember,
+            new Plan("repository-watch", read, TICK, Duration.ofHours(1)),
+            // A large backup takes days. BackupReport reports an overdue one much earlier.
+            new Plan("backup-schedule", schedule, TICK, Duration.ofDays(7)));
   }
 
   @SuppressWarnings("ReferenceEquality") // Even an unchanged reload must reread the secrets.

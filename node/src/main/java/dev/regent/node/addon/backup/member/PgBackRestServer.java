@@ -114,7 +114,7 @@ final class PgBackRestServer implements AutoCloseable {
             output);
     process = started;
     if (started.await(STARTUP)) {
-      backoff.failed();
+      backoff.postpone();
       problems.report(
           Activity.SERVER,
           Finding.warning(

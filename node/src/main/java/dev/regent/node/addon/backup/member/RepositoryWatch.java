@@ -1,6 +1,5 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.Catalog;
@@ -10,6 +9,7 @@ import dev.regent.node.addon.backup.member.Problems.Activity;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
+import dev.regent.node.postgres.extension.ServerContext;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -57,7 +56,7 @@ final class RepositoryWatch {
   /** The OIDs of the tablespaces in the newest backup, by the backup's label. */
   private Map<String, Set<String>> tablespaces = Map.of();
 
-  private List<Object> situation = List.of();
+  private Optional<Situation> situation = Optional.empty();
 
   /** The position from which WAL was last archived again. Each position gets one attempt. */
   private Optional<Lsn> repeatedFrom = Optional.empty();
@@ -78,6 +77,15 @@ final class RepositoryWatch {
    */
   record View(
       Catalog catalog, boolean isOwn, Optional<Lsn> archivedUntil, boolean lacksTablespace) {}
+
+  /** The facts after whose change the repository is read at once. */
+  private record Situation(
+      Repository repository,
+      String role,
+      boolean isReady,
+      String copy,
+      int timeline,
+      Set<String> tablespaces) {}
 
   /** The segment that {@code archive_command} must archive next, and when it was first seen. */
   record Waiting(String segment, Instant since) {}
@@ -127,21 +135,21 @@ final class RepositoryWatch {
    * data directory, timeline or tablespaces have changed.
    */
   synchronized void poll(Repository repository, MemberStatus status) throws InterruptedException {
-    List<Object> now =
-        List.of(
+    Situation now =
+        new Situation(
             repository,
             status.role(),
             status.ready(),
             status.copy(),
             status.timeline(),
             live.tablespaces());
-    if (!now.equals(situation)) {
-      situation = now;
+    if (!situation.equals(Optional.of(now))) {
+      situation = Optional.of(now);
       situationChangedAt = System.nanoTime();
       polling.reset();
     }
     if (polling.mayTry()) {
-      polling.failed();
+      polling.postpone();
       read(repository, status, listing.mayTry());
     }
   }
@@ -223,7 +231,7 @@ final class RepositoryWatch {
     Optional<Lsn> archivedUntil =
         isSource ? live.archivedUntil(status.timeline(), size) : Optional.empty();
     Catalog catalog = repository.catalog(stanza);
-    listing.failed();
+    listing.postpone();
     Optional<Lsn> reach = catalog.reach();
     // With a limit on the waiting WAL, repeated segments could make pgBackRest discard new ones.
     if (archivedUntil.flatMap(until -> reach.filter(until::isAfter)).isPresent()

@@ -1,6 +1,5 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.addon.api.MemberContext;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.Formats;
@@ -14,6 +13,7 @@ import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.TestPostponedException;
 import dev.regent.node.addon.backup.restore.Verifier;
+import dev.regent.node.api.MemberContext;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ClusterStatus;
@@ -83,7 +83,7 @@ final class ScheduledWork {
     }
     Catalog catalog = view.get().catalog();
     if (!status().role().equals("primary") && asking.mayTry()) {
-      asking.failed();
+      asking.postpone();
       toReplace = clusterStatus().flatMap(BackupFindings::backupToReplace);
     }
     Optional<Backup> newest = catalog.backups().reversed().stream().findFirst();
@@ -115,7 +115,7 @@ final class ScheduledWork {
 
   private void backUpIfChosen(Repository repository)
       throws InterruptedException, ExecutionException {
-    waiting.failed();
+    waiting.postpone();
     ClusterStatus cluster = member.clusterStatus().get().toCompletableFuture().get();
     // Without TLS, a standby cannot reach the primary's pgBackRest.
     boolean standbysCan = member.settings().tls().enabled() && !repository.settings().isOnArbiter();
@@ -131,7 +131,7 @@ final class ScheduledWork {
       Backup backup = LiveCluster.of(repository, cluster).backUp(due.get().type(), LOG::debug);
       LOG.info("backup {} is complete ({})", backup.label(), Formats.bytes(backup.bytes()));
       if (needsNewBase(view.orElseThrow())) {
-        newBases.failed();
+        newBases.postpone();
       }
       waiting.reset();
       if (due.get().expires()) {
@@ -139,7 +139,7 @@ final class ScheduledWork {
       }
       var unused = current(repository);
     } catch (IOException e) {
-      backups.failed();
+      backups.postpone();
       problem(e, dueSince.orElseThrow(), Instant.now(), repository.settings().schedule())
           .ifPresentOrElse(
               finding -> {
@@ -203,7 +203,7 @@ final class ScheduledWork {
 
   private void verifyIfChosen(Repository repository)
       throws InterruptedException, ExecutionException {
-    waiting.failed();
+    waiting.postpone();
     if (!isWorker(member.clusterStatus().get().toCompletableFuture().get())) {
       return;
     }
@@ -212,7 +212,7 @@ final class ScheduledWork {
     }
     // Start the backoff before the test, so that a test whose result cannot be stored is not
     // repeated at once. run() resets the backoff as soon as the result is in the repository.
-    verifications.failed();
+    verifications.postpone();
     try {
       LOG.info("starting a restore test of the newest backup");
       Backup.Verification result =

@@ -1,11 +1,11 @@
 package dev.regent.node.addon.fleet.process;
 
 import dev.regent.core.decision.state.Effect;
-import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.fleet.clusters.ClusterFile;
 import dev.regent.node.addon.fleet.clusters.RecordLock;
 import dev.regent.node.addon.fleet.journal.Journal;
 import dev.regent.node.addon.fleet.journal.JournaledRecord;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.runtime.ClusterLog;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.SettingsReader;

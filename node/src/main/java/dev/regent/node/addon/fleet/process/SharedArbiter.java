@@ -1,11 +1,11 @@
 package dev.regent.node.addon.fleet.process;
 
-import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.fleet.clusters.ClusterFile;
 import dev.regent.node.addon.fleet.clusters.ClusterFolder;
 import dev.regent.node.addon.fleet.clusters.RecordLock;
 import dev.regent.node.addon.fleet.journal.ElectionWarmUp;
 import dev.regent.node.addon.fleet.journal.Journal;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.disk.Durable;

@@ -2,8 +2,8 @@ package dev.regent.node.addon.fleet.process;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.fleet.clusters.ClusterFile;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.core.witness.DurableRecord;
 import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.observation.hooks.Systemd;

@@ -1,8 +1,8 @@
 package dev.regent.node.addon.pooler.polling;
 
 import dev.regent.core.decision.state.Event;
-import dev.regent.node.addon.api.MemberContext;
-import dev.regent.node.addon.api.MemberExtension;
+import dev.regent.node.api.MemberContext;
+import dev.regent.node.api.MemberExtension;
 import dev.regent.node.observation.doctor.Check;
 import java.time.Duration;
 import java.util.List;

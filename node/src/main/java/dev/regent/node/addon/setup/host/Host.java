@@ -1,6 +1,6 @@
 package dev.regent.node.addon.setup.host;
 
-import dev.regent.node.addon.api.AddOn;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.disk.Durable;
 import dev.regent.protocol.KnownVersions;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package dev.regent.node.addon.setup.task;
 
-import dev.regent.node.addon.api.AddOn;
 import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
 import dev.regent.node.addon.setup.bundle.ClusterFolder;
 import dev.regent.node.addon.setup.bundle.MemberFiles;
@@ -14,6 +13,7 @@ import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.TemporaryFolder;
 import dev.regent.node.addon.setup.host.Units;
+import dev.regent.node.api.AddOn;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.settings.NodeSettings;

@@ -1,7 +1,7 @@
 package dev.regent.node.addon.upgrade.after;
 
-import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.extension.ServerContext;
 import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.OwnTransactions;
 import dev.regent.node.postgres.sql.PersistentSession;

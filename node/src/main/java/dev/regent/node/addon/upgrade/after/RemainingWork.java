@@ -1,10 +1,10 @@
 package dev.regent.node.addon.upgrade.after;
 
-import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.extension.ServerContext;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.protocol.status.Finding;
@@ -173,7 +173,7 @@ public final class RemainingWork {
   }
 
   private boolean lacksBackupSince(Instant upgrade) {
-    WalUsage usage = server.postgres().walUsage().toCompletableFuture().join();
+    WalUsage usage = server.diagnostics().walUsage().toCompletableFuture().join();
     return usage
         .archive()
         .filter(archive -> archive.backup().filter(upgrade::isBefore).isEmpty())

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.upgrade.after;
 
-import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.CopyFile;
+import dev.regent.node.postgres.extension.ServerContext;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.wal.Timelines;

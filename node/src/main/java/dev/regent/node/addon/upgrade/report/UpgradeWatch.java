@@ -1,10 +1,10 @@
 package dev.regent.node.addon.upgrade.report;
 
-import dev.regent.node.addon.api.ServerContext;
 import dev.regent.node.addon.upgrade.after.RemainingWork;
 import dev.regent.node.addon.upgrade.after.RollbackMark;
 import dev.regent.node.addon.upgrade.after.RolledBackReplication;
 import dev.regent.node.addon.upgrade.server.FormerCopy;
+import dev.regent.node.postgres.extension.ServerContext;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
@@ -69,7 +69,7 @@ public final class UpgradeWatch {
     return findings;
   }
 
-  /** Checks the member again. Must always be called from the same thread. */
+  /** Checks the member again. Calls must not overlap. */
   public void refresh(MemberStatus status) throws IOException, InterruptedException {
     markReplacedData(status);
     List<Finding> found = new ArrayList<>();

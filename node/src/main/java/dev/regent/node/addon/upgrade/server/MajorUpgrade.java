@@ -1,7 +1,5 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.addon.api.ServerContext;
-import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
 import dev.regent.node.addon.upgrade.after.FirstWrite;
 import dev.regent.node.addon.upgrade.after.RemainingWork;
@@ -13,6 +11,8 @@ import dev.regent.node.postgres.config.RuntimeSettings;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.postgres.extension.ServerContext;
+import dev.regent.node.postgres.extension.ServerExtension;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.postgres.sql.AllDatabases;

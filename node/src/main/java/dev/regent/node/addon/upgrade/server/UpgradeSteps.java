@@ -1,13 +1,13 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.addon.api.Job;
-import dev.regent.node.addon.api.ServerContext;
-import dev.regent.node.addon.api.ServerExtension;
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
 import dev.regent.node.addon.upgrade.after.CurrentPasswords;
 import dev.regent.node.addon.upgrade.after.FirstWrite;
 import dev.regent.node.addon.upgrade.after.RollbackMark;
 import dev.regent.node.addon.upgrade.after.RolledBackReplication;
+import dev.regent.node.jobs.Job;
+import dev.regent.node.postgres.extension.ServerContext;
+import dev.regent.node.postgres.extension.ServerExtension;
 import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.ClusterState;

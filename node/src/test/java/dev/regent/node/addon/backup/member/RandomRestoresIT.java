@@ -145,9 +145,9 @@ class RandomRestoresIT {
                   () -> staging.repository.catalog().plan(moment.time()),
                   Set.of()));
       TestMember member = staging.member;
-      member.ask("initialize", member.postgres.initialize());
-      member.ask("start", member.postgres.start());
-      member.ask("promote", member.postgres.promote(new Epoch(1)));
+      member.ask("initialize", member.postgres.directory().initialize());
+      member.ask("start", member.postgres.server().start());
+      member.ask("promote", member.postgres.server().promote(new Epoch(1)));
 
       assertThat(prepared(staging)).as(label).isEqualTo(moment.prepared());
       assertThat(dumpAll(staging)).as(label).isEqualTo(moment.dump());

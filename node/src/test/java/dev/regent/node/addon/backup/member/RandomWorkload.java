@@ -244,12 +244,12 @@ final class RandomWorkload implements AutoCloseable {
                 () -> standby.member.superuserText(hasAll).equals("t")))
         .isTrue();
     BackedUp old = primary;
-    old.member.ask("kill", old.member.postgres.kill());
+    old.member.ask("kill", old.member.postgres.server().kill());
     open.forEach(Session::abort);
     open.clear();
     primary = standby;
     standby = old;
-    primary.member.ask("promote", primary.member.postgres.promote(new Epoch(++epoch)));
+    primary.member.ask("promote", primary.member.postgres.server().promote(new Epoch(++epoch)));
     watched = new Watched(primary);
     attachStandby();
     if (isInOutage) {
@@ -262,9 +262,13 @@ final class RandomWorkload implements AutoCloseable {
 
   private void attachStandby() throws Exception {
     TestMember member = standby.member;
-    untilInTime(() -> member.ask("clone", member.postgres.cloneFrom(primary.member.upstream())));
-    member.ask("start", member.postgres.start());
-    untilInTime(() -> member.ask("follow", member.postgres.follow(primary.member.upstream())));
+    untilInTime(
+        () ->
+            member.ask("clone", member.postgres.directory().cloneFrom(primary.member.upstream())));
+    member.ask("start", member.postgres.server().start());
+    untilInTime(
+        () ->
+            member.ask("follow", member.postgres.replication().follow(primary.member.upstream())));
     primary.member.awaitStreaming(member);
   }
 

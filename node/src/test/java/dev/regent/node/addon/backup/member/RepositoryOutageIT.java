@@ -51,8 +51,8 @@ class RepositoryOutageIT {
       assertThat(new Watched(one).findings()).isEmpty();
       two.member.asStandbyOf(one.member);
       swap("unmounted", "empty");
-      one.member.ask("stop", one.member.postgres.stop());
-      two.member.ask("promote", two.member.postgres.promote(new Epoch(2)));
+      one.member.ask("stop", one.member.postgres.server().stop());
+      two.member.ask("promote", two.member.postgres.server().promote(new Epoch(2)));
       Watched watched = new Watched(two);
 
       assertThat(watched.findings())

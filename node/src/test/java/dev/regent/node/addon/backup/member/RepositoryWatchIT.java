@@ -40,7 +40,7 @@ class RepositoryWatchIT {
       Instant backedUp = one.backUp().stop();
       assertThat(reported(one).backup()).as("not the other tool's backup").contains(backedUp);
       assertThat(findings(reported(one))).containsExactly(ProblemCode.ARCHIVING_FAILED);
-      one.member.ask("stop", one.member.postgres.stop());
+      one.member.ask("stop", one.member.postgres.server().stop());
       two.member.asFirstPrimary();
       TakeoverMark mark = new TakeoverMark(two.member.settings.dataDirectory());
 
@@ -54,9 +54,10 @@ class RepositoryWatchIT {
       assertThat(findings(reported(two))).as("the stanza was just upgraded").isEmpty();
       assertThat(problems(two, List.of())).isEmpty();
       Instant onOtherSystem = Instant.now();
-      two.member.ask("kill", two.member.postgres.kill()); // It has archived no WAL segment.
-      one.member.ask("start", one.member.postgres.start());
-      one.member.ask("promote", one.member.postgres.promote(new Epoch(2)));
+      two.member.ask(
+          "kill", two.member.postgres.server().kill()); // It has archived no WAL segment.
+      one.member.ask("start", one.member.postgres.server().start());
+      one.member.ask("promote", one.member.postgres.server().promote(new Epoch(2)));
       assertThat(problems(one, List.of())).containsExactly(ProblemCode.BACKUP_REPOSITORY_FOREIGN);
 
       // After regent upgrade --back or regent restore --undo, the cluster has had both systems.
@@ -88,9 +89,9 @@ class RepositoryWatchIT {
       assertThat(problems(one, List.of("9"))).isEmpty();
       assertThat(one.repository.stanza().systems().lastKey()).isEqualTo(10);
 
-      one.member.ask("stop", one.member.postgres.stop());
-      one.member.ask("start", one.member.postgres.start());
-      one.member.ask("promote", one.member.postgres.promote(new Epoch(2)));
+      one.member.ask("stop", one.member.postgres.server().stop());
+      one.member.ask("start", one.member.postgres.server().start());
+      one.member.ask("promote", one.member.postgres.server().promote(new Epoch(2)));
       one.archiveNow();
 
       Repository uncached = Repository.of(one.repository.settings());

@@ -69,12 +69,15 @@ class StagingIT {
       assertThat(staged.subscriptions()).containsExactly("feed");
       Files.writeString(member.settings.secrets().resolve("rewind"), "rotated meanwhile");
       assertThat(stage(one, workspace, time)).as("a repeated command reuses it").isEqualTo(staged);
-      assertThatThrownBy(() -> member.ask("prepare", member.postgres.prepareRestore("1", original)))
+      assertThatThrownBy(
+              () ->
+                  member.ask("prepare", member.postgres.directory().prepareRestore("1", original)))
           .hasStackTraceContaining("does not have the restored database");
 
-      member.ask("prepare", member.postgres.prepareRestore(staged.systemId(), original));
-      member.ask("stop", member.postgres.stop());
-      assertThat(member.ask("use", member.postgres.useRestored()).systemId())
+      member.ask(
+          "prepare", member.postgres.directory().prepareRestore(staged.systemId(), original));
+      member.ask("stop", member.postgres.server().stop());
+      assertThat(member.ask("use", member.postgres.directory().useRestored()).systemId())
           .isEqualTo(staged.systemId())
           .isNotEqualTo(original);
       assertThat(new TakeoverMark(member.settings.dataDirectory()).read()).contains(original);
@@ -84,8 +87,9 @@ class StagingIT {
       assertThat(text(member, "select subenabled from pg_subscription")).isEqualTo("f");
       assertThat(new Passwords(member.settings).matching()).isEqualTo(Passwords.ROLES);
 
-      member.ask("stop", member.postgres.stop());
-      assertThat(member.ask("undo", member.postgres.useFormer()).systemId()).isEqualTo(original);
+      member.ask("stop", member.postgres.server().stop());
+      assertThat(member.ask("undo", member.postgres.directory().useFormer()).systemId())
+          .isEqualTo(original);
       promote(member, 3);
       assertThat(text(member, ROWS)).isEqualTo("1,2");
     }
@@ -146,11 +150,11 @@ class StagingIT {
       try (Workspace workspace = new Workspace(fresh.repository.settings().node())) {
         workspace.folder.founding(Founding.PENDING);
         var unused = stage(fresh, workspace, time);
-        assertThat(member.ask("inspect", member.postgres.inspect()))
+        assertThat(member.ask("inspect", member.postgres.directory().inspect()))
             .isInstanceOf(DataDirectory.Alien.class);
         workspace.folder.founding(Founding.CONFIRMED);
       }
-      member.ask("initialize", member.postgres.initialize());
+      member.ask("initialize", member.postgres.directory().initialize());
       promote(member, 1);
       assertThat(text(member, ROWS)).isEqualTo("1");
     }
@@ -169,9 +173,9 @@ class StagingIT {
   }
 
   private static void promote(TestMember member, int epoch) {
-    member.ask("start", member.postgres.start());
-    member.ask("list", member.postgres.setSyncStandbys(InSyncSet.EMPTY));
-    member.ask("promote", member.postgres.promote(new Epoch(epoch)));
+    member.ask("start", member.postgres.server().start());
+    member.ask("list", member.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
+    member.ask("promote", member.postgres.server().promote(new Epoch(epoch)));
   }
 
   private static String text(TestMember member, String query) throws Exception {

@@ -24,13 +24,13 @@ class CancelledUpgradeIT {
     try (TestMember one = TestMember.ofVersion(17, "one", folder).asFirstPrimary()) {
       Path data = one.settings.dataDirectory();
       Path target = data.resolveSibling("data.regent").resolve("upgrade");
-      one.ask("prepare", one.postgres.prepareUpgrade(18));
-      one.ask("stop", one.postgres.stop());
-      CompletableFuture<?> upgrade = one.postgres.upgrade(18).toCompletableFuture();
+      one.ask("prepare", one.postgres.directory().prepareUpgrade(18));
+      one.ask("stop", one.postgres.server().stop());
+      CompletableFuture<?> upgrade = one.postgres.directory().upgrade(18).toCompletableFuture();
       try {
         Upgrades.await("the new version's server is detached", () -> hasDetachedServer(target));
 
-        one.ask("cancel", one.postgres.kill());
+        one.ask("cancel", one.postgres.server().kill());
 
         assertThat(Processes.any(target)).as("the new version's server runs").isFalse();
         assertThat(Processes.any(data)).as("the old version's server runs").isFalse();

@@ -77,10 +77,10 @@ class FirstWriteIT {
             "autovacuum_naptime", "1s", "max_prepared_transactions", "5", "wal_level", "logical");
     try (TestMember one = TestMember.ofVersion(old, "one", folder, own).asFirstPrimary()) {
       one.app(DATA);
-      one.ask("prepare", one.postgres.prepareUpgrade(next));
-      one.ask("stop", one.postgres.stop());
-      one.ask("upgrade", one.postgres.upgrade(next));
-      one.ask("use", one.postgres.useUpgraded());
+      one.ask("prepare", one.postgres.directory().prepareUpgrade(next));
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("upgrade", one.postgres.directory().upgrade(next));
+      one.ask("use", one.postgres.directory().useUpgraded());
       serve(one, 2);
       Path mark = one.settings.dataDirectory().resolve(AfterUpgrade.MARK);
       one.ask("keep", one.postgres.runMaintenance());
@@ -90,7 +90,7 @@ class FirstWriteIT {
         run(one, other);
         assertThat(isUnwritten(one)).as(other).isTrue();
       }
-      one.ask("stop", one.postgres.stop());
+      one.ask("stop", one.postgres.server().stop());
       assertThat(isUnwritten(one)).as("shut down").isTrue();
       serve(one, 3);
       assertThat(isUnwritten(one)).as("on another timeline").isTrue();
@@ -131,14 +131,14 @@ class FirstWriteIT {
   }
 
   private static void serve(TestMember one, int epoch) {
-    one.ask("start", one.postgres.start());
-    one.ask("list", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
-    one.ask("promote", one.postgres.promote(new Epoch(epoch)));
-    one.postgres.admitInside(true);
+    one.ask("start", one.postgres.server().start());
+    one.ask("list", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
+    one.ask("promote", one.postgres.server().promote(new Epoch(epoch)));
+    one.postgres.server().admitInside(true);
   }
 
   private static boolean isUnwritten(TestMember one) {
-    return one.ask("look for writes", one.postgres.isUnwritten());
+    return one.ask("look for writes", one.postgres.directory().isUnwritten());
   }
 
   /** Resets the check as if the upgrade had just finished. */

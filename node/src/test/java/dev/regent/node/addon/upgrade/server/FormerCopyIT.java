@@ -32,7 +32,7 @@ class FormerCopyIT {
   @Test
   void aRollbackNeedsTheRecordedCopyAndItsBinaries() throws Exception {
     try (TestMember one = TestMember.ofVersion(17, "one", folder)) {
-      DataDirectory.Present old = one.ask("initialize", one.postgres.initialize());
+      DataDirectory.Present old = one.ask("initialize", one.postgres.directory().initialize());
       String system = old.systemId();
       Copy copy = old.copy().orElseThrow();
       Path data = one.settings.dataDirectory();

@@ -45,17 +45,17 @@ class MajorUpgradeIT {
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
       one.app("create table t as select 1 as n");
       Copy before = one.copy();
-      one.ask("prepare", one.postgres.prepareUpgrade(NEXT));
-      one.ask("stop", one.postgres.stop());
-      one.ask("upgrade", one.postgres.upgrade(NEXT));
+      one.ask("prepare", one.postgres.directory().prepareUpgrade(NEXT));
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("upgrade", one.postgres.directory().upgrade(NEXT));
 
       one.postgres = one.reborn();
 
       assertThat(one.copy()).isEqualTo(before);
-      one.ask("start", one.postgres.start());
-      one.ask("promote", one.postgres.promote(new Epoch(2)));
+      one.ask("start", one.postgres.server().start());
+      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
       assertThat(one.appText("select n from t")).isEqualTo("1");
-      assertThat(one.postgres.running().version()).startsWith(OLD + ".");
+      assertThat(one.postgres.server().running().version()).startsWith(OLD + ".");
     }
   }
 
@@ -66,20 +66,21 @@ class MajorUpgradeIT {
       one.app("create table t as select n, md5(n::text) as text from generate_series(1, 1000) n");
       try (TestMember two = TestMember.ofVersion(OLD, "two", folder).asStandbyOf(one)) {
         Copy former = two.copy();
-        one.ask("prepare", one.postgres.prepareUpgrade(NEXT));
+        one.ask("prepare", one.postgres.directory().prepareUpgrade(NEXT));
         one.app("insert into t values (1001, 'written while it is prepared')");
-        one.ask("stop", one.postgres.stop());
-        one.ask("upgrade", one.postgres.upgrade(NEXT));
-        one.ask("use", one.postgres.useUpgraded());
-        one.ask("start", one.postgres.start());
-        one.ask("list", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
-        assertThat(one.ask("promote", one.postgres.promote(new Epoch(2))).timeline()).isEqualTo(3);
+        one.ask("stop", one.postgres.server().stop());
+        one.ask("upgrade", one.postgres.directory().upgrade(NEXT));
+        one.ask("use", one.postgres.directory().useUpgraded());
+        one.ask("start", one.postgres.server().start());
+        one.ask("list", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
+        assertThat(one.ask("promote", one.postgres.server().promote(new Epoch(2))).timeline())
+            .isEqualTo(3);
 
-        assertThat(one.postgres.running().version()).startsWith(NEXT + ".");
+        assertThat(one.postgres.server().running().version()).startsWith(NEXT + ".");
         assertThat(one.appText("select count(*) from t")).isEqualTo("1001");
         one.app("insert into t values (1002, 'written since')");
 
-        two.ask("kill", two.postgres.kill());
+        two.ask("kill", two.postgres.server().kill());
         two.asStandbyOf(one);
         assertThat(two.appText("select count(*) from t")).isEqualTo("1002");
         assertThat(two.copy()).isNotEqualTo(former);
@@ -88,13 +89,13 @@ class MajorUpgradeIT {
             .as("extensions and statistics are up to date")
             .isTrue();
 
-        two.ask("kill", two.postgres.kill());
-        two.ask("go back", two.postgres.useFormer());
+        two.ask("kill", two.postgres.server().kill());
+        two.ask("go back", two.postgres.directory().useFormer());
         assertThat(two.copy()).isEqualTo(former);
-        two.ask("start", two.postgres.start());
-        two.ask("promote", two.postgres.promote(new Epoch(3)));
+        two.ask("start", two.postgres.server().start());
+        two.ask("promote", two.postgres.server().promote(new Epoch(3)));
         assertThat(two.appText("select count(*) from t")).isEqualTo("1001");
-        assertThatThrownBy(() -> two.ask("go back", two.postgres.useFormer()))
+        assertThatThrownBy(() -> two.ask("go back", two.postgres.directory().useFormer()))
             .hasMessageContaining("still running");
       }
     }
@@ -113,14 +114,14 @@ class MajorUpgradeIT {
       one.app(
           "create table d (t text); create index words on d using gin (to_tsvector('simple', t))");
 
-      one.ask("prepare", one.postgres.prepareUpgrade(NEXT));
-      one.ask("stop", one.postgres.stop());
-      one.ask("upgrade", one.postgres.upgrade(NEXT));
-      one.ask("use", one.postgres.useUpgraded());
-      one.ask("start", one.postgres.start());
-      one.ask("list", one.postgres.setSyncStandbys(InSyncSet.EMPTY));
-      one.ask("promote", one.postgres.promote(new Epoch(2)));
-      one.postgres.admitInside(true);
+      one.ask("prepare", one.postgres.directory().prepareUpgrade(NEXT));
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("upgrade", one.postgres.directory().upgrade(NEXT));
+      one.ask("use", one.postgres.directory().useUpgraded());
+      one.ask("start", one.postgres.server().start());
+      one.ask("list", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
+      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
+      one.postgres.server().admitInside(true);
       one.ask("keep", one.postgres.runMaintenance());
       assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> !Files.exists(mark(one))))
           .isTrue();
@@ -150,26 +151,26 @@ class MajorUpgradeIT {
     Path disk = Files.createDirectory(folder.resolve("disk"));
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
       Path data = one.settings.dataDirectory();
-      one.ask("stop", one.postgres.stop());
+      one.ask("stop", one.postgres.server().stop());
       Files.delete(disk);
       Files.move(data.resolve("pg_wal"), disk);
       Files.createSymbolicLink(data.resolve("pg_wal"), disk);
       Files.createSymbolicLink(data, Files.move(data, folder.resolve("linked")));
       one.postgres = one.reborn();
-      one.ask("start", one.postgres.start());
-      one.ask("promote", one.postgres.promote(new Epoch(2)));
+      one.ask("start", one.postgres.server().start());
+      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
       try (Session session = one.superuser()) {
         session.run("create tablespace far location '%s'".formatted(space));
         session.run("grant create on tablespace far to app");
       }
       one.app("create table t tablespace far as select 7 as n");
 
-      one.ask("prepare", one.postgres.prepareUpgrade(NEXT));
-      one.ask("stop", one.postgres.stop());
-      one.ask("upgrade", one.postgres.upgrade(NEXT));
-      one.ask("use", one.postgres.useUpgraded());
-      one.ask("start", one.postgres.start());
-      one.ask("promote", one.postgres.promote(new Epoch(3)));
+      one.ask("prepare", one.postgres.directory().prepareUpgrade(NEXT));
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("upgrade", one.postgres.directory().upgrade(NEXT));
+      one.ask("use", one.postgres.directory().useUpgraded());
+      one.ask("start", one.postgres.server().start());
+      one.ask("promote", one.postgres.server().promote(new Epoch(3)));
       one.ask("keep, which deletes the old copy", one.postgres.runMaintenance());
 
       assertThat(one.appText("select n from t")).isEqualTo("7");

@@ -46,10 +46,10 @@ class PublisherUpgradeIT {
       try (Session session = one.superuser()) {
         assertThat(OwnSubscriptions.internal(session)).isEmpty();
       }
-      one.ask("prepare", one.postgres.prepareUpgrade(18));
+      one.ask("prepare", one.postgres.directory().prepareUpgrade(18));
       one.app("insert into t values (1)");
 
-      assertThatThrownBy(() -> one.ask("drain", one.postgres.drainConsumers()))
+      assertThatThrownBy(() -> one.ask("drain", one.postgres.directory().drainConsumers()))
           .hasMessageContaining("no connected consumer: cdc");
 
       Upgrades.await("clients are admitted again", () -> writes(one));

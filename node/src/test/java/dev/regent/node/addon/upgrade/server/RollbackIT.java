@@ -43,7 +43,7 @@ class RollbackIT {
         session.run("select pg_create_physical_replication_slot('backup')");
         session.run(subscription("paused"));
       }
-      one.ask("stop", one.postgres.stop());
+      one.ask("stop", one.postgres.server().stop());
       Path data = one.settings.dataDirectory();
       FormerCopy files = new FormerCopy(one.settings);
       Files.move(data, data.resolveSibling("data.former"));
@@ -53,12 +53,15 @@ class RollbackIT {
       Files.writeString(settings, "shared_preload_libraries = purged");
       assertThat(files.startupObstacle().orElseThrow()).contains("would not start", "purged");
 
-      one.ask("roll back", one.postgres.useFormer());
+      one.ask("roll back", one.postgres.directory().useFormer());
 
-      one.ask("start", one.postgres.start());
-      assertThat(one.ask("slots", one.postgres.ask("select slot_name from pg_replication_slots")))
+      one.ask("start", one.postgres.server().start());
+      assertThat(
+              one.ask(
+                  "slots",
+                  one.postgres.diagnostics().ask("select slot_name from pg_replication_slots")))
           .containsExactly(List.of("backup"));
-      one.ask("promote", one.postgres.promote(new Epoch(2)));
+      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
       RolledBackReplication subscriptions =
           new RolledBackReplication(one.me, one.postgres.context());
       assertThat(subscriptions.findings().getFirst().problem()).endsWith(": paused, s");
@@ -72,7 +75,7 @@ class RollbackIT {
         session.run("create extension citext");
         session.run("update pg_extension set extname = 'purged' where extname = 'citext'");
       }
-      one.ask("stop", one.postgres.stop());
+      one.ask("stop", one.postgres.server().stop());
       assertThat(files.startupObstacle().orElseThrow())
           .contains("no longer installed for PostgreSQL 17: purged;");
     }
@@ -86,24 +89,24 @@ class RollbackIT {
       try (Session session = one.superuser()) {
         session.run("alter role postgres password 'set by hand'");
       }
-      one.ask("stop", one.postgres.stop());
+      one.ask("stop", one.postgres.server().stop());
       Process copy = new ProcessBuilder("cp", "-a", data.toString(), data + ".former").start();
       assertThat(copy.waitFor()).isZero();
-      one.ask("start", one.postgres.start());
-      one.ask("promote", one.postgres.promote(new Epoch(2)));
+      one.ask("start", one.postgres.server().start());
+      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
       Files.writeString(one.settings.secrets().resolve("app"), "rotated");
       one.ask("maintenance during a rotation", one.postgres.runMaintenance());
       assertThat(passwords.apply(List.of("app"), false).changed()).containsExactly("app");
       one.ask("maintenance", one.postgres.runMaintenance());
-      one.ask("stop", one.postgres.stop());
-      one.ask("start", one.postgres.start());
-      one.ask("promote just before the rollback", one.postgres.promote(new Epoch(3)));
-      one.ask("stop", one.postgres.stop());
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("start", one.postgres.server().start());
+      one.ask("promote just before the rollback", one.postgres.server().promote(new Epoch(3)));
+      one.ask("stop", one.postgres.server().stop());
 
-      one.ask("roll back", one.postgres.useFormer());
-      one.ask("start", one.postgres.start());
+      one.ask("roll back", one.postgres.directory().useFormer());
+      one.ask("start", one.postgres.server().start());
       assertThat(passwords.matching()).containsExactly("replicator", "rewind");
-      one.ask("promote", one.postgres.promote(new Epoch(4)));
+      one.ask("promote", one.postgres.server().promote(new Epoch(4)));
 
       assertThat(passwords.matching()).containsExactly("replicator", "rewind", "app");
     }
@@ -118,8 +121,8 @@ class RollbackIT {
       try (Session session = one.superuser()) {
         createSlotAndSubscription(session);
       }
-      one.ask("stop", one.postgres.stop());
-      one.ask("start", one.postgres.start());
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("start", one.postgres.server().start());
       String system = ControlFile.of(one.settings.dataDirectory()).systemId();
       RollbackMark first = new RollbackMark(one.me, one.postgres.context());
       RollbackMark second = new RollbackMark(two.me, two.postgres.context());
@@ -130,11 +133,11 @@ class RollbackIT {
       second.setIfReplaced(upgraded);
       assertThat(new FormerCopy(one.settings).obstacle(system, one.copy())).isEmpty();
 
-      PromotionRecord promotion = one.ask("promote", one.postgres.promote(new Epoch(2)));
+      PromotionRecord promotion = one.ask("promote", one.postgres.server().promote(new Epoch(2)));
 
-      assertThat(one.ask("replication", one.postgres.ask(REPLICATION))).isEmpty();
+      assertThat(one.ask("replication", one.postgres.diagnostics().ask(REPLICATION))).isEmpty();
       assertThat(first.isSet()).isFalse();
-      two.ask("follow", two.postgres.follow(one.upstream()));
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
       one.awaitStreaming(two);
       second.clearIfCompletedElsewhere(upgraded.rolledBack());
       second.clearIfCompletedElsewhere(upgraded.rolledBack());
@@ -153,11 +156,11 @@ class RollbackIT {
         session.run("alter subscription s enable");
       }
       afterForcedPromotion(one, recorded);
-      assertThat(one.ask("replication", one.postgres.ask(REPLICATION)))
+      assertThat(one.ask("replication", one.postgres.diagnostics().ask(REPLICATION)))
           .as("no rollback")
           .hasSize(2);
       afterForcedPromotion(one, upgraded);
-      assertThat(one.ask("replication", one.postgres.ask(REPLICATION))).isEmpty();
+      assertThat(one.ask("replication", one.postgres.diagnostics().ask(REPLICATION))).isEmpty();
       assertThat(first.isSet()).isFalse();
     }
   }

@@ -41,12 +41,12 @@ class SubscriberUpgradeIT {
         awaitRows(local, "incoming", "1");
         awaitRows(remote, "outgoing", "1");
       }
-      one.ask("prepare", one.postgres.prepareUpgrade(18));
+      one.ask("prepare", one.postgres.directory().prepareUpgrade(18));
       try (Session local = one.superuser()) {
         local.run("insert into public.outgoing values (2)");
       }
 
-      one.ask("drain", one.postgres.drainConsumers());
+      one.ask("drain", one.postgres.directory().drainConsumers());
       assertThatThrownBy(one::app).as("clients are blocked").isInstanceOf(SQLException.class);
       remote.run("insert into public.incoming values (2)");
       Upgrades.complete(one, 18);

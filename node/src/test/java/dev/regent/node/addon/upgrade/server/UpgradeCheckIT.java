@@ -103,9 +103,9 @@ class UpgradeCheckIT {
     try (TestMember one = TestMember.ofVersion(15, "one", folder)) {
       FormerServer.make(one, "promote_trigger_file = 'promote.now'").start().stop();
       new AdoptionRequest(one.me, one.settings, true).mark();
-      one.ask("adopt", one.postgres.initialize());
-      one.ask("start", one.postgres.start());
-      one.ask("promote", one.postgres.promote(new Epoch(1)));
+      one.ask("adopt", one.postgres.directory().initialize());
+      one.ask("start", one.postgres.server().start());
+      one.ask("promote", one.postgres.server().promote(new Epoch(1)));
 
       assertThat(check(one).run(NEXT, false, step -> {}).findings())
           .filteredOn(finding -> finding.code() == ProblemCode.UPGRADE_SETTING_REJECTED)

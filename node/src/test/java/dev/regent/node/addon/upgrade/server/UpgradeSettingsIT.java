@@ -42,7 +42,9 @@ class UpgradeSettingsIT {
       assertThat(Upgrades.obstacles(one, 18, true)).isEmpty();
       Upgrades.upgrade(one, 18);
 
-      assertThat(one.ask("count", one.postgres.ask("select count(*) from pg_subscription")))
+      assertThat(
+              one.ask(
+                  "count", one.postgres.diagnostics().ask("select count(*) from pg_subscription")))
           .containsExactly(List.of("11"));
     }
   }

@@ -20,20 +20,20 @@ final class Upgrades {
 
   /** Upgrades a primary without a standby, and promotes the new version. */
   static void upgrade(TestMember member, int version) {
-    member.ask("prepare", member.postgres.prepareUpgrade(version));
-    member.ask("drain", member.postgres.drainConsumers());
+    member.ask("prepare", member.postgres.directory().prepareUpgrade(version));
+    member.ask("drain", member.postgres.directory().drainConsumers());
     complete(member, version);
   }
 
   /** Runs the steps that follow the preparation and the drain. */
   static void complete(TestMember member, int version) {
-    member.ask("stop", member.postgres.stop());
-    member.ask("upgrade", member.postgres.upgrade(version));
-    member.ask("use", member.postgres.useUpgraded());
-    member.ask("start", member.postgres.start());
-    member.ask("list", member.postgres.setSyncStandbys(InSyncSet.EMPTY));
-    member.ask("promote", member.postgres.promote(new Epoch(2)));
-    member.postgres.admitInside(true);
+    member.ask("stop", member.postgres.server().stop());
+    member.ask("upgrade", member.postgres.directory().upgrade(version));
+    member.ask("use", member.postgres.directory().useUpgraded());
+    member.ask("start", member.postgres.server().start());
+    member.ask("list", member.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
+    member.ask("promote", member.postgres.server().promote(new Epoch(2)));
+    member.postgres.server().admitInside(true);
   }
 
   /** Runs the upgrade check, and returns the problems that would prevent the upgrade. */

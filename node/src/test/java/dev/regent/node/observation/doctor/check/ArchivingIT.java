@@ -28,7 +28,8 @@ class ArchivingIT {
         Map.of("archive_mode", "on", "archive_command", "cp %p '/no such folder/%f'");
     try (TestMember one = TestMember.member("one", folder, own).asFirstPrimary()) {
       Archiving check =
-          new Archiving(one.postgres::walUsage, TIMEOUT, one.settings.dataDirectory());
+          new Archiving(
+              one.postgres.diagnostics()::walUsage, TIMEOUT, one.settings.dataDirectory());
 
       Polling.until(
           TIMEOUT,

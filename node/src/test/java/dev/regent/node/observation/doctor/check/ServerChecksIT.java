@@ -29,9 +29,9 @@ class ServerChecksIT {
   void clientsThatTakeWhatIsForMembersAreNoticedBeforeTheLastOne() throws Exception {
     Map<String, String> few = Map.of("max_replication_slots", "0");
     try (TestMember one = TestMember.member("one", folder, few).asFirstPrimary()) {
-      ReplicationLimits check = new ReplicationLimits(one.postgres::ask);
+      ReplicationLimits check = new ReplicationLimits(one.postgres.diagnostics()::ask);
       assertThat(check.findings()).isEmpty();
-      assertThat(new CloneDiskSpace(one.postgres::ask, folder).findings())
+      assertThat(new CloneDiskSpace(one.postgres.diagnostics()::ask, folder).findings())
           .as("a primary")
           .isEmpty();
       try (Session session = one.superuser()) {
@@ -51,7 +51,7 @@ class ServerChecksIT {
   void databasesWhoseTextIsSortedByOtherRulesNowAreNamed() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.superuser()) {
-      CollationVersions check = new CollationVersions(one.postgres::ask);
+      CollationVersions check = new CollationVersions(one.postgres.diagnostics()::ask);
       session.run("create database words template template0 locale_provider icu icu_locale 'en'");
       assertThat(check.findings()).isEmpty();
       session.run("update pg_database set datcollversion = '1' where datname = 'words'");
@@ -70,14 +70,14 @@ class ServerChecksIT {
     try (TestMember one = TestMember.member("one", folder, own).asFirstPrimary();
         TestMember two = TestMember.member("two", folder, own).asStandbyOf(one)) {
       for (TestMember each : List.of(one, two)) {
-        assertThat(each.ask("caveats", each.postgres.caveats()))
+        assertThat(each.ask("caveats", each.postgres.diagnostics().caveats()))
             .extracting(Finding::problem)
             .anyMatch(problem -> problem.contains("archive_command needs no-such-archiver"));
       }
     }
     Map<String, String> without = Map.of("archive_mode", "on");
     try (TestMember three = TestMember.member("three", folder, without).asFirstPrimary()) {
-      assertThat(three.ask("caveats", three.postgres.caveats()))
+      assertThat(three.ask("caveats", three.postgres.diagnostics().caveats()))
           .extracting(Finding::problem)
           .containsExactly(
               "archive_mode is on without an archive_command: WAL stays on the disk until it fills up");
@@ -88,13 +88,13 @@ class ServerChecksIT {
   void databasesThatNobodyCanEnterAreNamed() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.superuser()) {
-      assertThat(one.ask("caveats", one.postgres.caveats())).isEmpty();
+      assertThat(one.ask("caveats", one.postgres.diagnostics().caveats())).isEmpty();
       session.run("create database shop");
       session.run("create database half");
       session.run("update pg_database set datcollate = 'xx_YY.utf8' where datname = 'shop'");
       session.run("update pg_database set datconnlimit = -2 where datname = 'half'");
 
-      assertThat(one.ask("caveats", one.postgres.caveats()))
+      assertThat(one.ask("caveats", one.postgres.diagnostics().caveats()))
           .satisfiesExactly(
               closed ->
                   assertThat(closed.problem()).isEqualTo("databases that refuse all clients: half"),
@@ -125,7 +125,7 @@ class ServerChecksIT {
   /** PostgreSQL 17 and later record since when a slot has been inactive. */
   private static Function<String, CompletionStage<List<List<String>>>> anHourLater(
       TestMember member) {
-    return query -> member.postgres.ask(query.replace("'1 hour'", "'0 s'"));
+    return query -> member.postgres.diagnostics().ask(query.replace("'1 hour'", "'0 s'"));
   }
 
   /** A package update may remove the library while PostgreSQL is running. */
@@ -135,7 +135,7 @@ class ServerChecksIT {
     Path library = Files.copy(installedLibrary("pg_prewarm.so"), folder.resolve("preloaded.so"));
     try (TestMember one =
         TestMember.ofVersion(17, "one", folder, "auto_explain, " + library).asFirstPrimary()) {
-      PreloadedLibraries check = new PreloadedLibraries(one.postgres::ask);
+      PreloadedLibraries check = new PreloadedLibraries(one.postgres.diagnostics()::ask);
       assertThat(check.findings()).isEmpty();
       Files.delete(library);
       assertThat(check.findings())
@@ -159,7 +159,8 @@ class ServerChecksIT {
         Session session = one.superuser()) {
       session.run("create database words template template0 locale_provider icu icu_locale 'en'");
       InstalledSoftware installed =
-          new InstalledSoftware(one.postgres::ask, () -> Map.of("plpgsql", List.of("app")));
+          new InstalledSoftware(
+              one.postgres.diagnostics()::ask, () -> Map.of("plpgsql", List.of("app")));
       assertThat(installed.findings()).isEmpty();
       assertThat(installed.versions())
           .containsOnlyKeys("extension plpgsql", "shared_preload_libraries", "sorting rules of ICU")

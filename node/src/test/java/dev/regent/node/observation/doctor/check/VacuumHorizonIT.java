@@ -33,13 +33,19 @@ class VacuumHorizonIT {
       for (int i = 0; i < 10; i++) {
         admin.run("select pg_current_xact_id()");
       }
-      assertThat(new VacuumHorizon(one.postgres::ask).findings()).as("all are recent").isEmpty();
+      assertThat(new VacuumHorizon(one.postgres.diagnostics()::ask).findings())
+          .as("all are recent")
+          .isEmpty();
 
       List<Finding> later =
           new VacuumHorizon(
                   query ->
-                      one.postgres.ask(
-                          query.replaceAll("> 1000000(000)?", "> 5").replace("1 minute", "0 s")))
+                      one.postgres
+                          .diagnostics()
+                          .ask(
+                              query
+                                  .replaceAll("> 1000000(000)?", "> 5")
+                                  .replace("1 minute", "0 s")))
               .findings();
 
       assertThat(later)
@@ -49,7 +55,7 @@ class VacuumHorizonIT {
           .contains("of role app", "prepared transaction 'order 7'", "replication slot forgotten")
           .doesNotContain("of role regent");
 
-      WalUsage usage = one.ask("metrics", one.postgres.walUsage());
+      WalUsage usage = one.ask("metrics", one.postgres.diagnostics().walUsage());
       assertThat(usage.holders())
           .filteredOn(holder -> holder.age() >= 10)
           .extracting(holder -> holder.kind() + " " + holder.name())

@@ -1,26 +1,25 @@
 package dev.regent.core.simulation.member;
 
+import dev.regent.core.replication.RemoteWrite;
 import dev.regent.core.simulation.engine.Scheduler;
 import dev.regent.core.simulation.model.Server;
-import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.MemberId;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
 /**
  * Enables {@code remote_write} once every standby has recorded it, like the real {@code
- * RemoteWrite} (S4).
+ * RemoteWriteSwitch} (S4).
  */
-final class RemoteWrite {
+final class RemoteWriteSwitch {
   private static final long AGAIN = 2 * Scheduler.SECOND;
 
   private final Node node;
   private final Server server;
   private long round;
+  private RemoteWrite progress = new RemoteWrite(List.of());
 
-  RemoteWrite(Node node) {
+  RemoteWriteSwitch(Node node) {
     this.node = node;
     this.server = node.member().server();
   }
@@ -35,18 +34,17 @@ final class RemoteWrite {
       server.relyOnMemory(true);
       return;
     }
-    SortedSet<MemberId> standbys = new TreeSet<>(node.member().rules().data());
-    standbys.retainAll(node.othersInSite());
-    for (MemberId standby : List.copyOf(standbys)) {
+    progress = RemoteWrite.begin(node.member().rules().data(), node.othersInSite());
+    for (MemberId standby : progress.unready()) {
       node.environment()
           .post(
               node,
               standby,
               new Request.ConfirmFromMemory(),
               answer -> {
-                if (mine == round && answer instanceof Answer.ConfirmsFromMemory) {
-                  standbys.remove(standby);
-                  server.relyOnMemory(standbys.isEmpty());
+                if (mine == round) {
+                  progress = progress.answered(standby, answer);
+                  server.relyOnMemory(progress.isSafe());
                 }
               });
     }

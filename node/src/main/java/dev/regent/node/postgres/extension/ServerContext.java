@@ -1,6 +1,6 @@
-package dev.regent.node.addon.api;
+package dev.regent.node.postgres.extension;
 
-import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.postgres.api.Diagnostics;
 import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.process.InstalledVersions;
@@ -11,14 +11,14 @@ import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Sessions;
 
 /**
- * The parts of a data member's PostgreSQL that an add-on may use. The methods of {@code postgres}
- * do not block, but the methods of all other parts do.
+ * The parts of a data member's PostgreSQL that an add-on may use. The methods of {@code
+ * diagnostics} do not block, but the methods of all other parts do.
  *
  * @param questions the shared session for short queries on behalf of an operator
  * @param maintenanceSession the shared session for maintenance jobs
  */
 public record ServerContext(
-    Postgres postgres,
+    Diagnostics diagnostics,
     DataFolder folder,
     InstalledVersions versions,
     Configuration configuration,

@@ -1,15 +1,15 @@
-package dev.regent.node.addon.api;
+package dev.regent.node.api;
 
 import com.typesafe.config.Config;
 import dev.regent.core.decision.state.Effect;
+import dev.regent.node.jobs.PeriodicJob;
 import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.postgres.extension.ServerExtension;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.OperatorCommand;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,20 +46,9 @@ public interface MemberExtension {
     return status;
   }
 
-  /**
-   * Returns the background jobs, each mapped to the time to wait before every run. A job has its
-   * own thread and no deadline. The thread is interrupted when the member stops.
-   */
-  default Map<Job, Duration> backgroundJobs() {
-    return Map.of();
-  }
-
-  /**
-   * Whether the add-on reads this setting from {@link MemberContext#inForce}, so that {@code regent
-   * reload} can change it without a restart.
-   */
-  default boolean isReloadable(String key) {
-    return false;
+  /** Returns the background jobs. Each becomes a supervised actor of the member. */
+  default List<PeriodicJob.Plan> backgroundJobs() {
+    return List.of();
   }
 
   /**

@@ -1,8 +1,7 @@
-package dev.regent.node.addon.api;
+package dev.regent.node.jobs;
 
 /**
- * Periodic work of an add-on. The action may block. If it throws, the failure is logged and the
- * action runs again at its next turn.
+ * Work that a member repeats. The action may block, and must end when it is interrupted.
  *
  * @param name the description with which the job's error messages begin, such as "taking a backup"
  */

@@ -1,4 +1,4 @@
-package dev.regent.node.addon.api;
+package dev.regent.node.api;
 
 import com.typesafe.config.Config;
 import java.util.List;

@@ -1,10 +1,9 @@
-package dev.regent.node.wiring;
+package dev.regent.node.reload;
 
 import com.typesafe.config.Config;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.node.network.messaging.PendingReplies;
-import dev.regent.node.network.messaging.ScatterGather;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.runtime.Failures;
@@ -14,6 +13,7 @@ import dev.regent.node.settings.OverriddenSettings;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.node.settings.SecretSettings;
+import dev.regent.node.settings.Setting;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsInForce;
 import dev.regent.node.settings.SettingsReader;
@@ -21,7 +21,6 @@ import dev.regent.node.settings.WrittenSettings;
 import dev.regent.node.settings.cluster.Overlay;
 import dev.regent.node.settings.cluster.SettingKeys;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.messages.SettingChange;
 import dev.regent.protocol.messages.SettingChange.Result;
@@ -33,9 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -50,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * Reloads the configuration and applies the settings that can change at run time. An invalid file
  * changes nothing.
  */
-final class SettingsReload {
+public final class SettingsReload {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsReload.class);
   private static final String LEVEL = "replication.synchronous-commit";
   private static final String POSTGRES_PREFIX = "postgres.settings.";
@@ -61,43 +58,23 @@ final class SettingsReload {
   /** The longest pause between attempts to apply the cluster settings. */
   private static final Duration MAX_APPLY_DELAY = Duration.ofMinutes(1);
 
-  /**
-   * The settings that can change at run time, besides PostgreSQL's own ({@code postgres.settings}).
-   */
-  private static final Set<String> CHANGEABLE =
-      Set.of(
-          LEVEL,
-          "replication.confirmations",
-          "replication.strict",
-          "replication.drop-after",
-          "timing.lease",
-          "timing.hold",
-          "timing.heartbeat-interval",
-          "postgres.clients",
-          "postgres.hba",
-          "postgres.ident",
-          "postgres.ssl-cert-file",
-          "postgres.ssl-key-file",
-          "replication.max-standby-delay",
-          "management.former-operators");
-
-  sealed interface Command {}
+  public sealed interface Command {}
 
   /**
    * Reloads the configuration, and sends the result as the answer to the request {@code replyId}.
    */
-  record Read(long replyId) implements Command {}
+  public record Read(long replyId) implements Command {}
 
   /** Applies the cluster settings to the files as they were last loaded. */
-  enum ApplyClusterSettings implements Command {
+  public enum ApplyClusterSettings implements Command {
     NOW
   }
 
   /** Tests a new cluster setting. */
-  record Check(Request.CheckSetting request, Consumer<Answer> reply) implements Command {}
+  public record Check(Request.CheckSetting request, Consumer<Answer> reply) implements Command {}
 
   /** Describes one setting, or all settings if the key is empty. */
-  record Describe(String key, Consumer<Answer> reply) implements Command {}
+  public record Describe(String key, Consumer<Answer> reply) implements Command {}
 
   private enum Start implements Command {
     NOW
@@ -107,13 +84,26 @@ final class SettingsReload {
     DUE
   }
 
+  /**
+   * The running member.
+   *
+   * @param settings the settings at startup
+   * @param checkAddOns throws a {@link SettingsException} if an add-on rejects a configuration
+   * @param setTiming receives the settings of each successful reload
+   */
+  public record Target(
+      NodeSettings settings,
+      SettingsInForce inForce,
+      Optional<Postgres> postgres,
+      Optional<RemoteWriteSwitch> remoteWrite,
+      Consumer<Config> checkAddOns,
+      Consumer<NodeSettings> setTiming,
+      ActorRef<Event> coordinator) {}
+
+  private final Target member;
   private final NodeSettings settings;
-  private final Optional<Postgres> postgres;
-  private final Optional<RemoteWrite> remoteWrite;
-  private final ActorRef<Event> coordinator;
   private final SettingsInForce inForce;
-  private final MemberAddOns addOns;
-  private final Consumer<NodeSettings> setTiming;
+  private final Optional<Postgres> postgres;
   private final ConfigurationSources sources;
 
   /**
@@ -124,53 +114,24 @@ final class SettingsReload {
   /** Why the configured {@code synchronous_commit} level is not in effect yet; empty if it is. */
   private Optional<String> waitsFor = Optional.empty();
 
-  private SettingsReload(
-      NodeContext node,
-      ConfigurationSources sources,
-      Optional<Postgres> postgres,
-      MemberAddOns addOns,
-      Consumer<NodeSettings> setTiming,
-      ActorRef<Event> coordinator,
-      ActorRef<ScatterGather.Command> scatterGather,
-      Supplier<CompletionStage<MemberStatus>> status) {
-    this.settings = node.settings();
-    this.remoteWrite =
-        postgres.map(it -> new RemoteWrite(it, node.currentMembers(), scatterGather, status));
-    this.inForce = node.inForce();
+  private SettingsReload(Target member, ConfigurationSources sources) {
+    this.member = member;
+    this.settings = member.settings();
+    this.inForce = member.inForce();
+    this.postgres = member.postgres();
     this.sources = sources;
-    this.postgres = postgres;
-    this.addOns = addOns;
-    this.setTiming = setTiming;
-    this.coordinator = coordinator;
   }
 
   /**
    * Creates the actor. It blocks while it reloads, so it needs a dispatcher for blocking actors.
    */
-  static Behavior<Command> create(
-      NodeContext node,
-      ConfigurationSources sources,
-      Optional<Postgres> postgres,
-      MemberAddOns addOns,
-      Consumer<NodeSettings> setTiming,
-      ActorRef<Event> coordinator,
-      ActorRef<ScatterGather.Command> scatterGather,
-      Supplier<CompletionStage<MemberStatus>> status,
-      PendingReplies replies) {
+  public static Behavior<Command> create(
+      Target member, ConfigurationSources sources, PendingReplies replies) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  SettingsReload reload =
-                      new SettingsReload(
-                          node,
-                          sources,
-                          postgres,
-                          addOns,
-                          setTiming,
-                          coordinator,
-                          scatterGather,
-                          status);
+                  SettingsReload reload = new SettingsReload(member, sources);
                   context.getSelf().tell(Start.NOW);
                   // Apply the commit level at startup too, because it may have changed while the
                   // node was stopped.
@@ -236,7 +197,7 @@ final class SettingsReload {
 
   private Answer check(Request.CheckSetting request) {
     return new SettingCheck(
-            sources, postgres.map(server -> next -> server.validate(reloadable(next))))
+            sources, postgres.map(server -> next -> server.settings().validate(reloadable(next))))
         .answer(request.key(), request.value());
   }
 
@@ -244,10 +205,9 @@ final class SettingsReload {
     SettingsDescription.Running running =
         new SettingsDescription.Running(
             inForce.now(),
-            this::isChangeable,
             postgres.map(SettingsReload::pendingSettings).orElse(List.of()),
             waitsFor.map(reason -> Map.of(LEVEL, reason)).orElse(Map.of()),
-            postgres.flatMap(Postgres::settingsProblem).map(Finding::problem));
+            postgres.flatMap(it -> it.diagnostics().settingsProblem()).map(Finding::problem));
     try {
       return new Answer.SettingsDescribed(
           new SettingsDescription(settings, sources, running).of(key));
@@ -258,7 +218,7 @@ final class SettingsReload {
 
   private static List<PendingSetting> pendingSettings(Postgres server) {
     try {
-      return server.pendingSettings().toCompletableFuture().join();
+      return server.settings().pendingSettings().toCompletableFuture().join();
     } catch (CompletionException e) {
       return List.of(); // The status reports a server that does not answer.
     }
@@ -269,7 +229,7 @@ final class SettingsReload {
     if (postgres.isPresent()) {
       KnownSecrets.addFiles(settings.postgres().secrets());
     }
-    addOns.checkReload(config);
+    member.checkAddOns().accept(config);
     return next;
   }
 
@@ -288,7 +248,7 @@ final class SettingsReload {
             .forEach(each -> pending.put(POSTGRES_PREFIX + each.name(), each));
         applyCommitLevel(next.postgres().synchronousCommit());
       }
-      setTiming.accept(next);
+      member.setTiming().accept(next);
       Map<String, String> shared = postgres.isPresent() ? file.shared(true) : Map.of();
       List<SettingChange> changes = compare(file, pending);
       for (String key : sources.overridden(files).keySet()) {
@@ -314,14 +274,16 @@ final class SettingsReload {
    */
   private List<PendingSetting> apply(NodeSettings next, Postgres server) {
     List<PendingSetting> pending =
-        server.configure(reloadable(next.postgres())).toCompletableFuture().join();
-    coordinator.tell(
-        new Event.CommitsChanged(
-            new Rules.Commits(
-                next.replication().confirmations(),
-                PostgresSettings.isAsynchronous(next.postgres().synchronousCommit()),
-                settings.replication().maximumLag(),
-                next.replication().strict())));
+        server.settings().configure(reloadable(next.postgres())).toCompletableFuture().join();
+    member
+        .coordinator()
+        .tell(
+            new Event.CommitsChanged(
+                new Rules.Commits(
+                    next.replication().confirmations(),
+                    PostgresSettings.isAsynchronous(next.postgres().synchronousCommit()),
+                    settings.replication().maximumLag(),
+                    next.replication().strict())));
     return pending;
   }
 
@@ -337,17 +299,9 @@ final class SettingsReload {
         .build();
   }
 
-  private boolean isChangeable(String key) {
-    return CHANGEABLE.contains(key)
-        || addOns.isReloadable(key)
-        || key.startsWith(POSTGRES_PREFIX)
-        || key.startsWith(WrittenSettings.DELAY)
-        || key.startsWith(WrittenSettings.UPSTREAM);
-  }
-
   private void applyCommitLevel(String level) {
     Optional<String> before = waitsFor;
-    waitsFor = remoteWrite.flatMap(it -> it.begin(level));
+    waitsFor = member.remoteWrite().flatMap(it -> it.begin(level));
     if (!waitsFor.equals(before)) {
       LOG.info(
           "{} = {} {}", LEVEL, level, waitsFor.map("waits until "::concat).orElse("is in force"));
@@ -359,7 +313,7 @@ final class SettingsReload {
     Map<String, String> used = new HashMap<>(inForce.now().values());
     for (String key : inForce.now().differing(file)) {
       boolean ofDatabase = key.startsWith("replication.") || key.startsWith("postgres.");
-      boolean changeable = isChangeable(key);
+      boolean changeable = Setting.of(key).isReloadable();
       if (postgres.isEmpty() && ofDatabase) {
         continue; // Arbiters do not use these settings.
       }

@@ -1,5 +1,6 @@
-package dev.regent.node.addon.api;
+package dev.regent.node.postgres.extension;
 
+import dev.regent.node.jobs.Job;
 import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.api.WalUsage;
 import java.util.List;

@@ -1,7 +1,6 @@
-package dev.regent.node.wiring;
+package dev.regent.node.reload;
 
 import com.typesafe.config.Config;
-import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.OverriddenSettings;
@@ -23,7 +22,7 @@ import java.util.function.Function;
  * Tests whether this member could use a new cluster setting, now and after a restart. It changes
  * nothing.
  *
- * @param postgres has PostgreSQL test the settings, as {@link Postgres#validate} does; empty on an
+ * @param postgres has PostgreSQL test the settings, as {@code Settings.validate} does; empty on an
  *     arbiter
  */
 record SettingCheck(

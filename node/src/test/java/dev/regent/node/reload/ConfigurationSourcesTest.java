@@ -1,4 +1,4 @@
-package dev.regent.node.wiring;
+package dev.regent.node.reload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

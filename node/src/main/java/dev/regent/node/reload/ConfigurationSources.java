@@ -1,4 +1,4 @@
-package dev.regent.node.wiring;
+package dev.regent.node.reload;
 
 import com.typesafe.config.Config;
 import dev.regent.node.network.settings.SettingsReplica;
@@ -9,6 +9,8 @@ import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,26 +19,40 @@ import org.slf4j.LoggerFactory;
  * cluster setting is applied to the files as they were last loaded, so that it cannot put a
  * half-finished edit into effect.
  */
-final class ConfigurationSources {
+public final class ConfigurationSources {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationSources.class);
 
-  private final ProcessServices services;
+  private final Supplier<Config> files;
+  private final UnaryOperator<Config> withDerived;
+  private final boolean keepsFiles;
   private final SettingsReplica replica;
   private volatile Optional<Config> loaded = Optional.empty();
 
   /** Why the current cluster settings are not in effect; empty if they are. */
   private volatile String failure = "";
 
-  ConfigurationSources(ProcessServices services, SettingsReplica replica) {
-    this.services = services;
+  /**
+   * Creates the sources.
+   *
+   * @param withDerived adds the settings that the add-ons derive from a configuration
+   * @param keepsFiles false to save the memory, and read the files each time. A shared arbiter does
+   *     that, because a reload changes almost nothing on an arbiter
+   */
+  public ConfigurationSources(
+      Supplier<Config> files,
+      UnaryOperator<Config> withDerived,
+      boolean keepsFiles,
+      SettingsReplica replica) {
+    this.files = files;
+    this.withDerived = withDerived;
+    this.keepsFiles = keepsFiles;
     this.replica = replica;
   }
 
   /** Remembers the files with which the node has started. Blocks. */
   void start() {
     try {
-      // A shared arbiter saves the memory, because a reload changes almost nothing on an arbiter.
-      if (!services.isShared()) {
+      if (keepsFiles) {
         Config files = onDisk();
         loaded = Optional.of(files);
         for (String key : overridden(files).keySet()) {
@@ -52,7 +68,7 @@ final class ConfigurationSources {
 
   /** Reads the files. Blocks, and throws a {@link SettingsException} if they are invalid. */
   Config onDisk() {
-    return services.files();
+    return files.get();
   }
 
   /** Returns the files of the start or of the last successful reload. */
@@ -66,7 +82,7 @@ final class ConfigurationSources {
 
   /** Returns the complete configuration that results from these files and cluster settings. */
   Config combine(Config files, Map<String, String> clusterSettings) {
-    return services.withDerived(Overlay.with(files, clusterSettings));
+    return withDerived.apply(Overlay.with(files, clusterSettings));
   }
 
   /** Returns the values in these files that cluster settings override, by key. */
@@ -75,8 +91,8 @@ final class ConfigurationSources {
   }
 
   /** Records that these files and the cluster settings are in effect. */
-  void applied(Config files) {
-    loaded = services.isShared() ? Optional.empty() : Optional.of(files);
+  public void applied(Config files) {
+    loaded = Optional.of(files).filter(it -> keepsFiles);
     failure = "";
   }
 
@@ -95,7 +111,7 @@ final class ConfigurationSources {
   }
 
   /** The doctor's check. */
-  List<Finding> findings() {
+  public List<Finding> findings() {
     String reason = failure;
     return reason.isEmpty() ? List.of() : List.of(notApplied(reason));
   }

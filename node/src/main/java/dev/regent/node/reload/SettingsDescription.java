@@ -1,4 +1,4 @@
-package dev.regent.node.wiring;
+package dev.regent.node.reload;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
@@ -8,6 +8,7 @@ import dev.regent.node.settings.FormerNames;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.OverriddenSettings;
 import dev.regent.node.settings.SecretSettings;
+import dev.regent.node.settings.Setting;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.node.settings.cluster.Overlay;
@@ -21,25 +22,22 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Describes this member's settings for {@code regent config show}, and changes nothing. */
-final class SettingsDescription {
+public final class SettingsDescription {
   /** These keys identify the members, which {@code regent status} shows. */
   private static final Set<String> OMITTED = Set.of("member", "members");
 
   /**
    * What the member does at present.
    *
-   * @param isReloadable whether a key can change without a restart of the node
    * @param pending the parameters that the running PostgreSQL does not use yet
    * @param waiting the condition on which each of these keys takes effect
    * @param rejection why PostgreSQL has started with its previous parameters, if it has
    */
-  record Running(
+  public record Running(
       WrittenSettings inForce,
-      Predicate<String> isReloadable,
       List<PendingSetting> pending,
       Map<String, String> waiting,
       Optional<String> rejection) {}
@@ -55,7 +53,7 @@ final class SettingsDescription {
   private final Map<String, String> overridden;
 
   /** Reads the files. Blocks. */
-  SettingsDescription(NodeSettings settings, ConfigurationSources sources, Running running) {
+  public SettingsDescription(NodeSettings settings, ConfigurationSources sources, Running running) {
     this.settings = settings;
     this.running = running;
     this.failure = sources.failure();
@@ -83,7 +81,7 @@ final class SettingsDescription {
   }
 
   /** Describes one key, or all keys if the key is empty. */
-  List<SettingValue> of(String key) {
+  public List<SettingValue> of(String key) {
     Set<String> keys = new TreeSet<>();
     if (key.isEmpty()) {
       keys.addAll(written.values().keySet());
@@ -137,7 +135,7 @@ final class SettingsDescription {
       if (!Objects.equals(value, loaded.values().get(key))) {
         return new State("needs-reload", now);
       }
-      if (!running.isReloadable().test(key)) {
+      if (!Setting.of(key).isReloadable()) {
         return new State("needs-node-restart", now);
       }
       return failure.isEmpty()

@@ -1,10 +1,11 @@
-package dev.regent.node.addon.api;
+package dev.regent.node.api;
 
 import com.typesafe.config.Config;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.report.Change;
 import dev.regent.node.core.coordinator.CurrentState;
 import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.postgres.extension.ServerContext;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsInForce;
 import dev.regent.protocol.status.ClusterStatus;

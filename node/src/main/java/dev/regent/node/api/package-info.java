@@ -3,6 +3,6 @@
  * the only part of the add-ons that other packages know.
  */
 @NullMarked
-package dev.regent.node.addon.api;
+package dev.regent.node.api;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.regent.node.postgres.actors;
+package dev.regent.node.jobs;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

@@ -1,5 +1,6 @@
-package dev.regent.node.wiring;
+package dev.regent.node.reload;
 
+import dev.regent.core.replication.RemoteWrite;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.messaging.ScatterGather;
 import dev.regent.node.postgres.api.Postgres;
@@ -20,13 +21,10 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Enables {@code synchronous_commit = remote_write} safely (S4). At that level a standby confirms
- * WAL that is only in memory, and a reboot can lose that WAL. Every standby must therefore first
- * write a marker file, which ensures that the standby no longer counts as in sync after a reboot.
- * Until all standbys have written the marker, commits use the level {@code on} and wait for the
- * standby to flush WAL to disk.
+ * Asks the standbys to prepare for {@code remote_write}, and enables it as {@link RemoteWrite}
+ * allows.
  */
-final class RemoteWrite {
+public final class RemoteWriteSwitch {
   private static final String LEVEL = "remote_write";
   private static final Duration DEADLINE = Duration.ofSeconds(1);
 
@@ -35,7 +33,7 @@ final class RemoteWrite {
   private final ActorRef<ScatterGather.Command> scatterGather;
   private final Supplier<CompletionStage<MemberStatus>> status;
 
-  RemoteWrite(
+  public RemoteWriteSwitch(
       Postgres postgres,
       CurrentMembers currentMembers,
       ActorRef<ScatterGather.Command> scatterGather,
@@ -51,41 +49,38 @@ final class RemoteWrite {
    * Does nothing if another level is configured or {@code remote_write} is already in effect. This
    * method blocks.
    *
-   * <p>A standby that connects later need not be asked. It reads the level from this member's
-   * PostgreSQL, and writes the marker on its own.
-   *
    * @return the condition that is not met yet, as text; empty if the configured level is in effect
    */
   Optional<String> begin(String configured) {
-    if (!configured.equals(LEVEL) || postgres.synchronousCommit().equals(LEVEL)) {
+    if (!configured.equals(LEVEL) || postgres.replication().synchronousCommit().equals(LEVEL)) {
       return Optional.empty();
     }
     if (!knowsTheCluster()) {
       return Optional.of("this member knows the cluster's state");
     }
-    Set<MemberId> standbys =
-        currentMembers.otherData().stream()
-            .map(Member::name)
-            // Only standbys in this site confirm commits.
-            .filter(currentMembers.inMySite()::contains)
-            .collect(Collectors.toSet());
+    RemoteWrite round =
+        RemoteWrite.begin(
+            currentMembers.otherData().stream().map(Member::name).toList(),
+            currentMembers.inMySite().names());
     Map<MemberId, Answer> answers =
-        ScatterGather.ask(scatterGather, standbys, new Request.ConfirmFromMemory(), DEADLINE)
+        ScatterGather.ask(
+                scatterGather,
+                Set.copyOf(round.unready()),
+                new Request.ConfirmFromMemory(),
+                DEADLINE)
             .toCompletableFuture()
             .join();
-    String missing =
-        standbys.stream()
-            .filter(standby -> !(answers.get(standby) instanceof Answer.ConfirmsFromMemory))
-            .sorted()
-            .map(MemberId::name)
-            .collect(Collectors.joining(", "));
-    if (!missing.isEmpty()) {
+    for (Map.Entry<MemberId, Answer> each : answers.entrySet()) {
+      round = round.answered(each.getKey(), each.getValue());
+    }
+    if (!round.isSafe()) {
       return Optional.of(
           "these standbys are ready for it: %s. Check that each is running and has this version of Regent"
-              .formatted(missing));
+              .formatted(
+                  round.unready().stream().map(MemberId::name).collect(Collectors.joining(", "))));
     }
     try {
-      postgres.relyOnMemory().toCompletableFuture().join();
+      postgres.settings().relyOnMemory().toCompletableFuture().join();
       return Optional.empty();
     } catch (CompletionException e) {
       return Optional.of("PostgreSQL accepts it: " + Failures.describe(e));

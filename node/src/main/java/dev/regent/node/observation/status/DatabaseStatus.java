@@ -1,0 +1,127 @@
+package dev.regent.node.observation.status;
+
+import dev.regent.core.report.StatusBuilder;
+import dev.regent.node.fencing.Fence;
+import dev.regent.node.observation.doctor.check.Archiving;
+import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.postgres.api.Running;
+import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.messages.MemberStatusBuilder;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.FindingBuilder;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Describes a data member's PostgreSQL and fence for its status. Never blocks. */
+public final class DatabaseStatus {
+  private final NodeSettings settings;
+  private final Postgres postgres;
+  private final Fence fence;
+  private final String version;
+  private volatile List<Finding> caveats = List.of();
+  private volatile WalUsage wal = WalUsage.NONE;
+
+  /** Creates the description. The version is that of the binaries when the node started. */
+  public DatabaseStatus(NodeSettings settings, Postgres postgres, Fence fence, String version) {
+    this.settings = settings;
+    this.postgres = postgres;
+    this.fence = fence;
+    this.version = version;
+  }
+
+  /** Sets the problems that weaken Regent's guarantees or would make a restore incomplete. */
+  public void setCaveats(List<Finding> next) {
+    caveats = next;
+  }
+
+  /** Adds the state of the fence and of PostgreSQL to the status. */
+  public MemberStatus describe(MemberStatus decided) {
+    MemberStatus status =
+        postgres.diagnostics().refusesLogins() ? StatusBuilder.withoutLogins(decided) : decided;
+    Fence.Description kind = fence.describe();
+    Running running = postgres.server().running();
+    String progress = postgres.directory().cloneProgress();
+    return MemberStatusBuilder.from(status)
+        .phase(progress.isEmpty() ? status.phase() : status.phase() + ": " + progress)
+        .fence(
+            new MemberStatus.Fence(
+                kind.kind(),
+                status.fence().open(),
+                status.fence().movedMillisAgo(),
+                kind.note(),
+                status.fence().holdsSessions()))
+        .standbys(timed(status.standbys()))
+        .postgres(runningVersion())
+        .starts(running.starts())
+        .synchronousCommit(postgres.replication().synchronousCommit())
+        .lastBackup(lastBackup().map(Instant::toString).orElse(""))
+        .slots(postgres.diagnostics().logicalSlots())
+        .findings(status.findings().stream().map(this::withRealPort).toList())
+        .build()
+        .withFindings(loginProblem(status).stream().toList())
+        .withFindings(postgres.diagnostics().settingsProblem().stream().toList())
+        .withFindings(postgres.diagnostics().standbyProblems())
+        .withFindings(postgres.directory().cloneProblem().stream().toList())
+        .withFindings(caveats);
+  }
+
+  /** A connection error names the port of {@link Fence#portTo}, which no firewall needs to open. */
+  private Finding withRealPort(Finding finding) {
+    int port = settings.me().postgresPort();
+    String dialed = "(?<=port |:)%d\\b".formatted(fence.portTo(port));
+    return FindingBuilder.from(finding)
+        .problem(finding.problem().replaceAll(dialed, Integer.toString(port)))
+        .build();
+  }
+
+  /**
+   * Returns the reason why Regent cannot log in to PostgreSQL. Returns empty while PostgreSQL is
+   * starting, because the status already reports the startup as the member's phase.
+   */
+  private Optional<Finding> loginProblem(MemberStatus status) {
+    return postgres.diagnostics().loginProblem().filter(trouble -> !status.role().equals("none"));
+  }
+
+  private Optional<Instant> lastBackup() {
+    return wal.archive().flatMap(WalUsage.Archive::backup);
+  }
+
+  /** Looks for the problems that {@link #setCaveats} takes, and notes the last backup. */
+  public CompletionStage<List<Finding>> findCaveats() {
+    return postgres
+        .diagnostics()
+        .caveats()
+        .thenCombine(
+            postgres.diagnostics().walUsage(),
+            (found, usage) -> {
+              wal = usage;
+              return Stream.concat(
+                      found.stream(),
+                      Archiving.of(usage, settings.postgres().backupOverdue()).stream())
+                  .toList();
+            });
+  }
+
+  private List<MemberStatus.Standby> timed(List<MemberStatus.Standby> standbys) {
+    Map<String, Duration> delays = postgres.replication().confirmationDelays();
+    return standbys.stream()
+        .map(it -> it.delayed(delays.getOrDefault(it.applicationName(), Duration.ZERO)))
+        .toList();
+  }
+
+  /**
+   * Returns the version with which PostgreSQL was last started. An upgrade changes that version
+   * while the node runs.
+   */
+  private String runningVersion() {
+    String running = postgres.server().running().version();
+    return running.isEmpty() ? version : running;
+  }
+}

@@ -1,0 +1,60 @@
+package dev.regent.node.postgres;
+
+import dev.regent.node.postgres.config.MainFile;
+import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.postgres.process.ConnectionCheck;
+import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.server.HbaClientAccess;
+import dev.regent.node.postgres.server.LowerLimits;
+import dev.regent.node.postgres.server.OwnCertificate;
+import dev.regent.node.postgres.server.Reload;
+import dev.regent.node.postgres.server.ServerWatch;
+import dev.regent.node.postgres.server.SettingsTrial;
+import dev.regent.node.postgres.server.StartupCleanup;
+
+/**
+ * The postmaster, and the state that belongs to its runs.
+ *
+ * @param runs advances at each start and stop, so that a request for one run of the server is not
+ *     applied to a later run
+ */
+record ServerProcess(
+    Postmaster postmaster,
+    ConnectionCheck connectionCheck,
+    ServerWatch watch,
+    Reload reload,
+    HbaClientAccess admission,
+    OwnCertificate certificate,
+    LowerLimits lowerLimits,
+    SettingsTrial trial,
+    StartupCleanup cleanup,
+    Starts starts,
+    Generation runs) {
+
+  static ServerProcess of(Installation files, Connections sql) {
+    DataFolder folder = files.folder();
+    Postmaster postmaster = new Postmaster(files.data(), files.commands());
+    postmaster.beforeReload(new MainFile(files.data())::restorePrecedenceIfPresent);
+    ConnectionCheck connection = new ConnectionCheck(sql.sockets().socket, files.settings().port());
+    Reload reload = new Reload(folder, postmaster, connection, sql.urgent(), files.commands());
+    boolean startsOpen = files.settings().startsOpen();
+    return new ServerProcess(
+        postmaster,
+        connection,
+        new ServerWatch(folder, postmaster),
+        reload,
+        new HbaClientAccess(
+            folder, files.configuration(), postmaster, sql.sessions(), reload, startsOpen),
+        new OwnCertificate(files::settings, postmaster),
+        new LowerLimits(files.data(), files.configuration(), postmaster),
+        // Stopping the server must not kill a trial, so it gets Commands of its own.
+        new SettingsTrial(files.data(), files.configuration(), files.versions().commands()),
+        new StartupCleanup(folder, postmaster),
+        new Starts(),
+        new Generation());
+  }
+
+  boolean isRunning() {
+    return postmaster.runs();
+  }
+}
