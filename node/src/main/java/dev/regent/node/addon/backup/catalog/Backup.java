@@ -20,6 +20,8 @@ import java.util.Optional;
  * @param storedBytes the space that this backup added to the repository
  * @param hasPageErrors whether pgBackRest found pages with wrong checksums
  * @param verification the result of the last restore test of this backup
+ * @param tablespaceCreated when the first tablespace was created that this backup lacks. A restore
+ *     cannot replay that
  */
 public record Backup(
     String label,
@@ -34,7 +36,8 @@ public record Backup(
     long bytes,
     long storedBytes,
     boolean hasPageErrors,
-    Optional<Verification> verification) {
+    Optional<Verification> verification,
+    Optional<Instant> tablespaceCreated) {
 
   /**
    * The result of a restore test.

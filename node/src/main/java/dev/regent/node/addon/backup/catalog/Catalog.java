@@ -83,7 +83,21 @@ public final class Catalog {
             backup,
             reach.get(),
             Collections.max(List.of(period.start(), backup.stop())),
-            Collections.min(List.of(until, nextPeriod))));
+            Collections.min(List.of(until, nextPeriod, beforeNewTablespace(backup)))));
+  }
+
+  /**
+   * Returns the last time to which a backup can be replayed without a {@code CREATE TABLESPACE}. A
+   * commit gets its timestamp shortly before its place in the WAL, so a second is subtracted.
+   */
+  private Instant beforeNewTablespace(Backup backup) {
+    return backups().stream()
+        .dropWhile(it -> !it.equals(backup))
+        .filter(it -> it.system().equals(backup.system()))
+        .flatMap(it -> it.tablespaceCreated().stream())
+        .min(Comparator.naturalOrder())
+        .map(created -> created.minusSeconds(1))
+        .orElse(Instant.MAX);
   }
 
   public Stanza stanza() {
@@ -184,6 +198,7 @@ public final class Catalog {
   public boolean reachesEnd() {
     return !windows.isEmpty()
         && windows.getLast().period().equals(periods.getLast())
+        && beforeNewTablespace(windows.getLast().backup()).equals(Instant.MAX)
         && windows.getLast().reach().equals(periods.getLast().end());
   }
 

@@ -24,6 +24,7 @@ import java.util.TreeMap;
  */
 public record Stanza(
     NavigableMap<Integer, DatabaseSystem> systems, List<Backup> backups, int segmentSize) {
+  public static final String TABLESPACE_CREATED = "regent-tablespace-created";
   public static final String VERIFIED_AT = "regent-verified-at";
   public static final String VERIFIED_MILLIS = "regent-verified-millis";
   public static final String VERIFY_RESULT = "regent-verify-result";
@@ -136,20 +137,27 @@ public record Stanza(
         backup.at("/info/size").asLong(),
         backup.at("/info/repository/delta").asLong(),
         backup.path("error").asBoolean(),
-        verification(backup.path("annotation")));
+        verification(backup.path("annotation")),
+        time(backup.path("annotation").path(TABLESPACE_CREATED)));
+  }
+
+  private static Optional<Instant> time(JsonNode annotation) {
+    try {
+      return Optional.of(Instant.parse(annotation.asText()));
+    } catch (DateTimeException e) {
+      return Optional.empty();
+    }
   }
 
   private static Optional<Backup.Verification> verification(JsonNode annotations) {
-    try {
-      return Optional.of(
-          new Backup.Verification(
-              Instant.parse(annotations.path(VERIFIED_AT).asText()),
-              Duration.ofMillis(annotations.path(VERIFIED_MILLIS).asLong()),
-              Optional.of(annotations.path(VERIFY_RESULT).asText())
-                  .filter(result -> !result.equals(PASSED))));
-    } catch (DateTimeException e) {
-      return Optional.empty(); // The backup has not been verified.
-    }
+    return time(annotations.path(VERIFIED_AT))
+        .map(
+            time ->
+                new Backup.Verification(
+                    time,
+                    Duration.ofMillis(annotations.path(VERIFIED_MILLIS).asLong()),
+                    Optional.of(annotations.path(VERIFY_RESULT).asText())
+                        .filter(result -> !result.equals(PASSED))));
   }
 
   /**

@@ -7,12 +7,15 @@ import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the primary's data directory shows about archiving, and about what a backup needs. */
@@ -74,11 +77,24 @@ record LiveFiles(Path data) {
     return data.resolve(ArchiveCommand.DISCARDED).toFile().lastModified();
   }
 
-  /** Returns the OIDs of the tablespaces outside the data directory. */
-  Set<String> tablespaces() {
-    return names("pg_tblspc")
-        .filter(name -> Files.isSymbolicLink(data.resolve("pg_tblspc").resolve(name)))
-        .collect(Collectors.toSet());
+  /** Returns when the link of each tablespace outside the data directory was created, by OID. */
+  Map<String, Instant> tablespaces() {
+    Map<String, Instant> links = new HashMap<>();
+    for (String name : names("pg_tblspc").toList()) {
+      try {
+        BasicFileAttributes link =
+            Files.readAttributes(
+                data.resolve("pg_tblspc").resolve(name),
+                BasicFileAttributes.class,
+                LinkOption.NOFOLLOW_LINKS);
+        if (link.isSymbolicLink()) {
+          links.put(name, link.lastModifiedTime().toInstant());
+        }
+      } catch (IOException e) {
+        // The tablespace has just been dropped.
+      }
+    }
+    return links;
   }
 
   private Stream<String> names(String folder) {

@@ -1,6 +1,5 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
@@ -53,8 +52,7 @@ final class RepositoryWatch {
 
   private final Backoff listing = new Backoff(ARCHIVE_INTERVAL, ARCHIVE_INTERVAL);
 
-  /** The OIDs of the tablespaces in the newest backup, by the backup's label. */
-  private Map<String, Set<String>> tablespaces = Map.of();
+  private final NewTablespaces tablespaces = new NewTablespaces();
 
   private Optional<Situation> situation = Optional.empty();
 
@@ -142,7 +140,7 @@ final class RepositoryWatch {
             status.ready(),
             status.copy(),
             status.timeline(),
-            live.tablespaces());
+            live.tablespaces().keySet());
     if (!situation.equals(Optional.of(now))) {
       situation = Optional.of(now);
       situationChangedAt = System.nanoTime();
@@ -215,10 +213,13 @@ final class RepositoryWatch {
   }
 
   private View examine(
-      Repository repository, Stanza stanza, boolean isOwn, MemberStatus status, boolean mustList)
+      Repository repository, Stanza read, boolean isOwn, MemberStatus status, boolean mustList)
       throws IOException, InterruptedException {
     boolean isSource = isOwn && status.role().equals("primary");
-    boolean lacksTablespace = isSource && lacksTablespace(repository, stanza);
+    Map<String, Instant> links = isSource ? live.tablespaces() : Map.of();
+    Stanza stanza = tablespaces.annotate(repository, read, links);
+    boolean lacksTablespace =
+        isSource && tablespaces.isAnyMissing(repository, stanza, links.keySet());
     Optional<View> known =
         view.filter(it -> !mustList && it.catalog().stanza().equals(stanza))
             .filter(it -> !it.catalog().ranges().isEmpty())
@@ -244,18 +245,5 @@ final class RepositoryWatch {
       archivedUntil = reach;
     }
     return new View(catalog, isOwn, archivedUntil, lacksTablespace);
-  }
-
-  private boolean lacksTablespace(Repository repository, Stanza stanza)
-      throws IOException, InterruptedException {
-    Set<String> needed = live.tablespaces();
-    if (needed.isEmpty() || stanza.backups().isEmpty()) {
-      return false;
-    }
-    Backup newest = stanza.backups().getLast();
-    if (!tablespaces.containsKey(newest.label())) {
-      tablespaces = Map.of(newest.label(), repository.tablespaces(newest).keySet());
-    }
-    return !tablespaces.getOrDefault(newest.label(), Set.of()).containsAll(needed);
   }
 }

@@ -75,8 +75,8 @@ public final class Verifier {
     RestorePlan plan = catalog.planLatest();
     if (!catalog.reachesEnd()) {
       throw new BackupException(
-          "no backup can be replayed to the end of the WAL archive, because WAL is missing or"
-              + " PostgreSQL was upgraded: see regent backup list for the times that can be"
+          "no backup can be replayed to the end of the WAL archive, because WAL is missing, a"
+              + " tablespace is new or PostgreSQL was upgraded: see regent backup list for the times that can be"
               + " restored, and take a new backup with regent backup");
     }
     Backup.Verification result = test(plan, watchdog);

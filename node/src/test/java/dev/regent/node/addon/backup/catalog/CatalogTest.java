@@ -280,6 +280,7 @@ class CatalogTest {
               0,
               0,
               false,
+              Optional.empty(),
               Optional.empty()));
       return this;
     }

@@ -3,6 +3,7 @@ package dev.regent.node.addon.backup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.addon.backup.BackedUp;
+import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.member.RepositoryWatch.View;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.Repository;
@@ -187,14 +188,37 @@ class RepositoryOutageIT {
       } finally {
         Processes.signal("CONT", archiver);
       }
+    }
+  }
 
-      one.commit(
-          "create tablespace fast location '%s'"
-              .formatted(Files.createDirectory(folder.resolve("fast"))));
-      assertThat(watched.findings())
-          .singleElement()
-          .asString()
-          .contains("a tablespace was created");
+  @Test
+  void theTimeFromCreateTablespaceToTheNextBackupIsAGapEvenIfTheTablespaceIsDropped()
+      throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+      Watched watched = new Watched(one);
+      one.backUp();
+      Instant before = one.commit("create table sale as select 7 as id");
+      one.commit("select pg_sleep(1.1)"); // The gap begins a second before the creation.
+      Instant after =
+          one.commit(
+              "create tablespace fast location '%s'"
+                  .formatted(Files.createDirectory(folder.resolve("fast"))));
+      one.archiveNow();
+      assertThat(watched.findings()).singleElement().asString().contains("tablespace was created");
+
+      one.commit("drop tablespace fast");
+      assertThat(watched.findings()).singleElement().asString().contains("tablespace was created");
+      one.backUp();
+      one.archiveNow();
+
+      assertThat(watched.findings()).isEmpty();
+      Catalog catalog = one.repository.catalog();
+      assertThat(catalog.canRestore(before)).isTrue();
+      assertThat(catalog.canRestore(after)).isFalse();
+      assertThat(catalog.ranges()).hasSize(2);
+      for (Catalog.Range range : catalog.ranges()) {
+        assertThat(one.dump(range.until(), "app")).anyMatch(line -> line.contains("sale"));
+      }
     }
   }
 

@@ -165,7 +165,20 @@ class ScheduleTest {
                     at(time), Duration.ZERO, Optional.of(result).filter(it -> !it.equals("ok"))))
             .filter(it -> !result.isEmpty());
     return new Backup(
-        time, type, SYSTEM, 1, at(time), at(time), 2, Lsn.ZERO, Lsn.ZERO, 0, 0, false, test);
+        time,
+        type,
+        SYSTEM,
+        1,
+        at(time),
+        at(time),
+        2,
+        Lsn.ZERO,
+        Lsn.ZERO,
+        0,
+        0,
+        false,
+        test,
+        Optional.empty());
   }
 
   private static Instant at(String dayAndTime) {
