@@ -333,7 +333,7 @@ final class CommandPolicy {
       return context
           .decline(replyId, "%s is still starting its PostgreSQL".formatted(context.me()), true)
           .emit(new Effect.Start())
-          .to(standby.server(ServerState.STARTING, context.now()));
+          .to(standby.withServerState(ServerState.STARTING, context.now()));
     }
     if (PrimaryCopy.isHere(clusterState, context)) {
       // This member was the primary. It is re-elected first, and then ends the pause.
@@ -350,7 +350,8 @@ final class CommandPolicy {
             standby.candidateAt(),
             context.now().plus(CandidatePriorityPolicy.startDelay(clusterState, context.rules())));
     Standby candidate =
-        standby.candidacyRequest(from, new Phase.CandidacyRequest(from.plus(RESUME_TIMEOUT), true));
+        standby.candidacyRequested(
+            from, new Phase.CandidacyRequest(from.plus(RESUME_TIMEOUT), true));
     if (!StandbyPolicy.mayBeCandidate(candidate, clusterState, context)) {
       return context
           .decline(replyId, "%s cannot be elected: %s".formatted(context.me(), clusterState), true)

@@ -6,13 +6,13 @@ import dev.regent.core.decision.state.DetachingBuilder;
 import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Phase.Candidate;
 import dev.regent.core.decision.state.Phase.Detaching;
 import dev.regent.core.decision.state.Phase.Elected;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.VoteRound;
-import dev.regent.core.decision.state.WitnessKnowledge;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
@@ -48,7 +48,7 @@ final class ElectionPolicy {
       return DemotionPolicy.stop(true, context);
     }
     if (event instanceof Event.Exited) {
-      return phase.base().server(Phase.ServerState.FAILED, context.now());
+      return phase.base().withServerState(Phase.ServerState.FAILED, context.now());
     }
     Standby base =
         switch (event) {
@@ -70,11 +70,11 @@ final class ElectionPolicy {
         ElectionDelayPolicy.awaitHeartbeat(context);
         return base;
       }
-      voteRound = voteRound.withoutPrimary(context);
+      voteRound = voteRound.proceedAfterProbe(context);
     } else if (event instanceof Event.Answered answer) {
       voteRound = voteRound.answered(answer, context);
     } else {
-      voteRound = voteRound.again(context);
+      voteRound = voteRound.retryIfDue(context);
     }
     if (voteRound.isLostToRival(context)) {
       ElectionDelayPolicy.yieldToRival(context);
@@ -186,20 +186,20 @@ final class ElectionPolicy {
       case Event.DetachmentRecorded(var epoch)
           when epoch.equals(phase.epoch()) && phase.own().isPresent() -> {
         Copy copy = context.facts().copy().orElseThrow();
-        yield winnerAmongDetached(
-            phase.detachedStandbys(
+        yield chooseAmongDetached(
+            phase.withDetachedStandby(
                 context.me(), new Answer.Detached(epoch, copy, phase.own().get())),
             context);
       }
       case Event.Answered(long round, MemberId from, Answer.Detached told)
           when round == phase.round() && told.epoch().equals(phase.epoch()) ->
-          winnerAmongDetached(phase.detachedStandbys(from, told), context);
+          chooseAmongDetached(phase.withDetachedStandby(from, told), context);
       case Event.Failed(Event.Operation operation, String reason)
           when operation == Event.Operation.DETACH -> {
         context.warn("disconnecting from the old primary failed: %s", reason);
         yield backOff(phase.base(), context.rules().lease(), context);
       }
-      case Event.Exited e -> phase.base().server(Phase.ServerState.FAILED, context.now());
+      case Event.Exited e -> phase.base().withServerState(Phase.ServerState.FAILED, context.now());
       case Event.DetachRequested later when later.epoch().isAfter(phase.epoch()) ->
           StandbyPolicy.detachFor(phase.base(), later, context);
       case Event.Ticked due -> orGiveUp(phase, context);
@@ -234,7 +234,7 @@ final class ElectionPolicy {
    * set has n standbys and each commit needs k confirmations, at least n-k+1 of them must report
    * their WAL position. The standby with the most WAL wins.
    */
-  private static Phase winnerAmongDetached(Elected phase, DecisionContext context) {
+  private static Phase chooseAmongDetached(Elected phase, DecisionContext context) {
     InSyncSet set = phase.newestClusterState().inSync();
     List<Answer.Detached> counted =
         phase.detachedStandbys().entrySet().stream()
@@ -262,7 +262,11 @@ final class ElectionPolicy {
       context.ask(Set.of(best), new Request.BecomeCandidate(phase.epoch()));
       return backOff(phase.base(), context.rules().lease(), context);
     }
-    if (lacksWalOfResigned(phase.newestClusterState(), mine, context)) {
+    Optional<Position> awaited = awaitedFinalPosition(phase.newestClusterState(), mine, context);
+    if (awaited.isPresent()) {
+      context.warn(
+          "not promoted: old primary %s stopped at %s, this standby has WAL up to %s only; waiting for %1$s",
+          phase.newestClusterState().primary(), awaited.get(), mine);
       return backOff(phase.base(), Durations.fraction(context.rules().lease(), 1, 4), context);
     }
     List<Copy> equals =
@@ -283,26 +287,19 @@ final class ElectionPolicy {
   }
 
   /**
-   * Whether this member delays its promotion because its WAL ends before the final position that
-   * the old primary reported in its resignation (S14).
+   * The final position that the old primary reported in its resignation, if this member delays its
+   * promotion because its own WAL ends before that position (S14).
    */
-  private static boolean lacksWalOfResigned(
+  private static Optional<Position> awaitedFinalPosition(
       ClusterState bound, Position mine, DecisionContext context) {
-    WitnessKnowledge witnesses = context.facts().witnesses();
-    Optional<Position> end =
-        context.facts().resignation(bound.epoch()).flatMap(Resignation::finalPosition);
-    boolean held =
-        end.isPresent()
-            && end.get().isAfter(mine)
-            && witnesses
-                .resignedAt()
-                .isNewerThan(context.rules().timing().resignHold(), context.now());
-    if (held) {
-      context.warn(
-          "not promoted: old primary %s stopped at %s, this standby has WAL up to %s only; waiting for %1$s",
-          bound.primary(), end.get(), mine);
-    }
-    return held;
+    Moment resignedAt = context.facts().witnesses().resignedAt();
+    return context
+        .facts()
+        .resignation(bound.epoch())
+        .flatMap(Resignation::finalPosition)
+        .filter(end -> end.isAfter(mine))
+        .filter(
+            end -> resignedAt.isNewerThan(context.rules().timing().resignHold(), context.now()));
   }
 
   static Phase detaching(Detaching phase, Event event, DecisionContext context) {
@@ -337,7 +334,7 @@ final class ElectionPolicy {
           StandbyPolicy.detachFor(phase.base(), later, context);
       case Event.DetachRequested again when again.epoch().equals(phase.epoch()) ->
           DetachingBuilder.from(phase).replyId(again.replyId()).build();
-      case Event.Exited e -> phase.base().server(Phase.ServerState.FAILED, context.now());
+      case Event.Exited e -> phase.base().withServerState(Phase.ServerState.FAILED, context.now());
       case Event.Ticked due -> orGiveUp(phase, context);
       case Event.FromMembers other -> orGiveUp(phase, context);
       case Event.FromDatabase other -> orGiveUp(phase, context);

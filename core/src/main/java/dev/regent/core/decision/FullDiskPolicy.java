@@ -70,10 +70,27 @@ final class FullDiskPolicy {
   }
 
   /**
-   * The standby that should take over now because this primary's disk is full, if any. The primary
-   * first requests that standby's status, because its disk may be full as well.
+   * Requests the status of the standby that could take over from this primary with a full disk,
+   * because that standby's disk may be full as well.
    */
+  static void requestSuccessorStatus(Primary phase, Event event, DecisionContext context) {
+    if (event instanceof Event.DiskSpaceSeen) {
+      possibleSuccessor(phase, context)
+          .ifPresent(target -> context.ask(Set.of(target), new Request.ReportStatus()));
+    }
+  }
+
+  /** The standby that should take over now, if this event is its report that it is ready. */
   static Optional<MemberId> successor(Primary phase, Event event, DecisionContext context) {
+    return possibleSuccessor(phase, context)
+        .filter(
+            target ->
+                event instanceof Event.Answered(long r, MemberId from, Answer.StatusReported told)
+                    && from.equals(target)
+                    && told.status().ready());
+  }
+
+  private static Optional<MemberId> possibleSuccessor(Primary phase, DecisionContext context) {
     Facts.Data data = context.facts().data();
     boolean due =
         data.shortage().isPresent()
@@ -83,16 +100,7 @@ final class FullDiskPolicy {
     if (!due) {
       return Optional.empty();
     }
-    Optional<MemberId> best =
-        SuccessorPolicy.target(phase, context)
-            .filter(target -> SuccessorPolicy.objection(target, phase, context).isEmpty());
-    if (event instanceof Event.DiskSpaceSeen) {
-      best.ifPresent(target -> context.ask(Set.of(target), new Request.ReportStatus()));
-    }
-    return best.filter(
-        target ->
-            event instanceof Event.Answered(long r, MemberId from, Answer.StatusReported told)
-                && from.equals(target)
-                && told.status().ready());
+    return SuccessorPolicy.target(phase, context)
+        .filter(target -> SuccessorPolicy.objection(target, phase, context).isEmpty());
   }
 }

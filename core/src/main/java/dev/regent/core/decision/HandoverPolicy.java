@@ -127,8 +127,8 @@ final class HandoverPolicy {
       // The election of another primary has ended this epoch already.
       return leave(phase, "another primary was elected", context);
     }
-    if (isLeftByTarget(phase, event, context)) {
-      return phase.withTarget(Optional.empty());
+    if (isTargetLeaving(phase, event)) {
+      return dropTarget(phase, context);
     }
     if (phase.step() == HandoverStep.RESIGNING_ALONE) {
       if (!isRecorded(phase, event)) {
@@ -169,13 +169,14 @@ final class HandoverPolicy {
         && ((returns && context.rules().commits().strict()) || waited);
   }
 
-  private static boolean isLeftByTarget(HandingOver phase, Event event, DecisionContext context) {
-    if (event instanceof Event.LeaveRequested(MemberId leaving)
-        && phase.target().filter(leaving::equals).isPresent()) {
-      context.log("%s is about to stop too", leaving);
-      return true;
-    }
-    return false;
+  private static boolean isTargetLeaving(HandingOver phase, Event event) {
+    return event instanceof Event.LeaveRequested(MemberId leaving)
+        && phase.target().filter(leaving::equals).isPresent();
+  }
+
+  private static Phase dropTarget(HandingOver phase, DecisionContext context) {
+    context.log("%s is about to stop too", phase.target().orElseThrow());
+    return phase.withTarget(Optional.empty());
   }
 
   /**
@@ -364,7 +365,7 @@ final class HandoverPolicy {
           .emit(new Effect.StopHeartbeats(), new Effect.Kill())
           .to(phase.withoutDeadline());
     }
-    return isLeftByTarget(phase, event, context) ? phase.withTarget(Optional.empty()) : phase;
+    return isTargetLeaving(phase, event) ? dropTarget(phase, context) : phase;
   }
 
   /**

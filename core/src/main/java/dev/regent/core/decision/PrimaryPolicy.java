@@ -51,7 +51,7 @@ final class PrimaryPolicy {
             ClientAccess.blocked(context.now()),
             context.now());
     // Clients are waiting, so a lone primary admits them now rather than at the next tick.
-    return ClientAccessPolicy.updated(phase, new Event.Ticked(), context);
+    return ClientAccessPolicy.update(phase, new Event.Ticked(), context);
   }
 
   static Phase primary(Primary before, Event event, DecisionContext context) {
@@ -60,7 +60,7 @@ final class PrimaryPolicy {
       return DemotionPolicy.demote(
           DemotionReason.CRASHED, before.clusterState(), before.isAlone(), context);
     }
-    Primary phase = ServingPolicy.learned(before, event, context);
+    Primary phase = ServingPolicy.learn(before, event, context);
     Duration timeout = context.rules().timing().unresponsive();
     boolean unhealthy =
         context
@@ -81,24 +81,25 @@ final class PrimaryPolicy {
           phase.clusterState().epoch());
       return DemotionPolicy.demote(DemotionReason.REPLACED, phase.clusterState(), context);
     }
-    phase = ServingPolicy.resent(phase, context);
+    phase = ServingPolicy.resend(phase, context);
     if (context.facts().stopping() && phase.update().isEmpty() && phase.renewal().isEmpty()) {
       VoterPolicy.Change change =
           VoterPolicy.change(phase, SuccessorPolicy.soleVoter(phase, context), context);
       return switch (change) {
         case VoterPolicy.Change.None settled -> HandoverPolicy.begin(phase, context);
-        case VoterPolicy.Change.Later later -> ClientAccessPolicy.updated(phase, event, context);
+        case VoterPolicy.Change.Later later -> ClientAccessPolicy.update(phase, event, context);
         case VoterPolicy.Change.Now(var next) ->
-            ClientAccessPolicy.updated(VoterPolicy.apply(phase, next, context), event, context);
+            ClientAccessPolicy.update(VoterPolicy.apply(phase, next, context), event, context);
       };
     }
     if (context.facts().isLate(context.rules().timing().handover(), context.now())) {
       context.warn("no majority of the voters is reachable: stopping without a handover");
       return HandoverPolicy.stop(phase, context);
     }
+    FullDiskPolicy.requestSuccessorStatus(phase, event, context);
     Optional<MemberId> successorWithSpace = FullDiskPolicy.successor(phase, event, context);
     return successorWithSpace.isPresent()
         ? HandoverPolicy.leaveFullDisk(phase, successorWithSpace.get(), context)
-        : ServingPolicy.maintained(phase, event, context);
+        : ServingPolicy.maintain(phase, event, context);
   }
 }

@@ -60,12 +60,12 @@ final class PromotionPolicy {
   static Phase begin(ClusterState first, DecisionContext context) {
     context.emit(new Effect.AdmitReaders(false)); // S9: readers are blocked before the promotion.
     return Promoting.begin(
-        ClusterStateUpdate.begin(ReusedEpochPolicy.withOwnPromotion(first, context), context));
+        ClusterStateUpdate.begin(ReusedEpochPolicy.replaceRivalPromotion(first, context), context));
   }
 
   static Phase promoting(Promoting before, Event event, DecisionContext context) {
     Promoting phase =
-        before.renewal().isPresent() ? before : before.update(before.update().again(context));
+        before.renewal().isPresent() ? before : before.update(before.update().resendIfDue(context));
     if (context.facts().stopping()) {
       return DemotionPolicy.stop(true, context);
     }
@@ -135,10 +135,10 @@ final class PromotionPolicy {
         context.warn("PostgreSQL exited during its promotion; restarting it in recovery");
         yield DemotionPolicy.demote(DemotionReason.FAILED, phase.clusterState(), context);
       }
-      case Event.Ticked due -> renewed(phase, context);
-      case Event.FromMembers other -> renewed(phase, context);
-      case Event.FromDatabase other -> renewed(phase, context);
-      case Event.FromOperator other -> renewed(phase, context);
+      case Event.Ticked due -> advanceRenewal(phase, context);
+      case Event.FromMembers other -> advanceRenewal(phase, context);
+      case Event.FromDatabase other -> advanceRenewal(phase, context);
+      case Event.FromOperator other -> advanceRenewal(phase, context);
     };
   }
 
@@ -162,14 +162,14 @@ final class PromotionPolicy {
    * Asks for re-election if a witness has promised a higher epoch, because that witness refuses all
    * revisions of the current epoch (S12). The completed steps of the promotion remain valid.
    */
-  private static Phase renewed(Promoting phase, DecisionContext context) {
+  private static Phase advanceRenewal(Promoting phase, DecisionContext context) {
     boolean elected =
         phase.renewal().filter(it -> it.stage() == VoteRound.Stage.ELECTED).isPresent();
     if (phase.update().isCommitted() || (!elected && ElectionDelayPolicy.delaysRenewal(context))) {
       return phase;
     }
     ClusterState own = phase.clusterState();
-    Optional<VoteRound> votes = VoteRound.renewal(phase.renewal(), own, context);
+    Optional<VoteRound> votes = VoteRound.advanceRenewal(phase.renewal(), own, context);
     return votes
         .flatMap(it -> it.renewed(own, context))
         .map(next -> phase.promotion().map(made -> withPromotion(made, next, context)).orElse(next))
@@ -179,7 +179,7 @@ final class PromotionPolicy {
 
   private static Phase answered(Promoting phase, Event.Answered answer, DecisionContext context) {
     if (phase.renewal().isPresent()) {
-      return renewed(
+      return advanceRenewal(
           phase.withRenewal(phase.renewal().map(votes -> votes.answered(answer, context))),
           context);
     }
@@ -194,7 +194,7 @@ final class PromotionPolicy {
     }
     Optional<ClusterStateUpdate> recorded = phase.update().answered(answer, context);
     if (recorded.isEmpty()) {
-      return renewed(phase, context);
+      return advanceRenewal(phase, context);
     }
     boolean before = phase.update().isCommitted();
     Promoting next = phase.update(recorded.get());

@@ -310,7 +310,7 @@ final class RejoinPolicy {
       case Event.Stopped e when phase.step() == RejoinStep.STOPPING_TO_REWIND -> rewind(context);
       case Event.Stopped e when phase.step() == RejoinStep.STOPPING_TO_CLONE -> copy(context);
       case Event.Stopped e when phase.step() == RejoinStep.STOPPING_TO_REINITIALIZE ->
-          copyOfPrimary(context);
+          clonePrimary(context);
       case Event.Stopped e when phase.step() == RejoinStep.STOPPING_TO_ROLL_BACK ->
           context
               .emit(new Effect.UseFormer())
@@ -378,7 +378,7 @@ final class RejoinPolicy {
    * Clones the primary. If this standby has joined the in-sync set meanwhile, its data is kept
    * instead, because it may be the only standby that has some commits (S4).
    */
-  private static Phase copyOfPrimary(DecisionContext context) {
+  private static Phase clonePrimary(DecisionContext context) {
     Optional<MemberId> primary = confirmed(context);
     if (primary.isPresent() && !context.facts().isNamed()) {
       return copy(primary.get(), Optional.empty(), context);

@@ -65,7 +65,7 @@ final class ReusedEpochPolicy {
    * member would count as diverged, and the other primary's copy would not. The new entry is
    * unverified, because its voters had been restored.
    */
-  static ClusterState withOwnPromotion(ClusterState state, DecisionContext context) {
+  static ClusterState replaceRivalPromotion(ClusterState state, DecisionContext context) {
     Directory directory = context.facts().data().directory().orElse(Directory.ABSENT);
     if (directory.promotion().isEmpty() || !directory.systemId().equals(state.systemId())) {
       return state;

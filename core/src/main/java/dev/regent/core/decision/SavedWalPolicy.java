@@ -20,21 +20,20 @@ final class SavedWalPolicy {
   private SavedWalPolicy() {}
 
   /**
-   * Whether the data directory may be replaced now, because its extra WAL has been saved or need
-   * not be saved. If the WAL still has to be saved, this method emits {@code SaveWal} and returns
-   * false.
+   * Emits {@code SaveWal} if the extra WAL still has to be saved. Returns whether the data
+   * directory may be replaced now, because that WAL has been saved or need not be saved.
    *
    * <p>The WAL has to be saved if it may contain acknowledged commits. Saving it lets the member
    * rejoin without waiting for an operator's decision.
    */
-  static boolean isWalSafe(
+  static boolean ensureWalSaved(
       Optional<Mismatch> mismatch, ClusterState state, DecisionContext context) {
     if (RejoinPolicy.isOfAnotherSystem(context.facts().data(), state)) {
       // Only the history of the directory's own database system shows whether it has extra WAL.
       Optional<ClusterState> former = RejoinPolicy.stateOfFormerSystem(context.facts(), state);
       Optional<Mismatch> earlier =
           former.flatMap(it -> RejoinPolicy.mismatch(context.facts(), it, context.me()));
-      return earlier.isEmpty() || isWalSafe(earlier, former.orElseThrow(), context);
+      return earlier.isEmpty() || ensureWalSaved(earlier, former.orElseThrow(), context);
     }
     SnapshotCheck check = context.facts().snapshotCheck();
     Optional<Position> end = Optional.of(context.facts().data().position());

@@ -41,29 +41,29 @@ final class ServingPolicy {
 
   /** Serves clients as usual while a handover is prepared. */
   static Primary keepServing(Primary before, Event event, DecisionContext context) {
-    return maintained(resent(learned(before, event, context), context), event, context);
+    return maintain(resend(learn(before, event, context), context), event, context);
   }
 
   /** Updates epoch, voters, members, in-sync set and client access where necessary. */
-  static Primary maintained(Primary phase, Event event, DecisionContext context) {
-    return ClientAccessPolicy.updated(
-        replication(renewal(phase, context), context), event, context);
+  static Primary maintain(Primary phase, Event event, DecisionContext context) {
+    return ClientAccessPolicy.update(
+        advanceReplication(advanceRenewal(phase, context), context), event, context);
   }
 
   /**
    * Sends an unconfirmed revision again, unless a re-election is in progress. Also withdraws a
    * change of voters that no majority has recorded in time.
    */
-  static Primary resent(Primary phase, DecisionContext context) {
+  static Primary resend(Primary phase, DecisionContext context) {
     Primary asked =
         phase.renewal().isPresent() || phase.update().isEmpty()
             ? phase
-            : phase.update(phase.update().get().again(context));
-    return VoterPolicy.withdrawn(asked, context);
+            : phase.update(phase.update().get().resendIfDue(context));
+    return VoterPolicy.withdrawStalledChange(asked, context);
   }
 
   /** Adds what the event reports to the primary's state. */
-  static Primary learned(Primary phase, Event event, DecisionContext context) {
+  static Primary learn(Primary phase, Event event, DecisionContext context) {
     SyncReplication replication = phase.replication();
     return switch (event) {
       case Event.Answered answer -> answered(phase, answer, context);
@@ -79,7 +79,7 @@ final class ServingPolicy {
           when replication.pending().equals(Optional.of(list)) ->
           phase.withReplication(
               replication
-                  .syncStandbys(list, after)
+                  .applied(list, after)
                   .withStandbys(
                       replication
                           .standbys()
@@ -152,9 +152,9 @@ final class ServingPolicy {
     return phase.withRenewal(phase.renewal().map(voteRound -> voteRound.answered(answer, context)));
   }
 
-  private static Primary renewal(Primary phase, DecisionContext context) {
+  private static Primary advanceRenewal(Primary phase, DecisionContext context) {
     ClusterState own = phase.clusterState();
-    Optional<VoteRound> votes = VoteRound.renewal(phase.renewal(), own, context);
+    Optional<VoteRound> votes = VoteRound.advanceRenewal(phase.renewal(), own, context);
     return votes
         .flatMap(it -> it.renewed(own, context))
         .map(next -> phase.update(ClusterStateUpdate.begin(next, context)))
@@ -165,7 +165,7 @@ final class ServingPolicy {
    * Takes the next step towards the wanted members, voters and in-sync set. S6 and S7: no step
    * begins while another one is unfinished.
    */
-  private static Primary replication(Primary phase, DecisionContext context) {
+  private static Primary advanceReplication(Primary phase, DecisionContext context) {
     SyncReplication replication = phase.replication();
     if (replication.pending().isPresent()
         && replication.again().filter(then -> !context.now().isBefore(then)).isPresent()) {
@@ -229,7 +229,7 @@ final class ServingPolicy {
 
   private static Primary setSyncStandbys(Primary phase, InSyncSet list, DecisionContext context) {
     context.emit(new Effect.SetSyncStandbys(list));
-    return phase.withReplication(phase.replication().pending(list));
+    return phase.withReplication(phase.replication().requesting(list));
   }
 
   private static Primary record(Primary phase, InSyncSet next, DecisionContext context) {

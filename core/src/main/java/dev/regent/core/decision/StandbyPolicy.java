@@ -44,9 +44,9 @@ public final class StandbyPolicy {
     Moment now = context.now();
     Standby phase =
         switch (event) {
-          case Event.Started e -> before.server(ServerState.RUNNING, now);
+          case Event.Started e -> before.withServerState(ServerState.RUNNING, now);
           case Event.Stopped e when before.server() == ServerState.STOPPING ->
-              before.server(ServerState.FAILED, now);
+              before.withServerState(ServerState.FAILED, now);
           case Event.Followed e -> before.moved(true, now);
           case Event.Failed(var operation, String reason) ->
               failed(before, operation, reason, context);
@@ -57,7 +57,7 @@ public final class StandbyPolicy {
                     ? "PostgreSQL exited and stays down while the cluster is paused: run regent resume to start PostgreSQL"
                     : "PostgreSQL exited; restarting in %d s, attempt %d"
                         .formatted(Math.max(1, crashes.delay().toSeconds()), crashes.inARow()));
-            yield before.server(
+            yield before.withServerState(
                 isLeftDown(before, context) ? ServerState.LEFT_STOPPED : ServerState.FAILED, now);
           }
           case Event.CandidacyRequested e
@@ -73,7 +73,8 @@ public final class StandbyPolicy {
           }
           case Event.PromotionRequested e -> {
             context.log("promotion requested: asking the witnesses for their votes");
-            yield before.candidacyRequest(now, new CandidacyRequest(now.plus(SINGLE_ROUND), true));
+            yield before.candidacyRequested(
+                now, new CandidacyRequest(now.plus(SINGLE_ROUND), true));
           }
           case Event.Ticked due -> before;
           case Event.FromMembers other -> before;
@@ -112,13 +113,13 @@ public final class StandbyPolicy {
       Standby phase, Event.Operation operation, String reason, DecisionContext context) {
     if (operation == Event.Operation.START && context.facts().copy().isEmpty()) {
       context.warn("PostgreSQL does not start, because its data directory has disappeared");
-      return phase.server(ServerState.ABSENT, context.now());
+      return phase.withServerState(ServerState.ABSENT, context.now());
     }
     if (operation == Event.Operation.START) {
       context.warn(
           "PostgreSQL does not start, next attempt in %d s: %s",
           restartDelay(context.facts()).toSeconds(), reason);
-      return phase.server(ServerState.FAILED, context.now());
+      return phase.withServerState(ServerState.FAILED, context.now());
     }
     context.warn("%s failed: %s", operation.description(), reason);
     return switch (operation) {
@@ -181,14 +182,14 @@ public final class StandbyPolicy {
             || (phase.server() == ServerState.LEFT_STOPPED && !left);
     boolean rests = facts.health().crashes().isRestartDelayed(now);
     if (ended && phase.since().isOlderThan(restartDelay(facts), now) && !rests) {
-      return context.emit(new Effect.Start()).to(phase.server(ServerState.STARTING, now));
+      return context.emit(new Effect.Start()).to(phase.withServerState(ServerState.STARTING, now));
     }
     boolean unhealthy = facts.health().isFatalAfter(context.rules().timing().unresponsive());
     if (phase.server() == ServerState.RUNNING && unhealthy && !isPaused(phase, context)) {
       context.warn("PostgreSQL does not answer, restarting it: %s", facts.health().reason());
       return context
           .emit(new Effect.AdmitReaders(false), new Effect.Kill())
-          .to(phase.server(ServerState.STOPPING, now));
+          .to(phase.withServerState(ServerState.STOPPING, now));
     }
     Optional<ClusterState> clusterState = facts.clusterState();
     if (clusterState.isEmpty()) {
@@ -333,13 +334,13 @@ public final class StandbyPolicy {
     return context
         .log("restarting PostgreSQL, at an operator's request")
         .emit(new Effect.AdmitReaders(false), new Effect.Stop())
-        .to(staying.server(ServerState.STOPPING, context.now()));
+        .to(staying.withServerState(ServerState.STOPPING, context.now()));
   }
 
   /** Becomes a candidate soon, because another member asked for it. */
   static Standby requested(Standby phase, DecisionContext context) {
     Moment now = context.now();
-    return phase.candidacyRequest(
+    return phase.candidacyRequested(
         now, new CandidacyRequest(now.plus(context.rules().lease()), false));
   }
 

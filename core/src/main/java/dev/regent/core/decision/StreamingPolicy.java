@@ -57,7 +57,7 @@ final class StreamingPolicy {
     if (mismatch.isPresent() && doubt.isEmpty() && !named) {
       return due
               && !mayHaveDelayedWal(phase, context)
-              && SavedWalPolicy.isWalSafe(mismatch, clusterState, context)
+              && SavedWalPolicy.ensureWalSaved(mismatch, clusterState, context)
           ? RejoinPolicy.replace(mismatch.get(), clusterState.primary(), context)
           : phase;
     }
@@ -105,7 +105,7 @@ final class StreamingPolicy {
             : KeptDataPolicy.reasonToKeepBrokenCopy(
                 data, clusterState.history(), mismatch.flatMap(Mismatch::doubt));
     if (doubt.isEmpty()) {
-      return SavedWalPolicy.isWalSafe(mismatch, clusterState, context)
+      return SavedWalPolicy.ensureWalSaved(mismatch, clusterState, context)
           ? RejoinPolicy.replace(problem, context)
           : phase;
     }
@@ -183,7 +183,7 @@ final class StreamingPolicy {
       return context
           .restart(
               "%s; restarting PostgreSQL, which then reads WAL from the archive".formatted(reason))
-          .to(phase.server(ServerState.STOPPING, now));
+          .to(phase.withServerState(ServerState.STOPPING, now));
     }
     if (rejoinAttempts.isCopyAtFault()) {
       return mayBeReplaced ? replaceBroken(phase, reason, clusterState, context) : phase;

@@ -156,7 +156,7 @@ final class UpgradePolicy {
         context.log(
             "%s: asking for re-election, in a new epoch",
             isRestore ? "the restored database is ready" : "PostgreSQL is upgraded");
-        yield phase.electing(made, VoteRound.reelection(context));
+        yield phase.electing(made, VoteRound.beginReelection(context));
       }
       case Event.Answered answer -> {
         Optional<VoteRound> votes = phase.votes().map(it -> it.answered(answer, context));
@@ -173,8 +173,8 @@ final class UpgradePolicy {
 
   private static Upgrading askAgain(Upgrading phase, DecisionContext context) {
     return phase.votes().isPresent()
-        ? phase.withVotes(VoteRound.renewal(phase.votes(), phase.clusterState(), context))
-        : phase.update(phase.update().again(context));
+        ? phase.withVotes(VoteRound.advanceRenewal(phase.votes(), phase.clusterState(), context))
+        : phase.update(phase.update().resendIfDue(context));
   }
 
   /**
@@ -332,7 +332,7 @@ final class UpgradePolicy {
     if (event instanceof Event.Answered answer) {
       phase = phase.update(phase.update().answered(answer, context).orElse(phase.update()));
     } else if (event instanceof Event.Ticked) {
-      phase = phase.update(phase.update().again(context));
+      phase = phase.update(phase.update().resendIfDue(context));
     }
     if (phase.step() == UpgradeStep.ROLLING_BACK) {
       return phase; // S3: no other member may serve before every process has exited.

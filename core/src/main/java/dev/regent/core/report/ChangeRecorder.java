@@ -157,7 +157,7 @@ public final class ChangeRecorder {
       }
       boolean cutShort =
           after.facts().witnesses().resignation().flatMap(Resignation::finalPosition).isEmpty();
-      way = way.map(it -> it.votes(voters, cutShort).at(Stage.VOTED, now));
+      way = way.map(it -> it.withVotes(voters, cutShort).at(Stage.VOTED, now));
     }
     if (before.phase() instanceof Elected && after.phase() instanceof Promoting) {
       way = way.map(it -> it.at(Stage.DETACHED, now));
@@ -182,7 +182,7 @@ public final class ChangeRecorder {
       way = way.map(it -> it.at(Stage.PROMOTED, now));
     }
     if (after.phase() instanceof Primary) {
-      return serving(way, event, after.facts(), now);
+      return trackClientAccess(way, event, after.facts(), now);
     }
     boolean underWay =
         after.phase() instanceof Standby
@@ -192,7 +192,8 @@ public final class ChangeRecorder {
     return underWay ? way : Optional.empty();
   }
 
-  private Optional<Takeover> serving(Optional<Takeover> way, Event event, Facts facts, long now) {
+  private Optional<Takeover> trackClientAccess(
+      Optional<Takeover> way, Event event, Facts facts, long now) {
     if (way.isEmpty() || !facts.fence().open()) {
       return way;
     }
@@ -298,7 +299,7 @@ public final class ChangeRecorder {
     if (before instanceof Rejoining && after.phase() instanceof Standby) {
       String failure = after.facts().data().rejoinAttempts().failure().orElse("");
       if (failure.isEmpty()) {
-        rejoin("the standby has new data" + undone(after), "done", after);
+        rejoin("the standby has new data" + takeDiscardedWalNote(after), "done", after);
       } else if (!failure.equals(rejoinFailure)) {
         rejoin("the rewind or clone failed: " + failure, "failed", after);
       }
@@ -306,7 +307,7 @@ public final class ChangeRecorder {
     }
   }
 
-  private String undone(State after) {
+  private String takeDiscardedWalNote(State after) {
     long bytes = after.facts().data().rejoinAttempts().discardedBytes();
     boolean news = bytes != undone && bytes > 0;
     undone = bytes;

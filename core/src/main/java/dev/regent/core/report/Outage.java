@@ -77,7 +77,7 @@ final class Outage {
       String said = answer instanceof Answer.Refused no ? no.reason().sentence() : "answers";
       answers.put(from, new Heard(said, now));
     }
-    Optional<Reason> next = reason(after, now);
+    Optional<Reason> next = trackReason(after, now);
     if (next.isEmpty()) {
       reported.clear();
     }
@@ -90,14 +90,14 @@ final class Outage {
         .map(why -> change(why, after, now));
   }
 
-  private Optional<Reason> reason(State after, long now) {
+  private Optional<Reason> trackReason(State after, long now) {
     Optional<ClusterState> known = after.facts().clusterState();
     if (after.phase() instanceof Phase.Primary) {
       return after.facts().fence().open() ? Optional.empty() : Optional.of(Reason.BLOCKED);
     }
     return known
         .filter(it -> !isHeard(it, after.facts(), now))
-        .flatMap(it -> findReason(it, after, now));
+        .flatMap(it -> trackPhase(it, after, now));
   }
 
   private boolean isHeard(ClusterState known, Facts facts, long now) {
@@ -106,7 +106,7 @@ final class Outage {
         && now <= facts.witnesses().leaseEnd(rules.lease()).nanos();
   }
 
-  private Optional<Reason> findReason(ClusterState known, State after, long now) {
+  private Optional<Reason> trackPhase(ClusterState known, State after, long now) {
     return switch (after.phase()) {
       case Phase.Arbiter arbiter -> Optional.of(Reason.ARBITER);
       case Phase.Standby standby -> Optional.of(idle(standby, known, after.facts(), now));

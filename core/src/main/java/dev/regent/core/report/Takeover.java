@@ -164,7 +164,7 @@ record Takeover(
    *
    * @param cutShort whether the old primary failed during a switchover
    */
-  Takeover votes(Set<MemberId> some, boolean cutShort) {
+  Takeover withVotes(Set<MemberId> some, boolean cutShort) {
     Cause known = cutShort && cause == Cause.HANDOVER ? Cause.DATABASE : cause;
     return TakeoverBuilder.from(this).cause(known).voters(some).build();
   }

@@ -16,7 +16,7 @@ import java.time.Duration;
 public final class ClientAccessPolicy {
   private ClientAccessPolicy() {}
 
-  public static Primary updated(Primary before, Event event, DecisionContext context) {
+  public static Primary update(Primary before, Event event, DecisionContext context) {
     Primary phase =
         before.access().shown() || !mayAdmitClients(before, context)
             ? before

@@ -85,7 +85,7 @@ public final class VoterPolicy {
    * revision blocks all other changes. A new revision proposes the current voters again. The
    * withdrawn list and the current list differ by only one member, so the proof of S1 still holds.
    */
-  public static Primary withdrawn(Primary phase, DecisionContext context) {
+  public static Primary withdrawStalledChange(Primary phase, DecisionContext context) {
     Voters inForce = phase.committed().voters();
     Optional<ClusterStateUpdate> unrecorded =
         phase

@@ -25,7 +25,7 @@ public record ClientAccess(
     return withShown(true);
   }
 
-  public ClientAccess lease(Moment until) {
+  public ClientAccess withLeaseExtendedTo(Moment until) {
     return withLease(Moment.later(lease, until));
   }
 

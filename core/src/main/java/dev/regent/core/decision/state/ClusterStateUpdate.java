@@ -78,7 +78,7 @@ public record ClusterStateUpdate(
    * <p>While this member's own witness has not answered, {@code Effect.Ask} already repeats the
    * request. This method then sends the request again only if a later {@code Ask} has replaced it.
    */
-  public ClusterStateUpdate again(DecisionContext context) {
+  public ClusterStateUpdate resendIfDue(DecisionContext context) {
     boolean due = askedAt.isOlderThan(context.rules().lease(), context.now());
     Set<MemberId> missing = recordedBy.isEmpty() ? own(context) : context.rules().others();
     missing.removeAll(recordedBy);

@@ -23,7 +23,7 @@ public record Crashes(int inARow, Optional<Moment> at) {
   private static final int CRASHES_PER_SECOND_OF_DELAY = 100;
   private static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
 
-  public Crashes another(Moment now) {
+  public Crashes withCrashAt(Moment now) {
     boolean again = isRecent(RESET_AFTER, now);
     return new Crashes(again ? inARow + 1 : 1, Optional.of(now));
   }

@@ -67,7 +67,7 @@ public record DatabaseHealth(
   }
 
   public DatabaseHealth seenExiting(Moment now) {
-    return DatabaseHealthBuilder.from(this).exited(true).crashes(crashes.another(now)).build();
+    return DatabaseHealthBuilder.from(this).exited(true).crashes(crashes.withCrashAt(now)).build();
   }
 
   public DatabaseHealth seenKilled() {

@@ -47,7 +47,7 @@ public final class DecisionContext {
 
   /** Sends a request to these members; answers to earlier requests no longer count. */
   public long ask(Set<MemberId> members, Request request) {
-    facts = facts.asked();
+    facts = facts.withNextRound();
     effects.add(new Effect.Ask(facts.round(), Set.copyOf(members), request));
     return facts.round();
   }

@@ -120,11 +120,11 @@ public record Facts(
       return DataBuilder.from(this).replayed(seen).remote(how).build();
     }
 
-    public Data receivesOf(Source from) {
+    public Data receivingFrom(Source from) {
       return withSource(Optional.of(from));
     }
 
-    public Data shortage(Optional<String> why, Moment now) {
+    public Data diskSpaceSeen(Optional<String> why, Moment now) {
       return DataBuilder.from(this)
           .shortage(why)
           .shortageSince(shortage.isPresent() ? shortageSince : now)
@@ -271,7 +271,7 @@ public record Facts(
       case Event.Stopped e -> with(stopped()).with(health.ended());
       case Event.ProcessFailed e ->
           with(data.withRejoinAttempts(data.rejoinAttempts().withError(e.failure())));
-      case Event.DiskSpaceSeen e -> with(data.shortage(e.shortage(), now));
+      case Event.DiskSpaceSeen e -> with(data.diskSpaceSeen(e.shortage(), now));
       case Event.Probed e -> with(health.probed(e.health(), now));
       case Event.ClientAccessChanged e ->
           FactsBuilder.from(this).fence(fence.moved(e.open(), now)).build();
@@ -325,7 +325,7 @@ public record Facts(
     return clusterState().filter(newest -> newest.epoch().isAfter(of.epoch())).isPresent();
   }
 
-  public Facts asked() {
+  public Facts withNextRound() {
     return withRound(round + 1);
   }
 
@@ -386,7 +386,7 @@ public record Facts(
         view.sourceEnd().isAfter(view.lsn())
             ? data.source().filter(it -> it.epoch().equals(epoch)).flatMap(Source::completeAt)
             : Optional.of(now);
-    return next.receivesOf(new Source(epoch, end, completeAt));
+    return next.receivingFrom(new Source(epoch, end, completeAt));
   }
 
   private Data stopped() {

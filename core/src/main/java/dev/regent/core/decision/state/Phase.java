@@ -147,7 +147,7 @@ public sealed interface Phase {
           Optional.empty());
     }
 
-    public Standby server(ServerState next, Moment now) {
+    public Standby withServerState(ServerState next, Moment now) {
       return StandbyBuilder.from(this)
           .server(next)
           .upstream(Optional.empty())
@@ -195,7 +195,7 @@ public sealed interface Phase {
     }
 
     /** Describes the standby after a request to become a candidate. */
-    public Standby candidacyRequest(Moment from, CandidacyRequest next) {
+    public Standby candidacyRequested(Moment from, CandidacyRequest next) {
       return StandbyBuilder.from(this)
           .candidateAt(from)
           .candidacyRequest(Optional.of(next))
@@ -255,7 +255,7 @@ public sealed interface Phase {
       return withOwn(Optional.of(position));
     }
 
-    public Elected detachedStandbys(MemberId member, Answer.Detached answer) {
+    public Elected withDetachedStandby(MemberId member, Answer.Detached answer) {
       Map<MemberId, Answer.Detached> all = new HashMap<>(detachedStandbys);
       all.put(member, answer);
       return ElectedBuilder.from(this).detachedStandbys(all).build();
@@ -379,7 +379,7 @@ public sealed interface Phase {
 
     /** Adds a lease. The previous voters may have granted it if it was requested in their time. */
     public Primary leased(Moment until, Moment sentAt) {
-      ClientAccess next = access.lease(until);
+      ClientAccess next = access.withLeaseExtendedTo(until);
       return withAccess(
           sentAt.isAfter(votersSince)
               ? next

@@ -34,14 +34,14 @@ public record SyncReplication(
         Standbys.expecting(list.copies(), rules, now));
   }
 
-  public SyncReplication pending(InSyncSet list) {
+  public SyncReplication requesting(InSyncSet list) {
     return SyncReplicationBuilder.from(this)
         .pending(Optional.of(list))
         .again(Optional.empty())
         .build();
   }
 
-  public SyncReplication syncStandbys(InSyncSet list, Lsn after) {
+  public SyncReplication applied(InSyncSet list, Lsn after) {
     return new SyncReplication(
         list, Optional.empty(), Optional.of(after), Optional.empty(), standbys);
   }

@@ -98,7 +98,7 @@ public record VoteRound(
                 .resignedAt()
                 .isNewerThan(context.rules().lease(), context.now());
     if (vacant) {
-      return promise(context.facts().witnesses().promise().next(), context);
+      return requestPromise(context.facts().witnesses().promise().next(), context);
     }
     Epoch epoch = context.facts().witnesses().promise().next();
     long round = context.ask(context.rules().members(), new Request.PreVote(epoch));
@@ -115,18 +115,18 @@ public record VoteRound(
    * @param before the votes collected so far; empty if no re-election has begun
    * @param own the newest cluster state that this primary wrote
    */
-  public static Optional<VoteRound> renewal(
+  public static Optional<VoteRound> advanceRenewal(
       Optional<VoteRound> before, ClusterState own, DecisionContext context) {
     Epoch promise = context.facts().witnesses().promise();
     if (before.isEmpty() && promise.isAfter(own.epoch())) {
       context.log("a witness has promised newer epoch %s: asking for re-election", promise);
-      return Optional.of(promise(promise.next(), context));
+      return Optional.of(requestPromise(promise.next(), context));
     }
     if (before.isEmpty() && context.facts().witnesses().contested().equals(own.epoch())) {
       context.warn(
           "a witness has recorded another primary for epoch %s, as after a restore from a snapshot: asking for re-election",
           own.epoch());
-      return Optional.of(reelection(context));
+      return Optional.of(beginReelection(context));
     }
     return before.map(
         votes -> {
@@ -134,7 +134,7 @@ public record VoteRound(
               votes.stage() != Stage.ELECTED
                   && votes.isAbandoned(context)
                   && votes.mayAskAgain(context);
-          return again ? promise(promise.next(), context) : votes;
+          return again ? requestPromise(promise.next(), context) : votes;
         });
   }
 
@@ -153,11 +153,11 @@ public record VoteRound(
   }
 
   /** Starts a re-election that the primary itself needs, as after an upgrade. */
-  public static VoteRound reelection(DecisionContext context) {
-    return promise(context.facts().witnesses().promise().next(), context);
+  public static VoteRound beginReelection(DecisionContext context) {
+    return requestPromise(context.facts().witnesses().promise().next(), context);
   }
 
-  private static VoteRound promise(Epoch epoch, DecisionContext context) {
+  private static VoteRound requestPromise(Epoch epoch, DecisionContext context) {
     context.recordElections(context.facts().elections().requesting(epoch));
     long round = context.ask(Set.of(context.me()), new Request.RequestVote(epoch));
     return stage(Stage.PROMISING, epoch, round, context);
@@ -199,7 +199,7 @@ public record VoteRound(
               && !context.facts().witnesses().isForeign(vote.clusterState()) -> {
         Map<MemberId, Answer.VoteGranted> votes = new HashMap<>(granted);
         votes.put(event.from(), vote);
-        yield VoteRoundBuilder.from(this).granted(votes).build().next(context);
+        yield VoteRoundBuilder.from(this).granted(votes).build().advance(context);
       }
       case Answer.Refused no -> refused(event.from(), no.reason());
       case Answer.WithRecord other -> this;
@@ -218,9 +218,9 @@ public record VoteRound(
    * Repeats the pre-vote with the witnesses that have not agreed yet. That is safe, because a
    * pre-vote makes no promises. Also ends a probe of the primary that takes too long.
    */
-  public VoteRound again(DecisionContext context) {
+  public VoteRound retryIfDue(DecisionContext context) {
     if (stage == Stage.PROBING_PRIMARY && askedAt.isOlderThan(PROBE_TIMEOUT, context.now())) {
-      return withoutPrimary(context);
+      return proceedAfterProbe(context);
     }
     boolean due = mayAskAgain(context) && context.now().isBefore(until);
     if (stage != Stage.ASKING_WOULD_YOU || refusals.isEmpty() || !due || isHeld(context)) {
@@ -253,7 +253,7 @@ public record VoteRound(
     return askedAt.isOlderThan(RETRY_DELAY, context.now());
   }
 
-  private VoteRound next(DecisionContext context) {
+  private VoteRound advance(DecisionContext context) {
     boolean majority = hasMajority(granted.keySet(), context);
     return switch (stage) {
       case ASKING_WOULD_YOU ->
@@ -287,7 +287,7 @@ public record VoteRound(
             && !granted.containsKey(known.primary())
             && facts.elections().primaryAnsweredAt().isEmpty();
     if (!probes) {
-      return promise(epoch, context);
+      return requestPromise(epoch, context);
     }
     context.emit(new Effect.ProbePrimary(known.primary()));
     return stage(Stage.PROBING_PRIMARY, epoch, round, context);
@@ -306,8 +306,8 @@ public record VoteRound(
   }
 
   /** Requests the votes, because the primary did not answer the probe. */
-  public VoteRound withoutPrimary(DecisionContext context) {
-    return isLost(context) ? this : promise(epoch, context);
+  public VoteRound proceedAfterProbe(DecisionContext context) {
+    return isLost(context) ? this : requestPromise(epoch, context);
   }
 
   /** Whether this member's own witness, or too many others, have promised the epoch to a rival. */
