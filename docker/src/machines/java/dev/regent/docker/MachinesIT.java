@@ -67,7 +67,7 @@ final class MachinesIT {
 
   @Test
   @Order(1)
-  void existingDatabaseBecomesAClusterAsThePageSays() {
+  void existingDatabaseBecomesAClusterAsTheManualDescribes() {
     FIRST.type("apt-get install postgresql-17 >/dev/null");
     FIRST.type(
         """
@@ -88,7 +88,7 @@ final class MachinesIT {
   /** The test exhausts the heap with an oversized configuration file. */
   @Test
   @Order(2)
-  void nodeWithoutMemoryIsStartedAgainAndSaysWhatHadIt() {
+  void nodeThatRunsOutOfMemoryIsRestartedAndLogsTheCause() {
     ARBITER.type(
         """
         cp -p /etc/regent/application.conf .
@@ -117,7 +117,7 @@ final class MachinesIT {
   /** Checks the privileges that docs/reference/security.md describes. */
   @Test
   @Order(2)
-  void superuserAndOtherUsersCanDoWhatTheyMayAndNoMore() {
+  void superuserAndOtherUsersHaveOnlyTheirIntendedPrivileges() {
     assertThat(FIRST.type("nft list tables")).contains("regent_5432");
     assertThat(bySuperuser("nft list tables")).contains("Operation not permitted");
     assertThat(bySuperuser("cat /var/lib/regent/witness/operator.token")).hasSize(32);
@@ -165,7 +165,7 @@ final class MachinesIT {
 
   @Test
   @Order(2)
-  void applicationsMachineHasAPoolerAsThePageSays() {
+  void applicationServerGetsAPoolerAsTheManualDescribes() {
     cluster.type("applications/pgbouncer.md", "Install on an application server");
     RemoteWriter.start(WEB, FIRST, POOLER).finish().assertNothingLost();
     RemoteWriter.start(WEB, FIRST, PROXY).finish().assertNothingLost();
@@ -206,7 +206,7 @@ final class MachinesIT {
   /** Adds a second arbiter in a shared arbiter process, and moves it to another machine. */
   @Test
   @Order(2)
-  void arbiterOfManyClustersIsAServiceAndMoves() {
+  void sharedArbiterRunsAsAServiceAndMovesToAnotherMachine() {
     for (Machine each : List.of(WEB, THIRD)) {
       each.type(
           """
@@ -396,7 +396,7 @@ final class MachinesIT {
 
   @Test
   @Order(6)
-  void deadMachineIsReplacedAsThePageSays() {
+  void deadMachineIsReplacedAsTheManualDescribes() {
     SECOND.kill();
 
     cluster.type("administration/members.md", "Replace a failed server");

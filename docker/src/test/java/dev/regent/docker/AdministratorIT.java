@@ -84,7 +84,7 @@ final class AdministratorIT {
   }
 
   @Test
-  void upkeepMakesNobodyElseThePrimary(Cluster cluster) {
+  void routineMaintenanceCausesNoFailover(Cluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -122,7 +122,7 @@ final class AdministratorIT {
 
   /** Such a standby accepts no sessions, but it streams and can be promoted. */
   @Test
-  void seventySubtransactionsKeepNoStandbyFromStarting(Cluster cluster) {
+  void seventySubtransactionsDoNotPreventAStandbyFromStarting(Cluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -152,7 +152,7 @@ final class AdministratorIT {
   }
 
   @Test
-  void leasesThatDifferMakeNoSecondPrimary(Cluster cluster) {
+  void differentLeaseSettingsCauseNoSplitBrain(Cluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -171,7 +171,7 @@ final class AdministratorIT {
 
   /** Regent must not touch a copy that an administrator made beside the data directory either. */
   @Test
-  void aMisspeltSettingIsNamedAndCostsNeitherCopyNorStandby(Cluster cluster) {
+  void aMisspelledSettingIsReportedAndTheStandbyKeepsItsCopy(Cluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -198,7 +198,7 @@ final class AdministratorIT {
    * standby.
    */
   @Test
-  void newSettingsAndLeftoversStandInTheWayOfNoHandover(Cluster cluster) {
+  void changedSettingsAndLeftoverSlotsOrSessionsDoNotPreventAHandover(Cluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -289,7 +289,7 @@ final class AdministratorIT {
   }
 
   @Test
-  void commitsThatDoNotWaitAndTablesWithoutWalAreNamed(Cluster cluster) {
+  void asynchronousCommitsAndUnloggedTablesAreReported(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member primary = cluster.primary();
     Member standby = primary.partner();

@@ -133,7 +133,7 @@ final class AdoptIT {
 
   @Test
   @Order(2)
-  void backupAndDumpAreMovedIn(Cluster cluster) throws IOException {
+  void aBackupAndADumpAreMigrated(Cluster cluster) throws IOException {
     cluster.empty(REMOTE_APPLY).oneOff().onVolumeOf(PG_MASTER, BACKUP);
     Path folder = Output.folder("move-in");
     Files.writeString(folder.resolve("old.sql"), "create table dumped as select 1 as n;\n");

@@ -21,7 +21,7 @@ class ArchitectureTest {
 
   /** The other two classes act as an application, which pauses before it retries. */
   @ArchTest
-  static final ArchRule onlyAwaitPauses =
+  static final ArchRule onlyAwaitSleeps =
       SharedRules.sleepsOnlyIn(Await.class, ClientsIT.class, PatientDataSource.class)
           .because("a test waits for what must come, not for a time in which it usually does");
 

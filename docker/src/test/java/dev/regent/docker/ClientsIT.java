@@ -45,7 +45,8 @@ final class ClientsIT {
       done""";
 
   @Test
-  void primaryKilledEachWritesAgainAsSoonAsTheNewOneLetsItIn(Cluster cluster) throws IOException {
+  void everyClientWritesAgainSoonAfterTheNewPrimaryAdmitsClients(Cluster cluster)
+      throws IOException {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     Member next = old.partner();

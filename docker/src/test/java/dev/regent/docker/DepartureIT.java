@@ -20,7 +20,7 @@ final class DepartureIT {
 
   /** The arbiter and then the standby are lost. The lone primary then crashes and recovers. */
   @Test
-  void oneAfterAnotherTheLastOneServesAndAllComeBack(Cluster cluster) {
+  void theLastMemberKeepsServingAfterTheOthersFailOneByOne(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY, GONE);
     Member last = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -45,7 +45,7 @@ final class DepartureIT {
    * confirms that they are off.
    */
   @Test
-  void majorityIsGoneStandbyIsPromotedByForceAndTheOthersMayComeBack(Cluster cluster) {
+  void withoutAMajorityTheStandbyIsPromotedByForceAndTheOthersRejoin(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY, GONE);
     Member old = cluster.primary();
     Member successor = old.partner();

@@ -23,7 +23,7 @@ final class DiskFullIT {
   private static final int MORE = 100;
 
   @Test
-  void standbysDiskFullThePrimaryGoesOnAndItComesBackWhenThereIsRoom(Cluster cluster) {
+  void aStandbyWithAFullDiskRejoinsAndAPrimaryWithAFullDiskHandsOver(Cluster cluster) {
     cluster.fresh(SMALL_DISK, REMOTE_APPLY);
     Status before = cluster.status();
     RunningWriter run = cluster.write().start();

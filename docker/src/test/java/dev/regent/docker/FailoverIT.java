@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class FailoverIT {
   @Test
   @Area(Area.CORE)
-  void primaryKilledWritesAreBackWithin3SecondsAndItReturnsAsStandby(Cluster cluster) {
+  void aKilledPrimaryIsReplacedWithin3SecondsAndReturnsAsAStandby(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -30,7 +30,7 @@ final class FailoverIT {
   }
 
   @Test
-  void postmasterKilledNothingLost(Cluster cluster) {
+  void aKilledPostmasterLosesNoCommit(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     RunningWriter run = cluster.write().start();
 
@@ -44,7 +44,7 @@ final class FailoverIT {
   }
 
   @Test
-  void postmasterHangsTheOtherTakesOver(Cluster cluster) {
+  void theStandbyTakesOverFromAHungPostmaster(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -59,7 +59,7 @@ final class FailoverIT {
   }
 
   @Test
-  void primaryFrozenFor10SecondsOnePrimaryThroughout(Cluster cluster) {
+  void aPrimaryFrozenFor10SecondsIsReplacedWithoutASplitBrain(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -76,7 +76,7 @@ final class FailoverIT {
   }
 
   @Test
-  void triggerFileBesideAHealthyPrimaryNothingHappens(Cluster cluster) {
+  void aTriggerFileHasNoEffectWhileThePrimaryIsHealthy(Cluster cluster) {
     Status before = cluster.redundant(REMOTE_APPLY).status();
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -94,7 +94,7 @@ final class FailoverIT {
   }
 
   @Test
-  void standbyAloneIsNotPromotedWhenItMissesRows(Cluster cluster) {
+  void aStandbyThatLacksCommitsIsNotPromoted(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     Member standby = old.partner();

@@ -31,7 +31,7 @@ final class FormerReleasesIT {
    */
   @ParameterizedTest
   @EnumSource
-  void itsVolumesAreOpenedEveryRowIsThere(Release release, Cluster cluster) {
+  void theVolumesOfAFormerReleaseAreOpenedWithEveryRow(Release release, Cluster cluster) {
     cluster.empty(CommitLevel.REMOTE_APPLY);
     Path checkout = release.build();
     release.compose(checkout, "up", "--wait");
@@ -64,7 +64,7 @@ final class FormerReleasesIT {
   /** A rolling update with the primary last, followed by a rolling downgrade. */
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
-  void rollingUpdateUnderLoadAndBackAgain(Release release, Cluster cluster) {
+  void aRollingUpdateAndItsRollbackUnderLoadLoseNoCommit(Release release, Cluster cluster) {
     release.build();
     cluster.fresh(CommitLevel.REMOTE_APPLY, release.image());
     RunningWriter run = cluster.write().start();

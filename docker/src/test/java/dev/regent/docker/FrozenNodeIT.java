@@ -18,7 +18,7 @@ final class FrozenNodeIT {
       "! nft list table inet regent_5432 | grep -q owner || nft flush ruleset inet";
 
   @Test
-  void noWayLeadsToTheOldPrimary(Cluster cluster) {
+  void noClientCanReachThePostgresOfAFrozenNode(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member old = cluster.primary();
     String password = cluster.exec(old, "cat", "/run/regent/secrets/app").output().strip();

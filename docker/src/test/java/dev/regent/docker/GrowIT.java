@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Area("members")
 final class GrowIT {
   @Test
-  void twoDatabasesBecomeThreeAndMembersGoUnderLoad(Cluster cluster) {
+  void membersAreAddedAndRemovedUnderLoadWithoutLosingACommit(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();

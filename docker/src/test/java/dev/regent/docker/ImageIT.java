@@ -75,7 +75,7 @@ final class ImageIT {
 
   /** Follows the manual to add a preloaded extension, an extension with a library, and a locale. */
   @Test
-  void anImageOfOnesOwnHasExtensionsAndLocales(Cluster cluster) throws IOException {
+  void aCustomImageHasExtensionsAndLocales(Cluster cluster) throws IOException {
     Matcher recipe =
         RECIPE.matcher(Files.readString(Path.of("../docs/administration/extensions.md")));
     assertThat(recipe.find()).isTrue();

@@ -46,7 +46,7 @@ final class ObserveIT {
 
   @Test
   @Area("image")
-  void aHealthyPrimaryAlwaysSaysSo(Cluster cluster) {
+  void theHealthCheckOfAHealthyPrimaryAlwaysReturns200(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();
     Instant begin = Instant.now();
@@ -65,7 +65,7 @@ final class ObserveIT {
   }
 
   @Test
-  void aFailoverAsOthersSeeIt(Cluster cluster) throws IOException {
+  void aFailoverShowsInHealthChecksMetricsHooksAndTheHistory(Cluster cluster) throws IOException {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     cluster.startBeside("haproxy", "haproxy");
     cluster.startBeside("observe", "prometheus");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Area("adoption")
 final class OfficialImageIT {
   @Test
-  void postgresLogsInFromOutsideAndFindsWhatTheVariablesAndTheScriptDescribe(Cluster cluster)
+  void theOfficialImagesVariablesAndInitScriptConfigureTheCluster(Cluster cluster)
       throws Exception {
     Path script = Output.file("initdb", "1.sql").toAbsolutePath();
     Files.writeString(script, "create table fruit as values ('Banana'), ('apple')");

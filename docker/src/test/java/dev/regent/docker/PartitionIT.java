@@ -20,7 +20,7 @@ final class PartitionIT {
   /** {primary} | {standby, arbiter} => standby promoted, primary fenced. */
   @Test
   @Area(Area.CORE)
-  void primaryCutFromBothIsFencedBeforeTheOtherServes(Cluster cluster) {
+  void anIsolatedPrimaryIsFencedBeforeItsSuccessorServes(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     // Held sessions would reach the new primary seconds later, which would hide an overlap.
     ConfigurationFile.add("regent.timing.hold = 0\n");
@@ -54,7 +54,7 @@ final class PartitionIT {
    * {primary, arbiter} | {arbiter, standby} => no promotion, standby removed from the in-sync set.
    */
   @Test
-  void databasesCutFromEachOtherNobodyIsPromoted(Cluster cluster) {
+  void aPartitionBetweenPrimaryAndStandbyCausesNoFailover(Cluster cluster) {
     Status before = cluster.redundant(REMOTE_APPLY).status();
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -75,7 +75,7 @@ final class PartitionIT {
 
   /** {standby} | {primary, arbiter} => writes go on. */
   @Test
-  void standbyCutFromBothWritesGoOnAndHealingDisturbsNobody(Cluster cluster) {
+  void anIsolatedStandbyIsDroppedAndRejoinsWithoutAFailover(Cluster cluster) {
     Status before = cluster.redundant(REMOTE_APPLY).status();
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Area("failover")
 record PlannedStopIT(CommitLevel commits) {
   @Test
-  void standbyStoppedNothingLost(Cluster cluster) {
+  void stoppingTheStandbyLosesNoCommit(Cluster cluster) {
     cluster.redundant(commits);
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -34,7 +34,7 @@ record PlannedStopIT(CommitLevel commits) {
 
   @Test
   @Area(Area.CORE)
-  void primaryStoppedNothingLost(Cluster cluster) {
+  void stoppingThePrimaryHandsOverAndLosesNoCommit(Cluster cluster) {
     cluster.redundant(commits);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();

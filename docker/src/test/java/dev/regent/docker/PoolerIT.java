@@ -29,7 +29,7 @@ final class PoolerIT {
 
   @Test
   @Area(Area.CORE)
-  void plannedChangesNoWriteFailsOrIsInDoubt(Cluster cluster) {
+  void noWriteThroughThePoolerFailsDuringPlannedChanges(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     cluster.startBeside(SERVICE, SERVICE);
     RunningWriter run = cluster.write().through(ADDRESS).start();
@@ -57,7 +57,7 @@ final class PoolerIT {
 
   /** A client whose driver knows both databases runs at the same time, for comparison. */
   @Test
-  void primaryKilledClientsGoOnWithTheNextOne(Cluster cluster) {
+  void pooledClientsContinueOnTheNewPrimaryAfterAKill(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     cluster.startBeside(SERVICE, SERVICE);
     RunningWriter pooled = cluster.write().through(ADDRESS).start();
@@ -98,7 +98,7 @@ final class PoolerIT {
 
   /** Regent's pooler process dies while clients are paused, and its successor resumes them. */
   @Test
-  void whoDiesLeavesNoPauseBehind(Cluster cluster) {
+  void aPoolerThatIsKilledWhilePausedDoesNotStayPaused(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     cluster.startBeside(SERVICE, SERVICE);
     RunningWriter run = cluster.write().through(ADDRESS).start();

@@ -25,7 +25,7 @@ final class QuorumIT {
   private static final int READERS = 3;
 
   @Test
-  void asynchronousThenAny1ReplicaKilledPrimaryKilledEverybodyReturns(Cluster cluster) {
+  void aQuorumClusterBecomesSynchronousAndSurvivesKillsOfAStandbyAndThePrimary(Cluster cluster) {
     cluster.fresh(QUORUM, OFF);
     assertThat(commits(cluster)).isEqualTo("off");
     readsMoveToTheStandbys(cluster);

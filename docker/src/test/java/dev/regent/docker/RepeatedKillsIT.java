@@ -12,7 +12,7 @@ final class RepeatedKillsIT {
   private static final int KILLS = 20;
 
   @Test
-  void theNewPrimaryDuringTheReturnOfTheOldItAloneMayServeNothingLost(Cluster cluster) {
+  void killingTheNewPrimaryWhileTheOldOneRejoinsLosesNoCommit(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -29,7 +29,7 @@ final class RepeatedKillsIT {
   }
 
   @Test
-  void onePrimaryAfterTheOtherNothingLost(Cluster cluster) {
+  void repeatedKillsOfThePrimaryLoseNoCommit(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     RunningWriter run = cluster.write().start();
 

@@ -14,7 +14,7 @@ final class RepeatedStopsIT {
   private static final int STOPS = 20;
 
   @Test
-  void eachIsAHandoverNothingLost(Cluster cluster) {
+  void everyStopOfThePrimaryIsAHandoverThatLosesNoCommit(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     RunningWriter run = cluster.write().start();
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Order(1) // It creates the cluster that the following classes share.
 final class StartIT {
   @Test
-  void freshEngineBecomesRedundant(Cluster cluster) {
+  void aFreshClusterBecomesRedundant(Cluster cluster) {
     Startup startup = cluster.fresh(REMOTE_APPLY);
 
     Output.measured("two databases, out of nothing", startup.redundant());
@@ -40,7 +40,7 @@ final class StartIT {
   }
 
   @Test
-  void commandLineTellsTheStatusAndTheUrls(Cluster cluster) {
+  void theCommandLinePrintsTheStatusAndTheUrls(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
 
     assertThat(cluster.exec(ARBITER, "regent", "status").output())
@@ -53,7 +53,7 @@ final class StartIT {
 
   @Test
   @Area("failover")
-  void arbiterStoppedWritesGoOn(Cluster cluster) {
+  void writesContinueWhileTheArbiterIsStopped(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     RunningWriter run = cluster.write().start();
     Status before = cluster.status();
@@ -74,7 +74,7 @@ final class StartIT {
    */
   @Test
   @Area("failover")
-  void nodeWithoutMemoryIsStartedAgainAndSaysWhatHadIt(Cluster cluster) {
+  void nodeThatRunsOutOfMemoryIsRestartedAndLogsTheCause(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Instant begin = Instant.now();
 
@@ -90,7 +90,7 @@ final class StartIT {
 
   @Test
   @Area("failover")
-  void allStoppedAndStartedSameDataAndOnePrimary(Cluster cluster) {
+  void aRestartOfAllMembersKeepsTheDataAndElectsOnePrimary(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     RunningWriter run = cluster.write().start();
     Report before = run.finish().assertNothingLost();

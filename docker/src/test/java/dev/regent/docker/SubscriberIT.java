@@ -28,7 +28,7 @@ final class SubscriberIT {
 
   /** The consumers are a subscription and a CDC client that uses the replication protocol. */
   @Test
-  void readersOfChangesThroughSwitchoversAndKillsMissNothing(Cluster cluster) {
+  void logicalReplicationConsumersMissNothingAcrossSwitchoversAndKills(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     cluster.spoil(); // Later tests have another wal_level.
     ConfigurationFile.add("regent.postgres.settings.wal_level = logical\n");
@@ -117,7 +117,7 @@ final class SubscriberIT {
    * The cluster is the subscriber, and must keep everything that it has confirmed to the publisher.
    */
   @Test
-  void theClusterAsASubscriberIsolatedAndKilledMissesNothing(Cluster cluster) {
+  void aSubscribingClusterMissesNothingAcrossAPartitionAndAKill(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     cluster.spoil();
     try (Beside publisher = Beside.start(cluster, "publisher")) {

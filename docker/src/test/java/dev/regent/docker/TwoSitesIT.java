@@ -33,7 +33,7 @@ final class TwoSitesIT {
   private static final Member THERE = PG_SLAVE_NEW;
 
   @Test
-  void eachSiteDiesAndComesBack(Cluster cluster) {
+  void theClusterSurvivesTheLossAndReturnOfEachSite(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY).addSite();
     types(cluster, PAGE.lines("Add a remote standby"));
     cluster.await(

@@ -19,7 +19,7 @@ final class UpgradeIT {
       "readlink /proc/$(head -n 1 /var/lib/regent/data/postmaster.pid)/exe";
 
   @Test
-  void minorUpgradeDisturbsNobodyAndIsInForceAfterARestart(Cluster cluster) {
+  void aMinorUpgradeCausesNoFailoverAndTakesEffectAfterARestart(Cluster cluster) {
     Status before = cluster.redundant(CommitLevel.REMOTE_APPLY).status();
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();

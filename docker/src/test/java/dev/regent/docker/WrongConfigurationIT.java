@@ -50,7 +50,8 @@ final class WrongConfigurationIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mistakes")
-  void mistakeOneLineAndNothingTouched(String mistake, String line, String named, Cluster cluster) {
+  void aConfigurationMistakeIsReportedInOneLineAndChangesNoFile(
+      String mistake, String line, String named, Cluster cluster) {
     Program.Result result = cluster.oneOff().nodeWith(standby, line);
 
     assertThat(result.status()).as("%s: %s", mistake, result).isPositive();
@@ -61,7 +62,7 @@ final class WrongConfigurationIT {
 
   /** S13: the directory is never started, rewound or deleted. */
   @Test
-  void foreignDataDirectoryOneLineAndNothingTouched(Cluster cluster) {
+  void aForeignDataDirectoryIsReportedInOneLineAndLeftUntouched(Cluster cluster) {
     cluster
         .oneOff()
         .onVolumeOf(
@@ -86,7 +87,7 @@ final class WrongConfigurationIT {
    * it.
    */
   @Test
-  void profileAfterAStartWithoutItOneLine(Cluster cluster) {
+  void addingTheQuorumProfileAfterTheFirstStartIsRejectedInOneLine(Cluster cluster) {
     Program.Result result = cluster.oneOff().run("quorum");
 
     assertThat(result.status()).as("%s", result).isEqualTo(1);

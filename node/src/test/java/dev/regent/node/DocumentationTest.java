@@ -42,7 +42,7 @@ class DocumentationTest {
           "(?m)^\\| ([^|]+) \\| `\\w+` \\| ([\\d.]+) s \\| [\\d.]+ s \\| ([\\d.]+) s \\|$");
 
   @Test
-  void everyLinkLeadsSomewhere() throws IOException {
+  void everyLinkHasATarget() throws IOException {
     List<String> broken = new ArrayList<>();
     for (Path page : pages()) {
       for (MatchResult link : LINK.matcher(prose(page)).results().toList()) {

@@ -33,7 +33,7 @@ class FormerRecordsIT {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void nodeStartsOnThem(Path release) throws Exception {
+  void aNodeStartsWithTheFilesOfAFormerRelease(Path release) throws Exception {
     for (String file : List.of("record.json", "history.jsonl", "cluster-settings.json")) {
       if (Files.exists(release.resolve(file))) {
         Files.copy(release.resolve(file), folder.resolve(file));

@@ -49,7 +49,7 @@ class FormerReleasesTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void whatTheyLeftOnDiskIsRead(Path release) throws IOException {
+  void theFilesOfFormerReleasesAreRead(Path release) throws IOException {
     NodeSettings settings =
         SettingsReader.read(
             ConfigFactory.parseFile(release.resolve("application.conf").toFile())
@@ -99,7 +99,7 @@ class FormerReleasesTest {
           history.jsonl | regent-format 2 0.3
           record.json   | {"format" : 10, "version" : "0.3"}
           """)
-  void whatALaterVersionLeftKeepsTheNodeFromStartingAndStaysAsItIs(
+  void aFileOfALaterVersionPreventsTheStartAndIsLeftUnchanged(
       String file, String text, @TempDir Path folder) throws IOException {
     CRC32C checksum = new CRC32C();
     checksum.update(text.getBytes(StandardCharsets.UTF_8));

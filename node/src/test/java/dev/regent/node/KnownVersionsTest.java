@@ -29,12 +29,12 @@ class KnownVersionsTest {
         "docs/reference/settings.md",
         "node/src/main/resources/reference.conf"
       })
-  void isNamedIn(String file) throws IOException {
+  void eachFileNamesTheRangeOfSupportedVersions(String file) throws IOException {
     assertThat(read(file)).contains(KnownVersions.RANGE);
   }
 
   @Test
-  void thePackageRecommendsAnyOfThem() throws IOException {
+  void thePackageRecommendsEverySupportedVersion() throws IOException {
     assertThat(read("machines/src/deb/control"))
         .contains(NEWEST_FIRST.stream().map("postgresql-%s"::formatted).toList());
   }

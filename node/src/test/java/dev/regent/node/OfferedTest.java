@@ -25,7 +25,7 @@ class OfferedTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void whatWasReleasedIsOffered(Path release) throws IOException {
+  void everyReleasedNameIsStillOffered(Path release) throws IOException {
     List<String> gone = new ArrayList<>(Offered.words(Files.readAllLines(release)));
     gone.removeAll(Offered.words(Offered.lines()));
 
@@ -42,7 +42,7 @@ class OfferedTest {
 
   /** The list is a file, so that changes to it are reviewed. Each release keeps a copy. */
   @Test
-  void theListIsNewest() throws IOException {
+  void theListOfOfferedNamesIsUpToDate() throws IOException {
     List<String> now = Offered.lines();
     if (Boolean.getBoolean("golden.update")) {
       Files.write(NOW, now);

@@ -11,7 +11,7 @@ class WrittenHelpTest {
   private final Map<String, String> texts = WrittenHelp.texts("1.2.3");
 
   @Test
-  void isWhatEachCommandPrintsInColour() {
+  void theWrittenHelpEqualsEachCommandsOutputApartFromColours() {
     assertThat(texts).containsKeys("node", "switchover", "setup");
     texts.forEach(
         (name, text) ->

@@ -16,7 +16,7 @@ class DemoCommandTest {
       Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
 
   @Test
-  void explainsItself() {
+  void helpListsTheOptionsAndExitStatuses() {
     assertThat(command.execute("--help")).isZero();
     assertThat(out.toString()).contains("--fault", "stop, kill, hang, crash", "--clean", "130");
   }
@@ -34,7 +34,7 @@ class DemoCommandTest {
         "--postgres=14",
         "--unknown"
       })
-  void wrongUsageOneLineAndStatus2NothingStarted(String argument) {
+  void wrongUsageIsReportedAndExitsWithStatus2(String argument) {
     assertThat(command.execute(argument)).isEqualTo(2);
     assertThat(err.toString()).contains(argument.replaceFirst(".*=", ""));
     assertThat(out.toString()).isEmpty();

@@ -43,7 +43,7 @@ final class DemoIT {
   }
 
   @Test
-  void keptClusterGoesOnASecondDemoEndsByCtrlCBesideIt() throws Exception {
+  void aKeptClusterSurvivesCtrlCInASecondDemo() throws Exception {
     Process kept = demo("kept", "--keep", "--json", "--commit", "off", "--fault", "stop");
     assertThat(ended(kept)).as(said("kept")).isZero();
     assertThat(said("kept")).contains("\"lost\" : 0");

@@ -21,7 +21,7 @@ final class FailoverIT {
   private static final int READERS = 3;
 
   @Test
-  void bootstrapOnePrimaryAndItsStandbyInSync(TestCluster trial) {
+  void bootstrapCreatesOnePrimaryAndAnInSyncStandby(TestCluster trial) {
     Status status = trial.redundant();
 
     assertThat(status.primariesServing()).isOne();
@@ -31,7 +31,7 @@ final class FailoverIT {
   /** While the standby is away, a switchover would lose what it lacks. */
   @Test
   @Area("failover")
-  void standbyKilledThePrimaryServesReadersTooThenThePrimaryTheStandbyTakesOver(TestCluster trial)
+  void writersAndReadersAreServedAfterAKillOfTheStandbyAndThenOfThePrimary(TestCluster trial)
       throws Exception {
     Status before = trial.redundant();
     Member primary = trial.primary();
@@ -84,7 +84,7 @@ final class FailoverIT {
   }
 
   @Test
-  void postgresCrashedThenNodeHungItsGuardEndsPostgresTheOtherTakesOver(TestCluster trial)
+  void theClusterRecoversFromAPostgresCrashAndThenFromAHungNode(TestCluster trial)
       throws InterruptedException {
     Status before = trial.redundant();
     try (Load load = trial.write()) {

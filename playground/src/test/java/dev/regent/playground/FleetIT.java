@@ -203,7 +203,7 @@ final class FleetIT {
   }
 
   @Test
-  void allPrimariesAreKilledAtOnceTheirArbitersElectSuccessors() throws Exception {
+  void sharedArbitersElectSuccessorsWhenAllPrimariesAreKilledAtOnce() throws Exception {
     prepare();
     Arbiter arbiter = arbiter("arbiters-1");
     start(arbiter);

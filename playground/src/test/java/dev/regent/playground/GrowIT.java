@@ -29,8 +29,7 @@ final class GrowIT {
   private static final Logger LOG = LoggerFactory.getLogger(GrowIT.class);
 
   @Test
-  void addedUnderLoadCountsFailsOverAndAnotherIsRemovedNothingLost(TestCluster trial)
-      throws Exception {
+  void addingAMemberFailingOverAndRemovingAnotherLosesNoCommit(TestCluster trial) throws Exception {
     trial.redundant();
     Member third = trial.grow("pg-3");
     Status grown;

@@ -30,8 +30,7 @@ final class MajorUpgradeIT {
   private static final Logger LOG = LoggerFactory.getLogger(MajorUpgradeIT.class);
 
   @Test
-  void whoeverDiesTheClusterIsWholeInOneVersionOrTheOtherAndTheCommandGoesOn(TestCluster trial)
-      throws Exception {
+  void anUpgradeSurvivesKillsAndLeavesTheClusterOnOneVersion(TestCluster trial) throws Exception {
     trial.redundant();
     int older = major(trial, trial.primary());
     String next = Integer.toString(older + 1);

@@ -24,7 +24,7 @@ final class PrimaryCopyIT {
    * right copy is back.
    */
   @Test
-  void anothersDataInItsPlaceIsNotServedAndItsOwnIs(TestCluster trial) throws Exception {
+  void aPrimaryServesOnlyItsRecordedCopy(TestCluster trial) throws Exception {
     Member standby = trial.cluster().member(trial.redundant().inSync().iterator().next());
     Member primary = trial.primary();
     FormerServer place = new FormerServer(trial.cluster(), primary);

@@ -21,7 +21,7 @@ final class RewindIT {
       "select (select count(*) from regent_writes) || ' ' || (select count(*) from only_there)";
 
   @Test
-  void oldPrimaryWithRowsOfItsOwnIsRewoundAndEndsEqual(TestCluster trial) throws Exception {
+  void aDivergedPrimaryIsRewoundAndEqualsTheNewPrimary(TestCluster trial) throws Exception {
     assumeTrue(
         Files.isExecutable(trial.cluster().plan().postgres().folder().resolve("pg_rewind")),
         "SKIPPED: no pg_rewind among the binaries");

@@ -21,7 +21,7 @@ final class SiteIT {
   private static final String THERE = "pg-3";
 
   @Test
-  void takesOverAsPlannedHandsBackAndServesWhenTheFirstSiteIsGone(TestCluster trial)
+  void aRemoteSiteTakesOverHandsBackAndServesWhenTheFirstSiteIsLost(TestCluster trial)
       throws Exception {
     trial.redundant();
     Member first = trial.primary();

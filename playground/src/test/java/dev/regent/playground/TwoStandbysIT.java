@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Area("members")
 final class TwoStandbysIT {
   @Test
-  void primaryKilledOneTakesOverTheOtherFollowsTheOldOneReturns(TestCluster trial) {
+  void afterAKillOneStandbyTakesOverTheOtherFollowsAndTheOldPrimaryRejoins(TestCluster trial) {
     Status before = trial.redundant();
     Member old = trial.primary();
     try (Load load = trial.write()) {
@@ -40,7 +40,8 @@ final class TwoStandbysIT {
    * priority.
    */
   @Test
-  void postmasterKilledOfEqualsThePreferredOneTakesOver(TestCluster trial) throws Exception {
+  void afterACrashThePreferredStandbyTakesOverUnlessItHasLessWal(TestCluster trial)
+      throws Exception {
     for (int round = 0; round < 2; round++) {
       Status before = trial.redundant();
       Member old = trial.primary();

@@ -33,7 +33,7 @@ final class UnresponsiveIT {
           + " select pg_sleep(6); commit";
 
   @Test
-  void pauseWhatTheGuardEndedIsStartedAgain(TestCluster trial) throws Exception {
+  void aPostgresThatTheGuardKilledIsRestartedDuringAPause(TestCluster trial) throws Exception {
     Status before = trial.redundant();
     Member primary = trial.primary();
     Operator operator = new Operator(trial.cluster(), "arbiter");
@@ -55,7 +55,7 @@ final class UnresponsiveIT {
    * paused.
    */
   @Test
-  void connectionsFullCatalogsLockedEverythingStandsStillForAMomentGoesOnAsBefore(TestCluster trial)
+  void exhaustedConnectionsLockedCatalogsAndAShortFreezeCauseNoFailover(TestCluster trial)
       throws Exception {
     Status before = trial.redundant();
     List<Long> servers = postmasters(trial);
@@ -99,7 +99,7 @@ final class UnresponsiveIT {
 
   /** With a stopped postmaster alone, open sessions still work. */
   @Test
-  void postgresStoppedTheOtherTakesOverThenOnlyItsPostmaster(TestCluster trial) {
+  void theStandbyTakesOverFromASuspendedPostgresOrPostmaster(TestCluster trial) {
     try (Load load = trial.write()) {
       replaced(trial, Member::suspendPostgres);
       replaced(trial, Member::suspendPostmaster);

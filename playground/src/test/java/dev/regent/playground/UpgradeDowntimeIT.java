@@ -25,12 +25,12 @@ final class UpgradeDowntimeIT {
   private static final Pattern ESTIMATE = Pattern.compile("would wait for about (\\d+) s");
 
   @Test
-  void withManyLargeObjects(TestCluster trial) throws Exception {
+  void theDowntimeEstimateHoldsWithManyLargeObjects(TestCluster trial) throws Exception {
     compare(trial, "select count(lo_from_bytea(0, 'x')) from generate_series(1, 10000)");
   }
 
   @Test
-  void withManyTables(TestCluster trial) throws Exception {
+  void theDowntimeEstimateHoldsWithManyTables(TestCluster trial) throws Exception {
     compare(
         trial,
         """

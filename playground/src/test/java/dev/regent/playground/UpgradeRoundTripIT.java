@@ -44,12 +44,12 @@ final class UpgradeRoundTripIT {
       """;
 
   @Test
-  void from15() throws Exception {
+  void anUpgradeFromVersion15SurvivesARoundTrip() throws Exception {
     roundTrip(15);
   }
 
   @Test
-  void from17() throws Exception {
+  void anUpgradeFromVersion17SurvivesARoundTrip() throws Exception {
     roundTrip(17);
   }
 

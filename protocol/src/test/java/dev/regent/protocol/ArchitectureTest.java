@@ -18,7 +18,7 @@ import dev.regent.testing.SharedRules;
     importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
   @ArchTest
-  static final ArchRule theValuesStandAlone =
+  static final ArchRule theValuesDependOnlyOnTheJdk =
       classes()
           .that()
           .resideInAPackage("..protocol.values..")
@@ -37,7 +37,7 @@ class ArchitectureTest {
           .because("equal values must stay equal, whenever and wherever they are compared");
 
   @ArchTest
-  static final ArchRule theMessagesKnowNoMember =
+  static final ArchRule theProtocolDependsOnNeitherNodeNorWriterNorJdbc =
       noClasses()
           .should()
           .dependOnClassesThat()

@@ -14,7 +14,7 @@ class FreePortsTest {
   private static final int COUNT = 120;
 
   @Test
-  void noneIsChosenTwice() {
+  void noPortIsChosenTwice() {
     List<Integer> ports = new ArrayList<>(FreePorts.choose(COUNT));
     ports.add(FreePorts.choose());
 
@@ -22,7 +22,7 @@ class FreePortsTest {
   }
 
   @Test
-  void programsThatRunAtTheSameTimeChooseDifferentOnes() throws Exception {
+  void concurrentProgramsChooseDifferentPorts() throws Exception {
     List<Process> programs = new ArrayList<>();
     try {
       List<Integer> ports = new ArrayList<>(FreePorts.choose(COUNT));

@@ -15,7 +15,7 @@ import dev.regent.testing.SharedRules;
     importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
   @ArchTest
-  static final ArchRule theLedgerStandsAlone =
+  static final ArchRule theLedgerDependsOnlyOnTheJdk =
       classes()
           .that()
           .resideInAPackage("..writer.ledger..")
@@ -50,7 +50,7 @@ class ArchitectureTest {
           .because("actors call down, nothing calls up");
 
   @ArchTest
-  static final ArchRule theReportKnowsNoLoad =
+  static final ArchRule theReportDoesNotDependOnTheLoad =
       noClasses()
           .that()
           .resideInAPackage("..writer.report..")
@@ -60,7 +60,7 @@ class ArchitectureTest {
           .because("the load reports; the report does not ask");
 
   @ArchTest
-  static final ArchRule writerAndNodeAreStrangers =
+  static final ArchRule theWriterDependsOnNeitherNodeNorProtocol =
       noClasses()
           .should()
           .dependOnClassesThat()

@@ -70,7 +70,7 @@ class CommandLineTest {
   }
 
   @Test
-  void verifyWantsALedger() throws IOException {
+  void verifyRequiresAValidLedger() throws IOException {
     assertThat(execute("verify")).isEqualTo(2);
     assertThat(errors.toString()).contains("Missing required option: '--ledger=FILE'");
 

@@ -91,7 +91,7 @@ class AdoptionDecisionTest {
     "to adopt, to adopt,            has a cluster state, waits",
     "to adopt, has a cluster state, new,                 waits",
   })
-  void theFirstMemberFoundsWithADatabaseThatNobodyElseHasAnotherOf(
+  void theFirstMemberFoundsTheClusterUnlessAnotherMemberHasADifferentDatabase(
       String own, String other, String arbiter, String outcome) {
     TestNode node =
         started(MASTER)
@@ -111,7 +111,7 @@ class AdoptionDecisionTest {
 
   /** Otherwise two promotions could begin timelines with the same number (S13). */
   @Test
-  void theEpochsGoOnFromTheTimelineThatIsAdopted() {
+  void epochsContinueFromTheTimelineOfTheAdoptedDatabase() {
     Directory promotedBefore =
         new Directory(
             Optional.empty(),
@@ -132,7 +132,7 @@ class AdoptionDecisionTest {
 
   /** Two members with a database to adopt must not both found the cluster. */
   @Test
-  void s1ADatabaseToBeAdoptedElsewhereIsNoSecondFounder() {
+  void s1ASecondMemberWithADatabaseToAdoptDoesNotFoundACluster() {
     TestNode node = started(SLAVE).on(EMPTY_RECORD, new Event.DirectoryFound(TO_ADOPT));
     tell(node, MASTER, "to adopt");
     tell(node, ARBITER, "new");
@@ -150,7 +150,7 @@ class AdoptionDecisionTest {
    */
   @ParameterizedTest(name = "{0}")
   @ValueSource(strings = {"to adopt", "adopted"})
-  void anAdoptionThatWasInterruptedGoesOnUnderANewEpoch(String found) {
+  void anInterruptedAdoptionResumesWithAnElection(String found) {
     Directory directory = found.equals("adopted") ? Fixtures.directory(Fixtures.MASTERS) : TO_ADOPT;
     TestNode node =
         started(MASTER)
@@ -166,7 +166,7 @@ class AdoptionDecisionTest {
 
   /** The status shows the reason until a later attempt has created the database. */
   @Test
-  void whyTheFirstDatabaseCannotBeMadeIsSaid() {
+  void theStatusSaysWhyTheFirstDatabaseCannotBeCreated() {
     TestNode node = started(MASTER).on(EMPTY_RECORD, new Event.DirectoryFound(TO_ADOPT));
     tell(node, SLAVE, "new");
     tell(node, ARBITER, "new");

@@ -60,12 +60,12 @@ class AnotherSiteTest {
   }
 
   @Test
-  void aNewClusterHasNoVoterThere() {
+  void aNewClusterHasNoVoterInTheRemoteSite() {
     assertThat(rules(MASTER).initialVoters()).isEqualTo(EVERYBODY);
   }
 
   @Test
-  void whoFollowsThereNeitherVotesNorConfirmsCommits() {
+  void aRemoteStandbyNeitherVotesNorConfirmsCommits() {
     TestNode node = TestNode.primary(rules(MASTER), STATE).knows(EVERYBODY_ANSWERS);
     node.passes(
         Duration.ofSeconds(5),
@@ -75,7 +75,7 @@ class AnotherSiteTest {
   }
 
   @Test
-  void whoIsSilentThereChangesNothing() {
+  void aSilentRemoteStandbyDoesNotChangeTheClusterState() {
     TestNode node =
         TestNode.primary(rules(MASTER), STATE)
             .knows(new Event.WitnessesHeard(Set.of(MASTER, SLAVE, ARBITER), Set.of(THIRD)));
@@ -84,7 +84,7 @@ class AnotherSiteTest {
   }
 
   @Test
-  void whoLosesThePrimaryThereIsNoCandidate() {
+  void aRemoteStandbyThatLosesThePrimaryStartsNoElection() {
     TestNode node = TestNode.standby(rules(THIRD), STATE).passes(Duration.ofSeconds(20));
     assertThat(node.phase()).isInstanceOf(Phase.Standby.class);
     assertThat(node.effects(Effect.Ask.class))
@@ -93,7 +93,7 @@ class AnotherSiteTest {
   }
 
   @Test
-  void thePrimaryTakesItsVoteToAnotherSiteAlong() {
+  void afterThePrimaryMovesToAnotherSiteTheOldSiteIsRemote() {
     ClusterState moved =
         clusterState(2, 2, THIRD, Fixtures.NOBODY).withVoters(Voters.of(MEMBERS.names()));
     Rules there = rules(THIRD).of(Optional.of(moved));
@@ -103,7 +103,7 @@ class AnotherSiteTest {
   }
 
   @Test
-  void whoIsThereIsRemovedWhateverIsLeft() {
+  void aRemoteStandbyCanBeRemovedWhileAVoterIsUnreachable() {
     TestNode node =
         TestNode.primary(rules(MASTER), STATE)
             .knows(new Event.WitnessesHeard(Set.of(MASTER, SLAVE), Set.of()));
@@ -119,7 +119,7 @@ class AnotherSiteTest {
       new Event.WitnessesHeard(Set.of(MASTER, SLAVE, THIRD, ARBITER), Set.of());
 
   @Test
-  void onAnOrderThePrimaryHandsOverToWhoStreamsThere() {
+  void aSwitchoverHandsOverToAStreamingRemoteStandby() {
     TestNode node =
         TestNode.primary(rules(MASTER), STATE)
             .on(
@@ -140,7 +140,7 @@ class AnotherSiteTest {
   }
 
   @Test
-  void whoReplaysLaterThereLosesNothingAndTakesOverOnceItHasReplayed() {
+  void aSwitchoverToADelayedRemoteStandbyIsRejectedUntilItHasReplayed() {
     ReplicationView.Standby late =
         new ReplicationView.Standby(
             THIRDS.applicationName(), "streaming", lsn("0/1000"), lsn("0/6000000"), lsn("0/1000"));
@@ -165,7 +165,7 @@ class AnotherSiteTest {
   }
 
   @Test
-  void whoReplaysLaterThereShowsNobodyOldRows() {
+  void aDelayedRemoteStandbyAdmitsNoReaders() {
     Event current = Fixtures.standbySees(at(2, "0/6000000"), true);
     ReplicationView view = ((Event.ReplicationSeen) current).view();
     Event delayed =
@@ -179,7 +179,7 @@ class AnotherSiteTest {
   }
 
   @Test
-  void inStrictModeThePrimaryStaysWhereItHasAStandby() {
+  void strictModeRejectsASwitchoverToASiteWithoutASecondDataMember() {
     TestNode node =
         TestNode.primary(Fixtures.strict(rules(MASTER)), STATE)
             .on(
@@ -200,7 +200,8 @@ class AnotherSiteTest {
 
   @ParameterizedTest(name = "WAL up to {1} on timeline {0} => elected: {2}")
   @CsvSource({"2, 0/7000000, true", "2, 0/6FFFFFF, false", "3, 0/7000000, false"})
-  void s14WhoIsNamedThereIsElectedOnceItHasAllWal(int timeline, String reaches, boolean elected) {
+  void s14ARemoteHandoverTargetIsElectedOnceItHasAllWal(
+      int timeline, String reaches, boolean elected) {
     TestNode node =
         TestNode.standby(rules(THIRD), STATE)
             .knows(
@@ -217,7 +218,7 @@ class AnotherSiteTest {
   }
 
   @Test
-  void s14WhoIsInSyncHereLetsTheOneThereGoFirst() {
+  void s14ALocalInSyncStandbyLetsTheRemoteHandoverTargetGoFirst() {
     TestNode node =
         TestNode.standby(rules(SLAVE), STATE)
             .knows(

@@ -58,7 +58,8 @@ class CandidatePriorityPolicyTest {
     "true,  false, 1101, Candidate",
     "true,  true,  1001, Candidate",
   })
-  void thePreferredOneGoesFirst(boolean third, boolean lost, long silent, String outcome) {
+  void thePreferredStandbyBecomesACandidateFirst(
+      boolean third, boolean lost, long silent, String outcome) {
     Rules rules =
         third
             ? thirdFirst(SLAVE)
@@ -69,7 +70,7 @@ class CandidatePriorityPolicyTest {
   }
 
   @Test
-  void thePreferredOneGoesFirstAfterACrashThatWasResigned() {
+  void thePreferredStandbyGoesFirstAfterACrashedPrimaryResigns() {
     TestNode preferred = TestNode.standby(thirdFirst(THIRD), TRIO).on(resigned(Optional.empty()));
     assertThat(preferred.phase()).isInstanceOf(Candidate.class);
 
@@ -101,7 +102,7 @@ class CandidatePriorityPolicyTest {
   }
 
   @Test
-  void s4OfEqualsThePreferredOneIsTheCandidate() {
+  void s4WithEqualWalThePreferredStandbyIsAskedToBeTheCandidate() {
     TestNode node = tied(slave().knows(MASTER_LOST), Duration.ofMillis(1101));
     assertThat(node.asked())
         .containsExactly(TestNode.asked(new Request.BecomeCandidate(epoch(2)), THIRD));
@@ -110,13 +111,13 @@ class CandidatePriorityPolicyTest {
   }
 
   @Test
-  void s4OfEqualsThePreferredOneHasOneChance() {
+  void s4WithEqualWalThePreferredStandbyIsAwaitedOnlyForALimitedTime() {
     TestNode node = tied(slave().knows(MASTER_LOST), Duration.ofSeconds(2));
     assertThat(node.phase()).isInstanceOf(Promoting.class);
   }
 
   @Test
-  void s4OfEqualsTheOneThatIsAskedDoesNotLetOthersGoFirst() {
+  void s4WithEqualWalARequestedCandidateDoesNotYieldToThePreferredStandby() {
     assertThat(tied(slave().on(resigned(Optional.of(SLAVE))), Duration.ZERO).phase())
         .as("by the resignation")
         .isInstanceOf(Promoting.class);
@@ -130,7 +131,7 @@ class CandidatePriorityPolicyTest {
   }
 
   @Test
-  void whoHasNoDiskSpaceLetsAnotherStandbyGoFirstThoughThatOneAsksItToBeACandidate() {
+  void aStandbyWithAFullDiskYieldsToAnotherEvenIfAskedToBeACandidate() {
     TestNode node = TestNode.standby(thirdFirst(THIRD), TRIO).knows(NO_ROOM, MASTER_LOST);
     node.on(new Event.CandidacyRequested(SLAVE, epoch(2)))
         .passes(Duration.ofSeconds(3), MASTER_LOST);
@@ -142,7 +143,7 @@ class CandidatePriorityPolicyTest {
   private static final Event NO_ROOM = new Event.DiskSpaceSeen(Optional.of("3 MB are left"));
 
   @Test
-  void whoHasNoRoomLetsAPrimaryThatIsThereGoFirst() {
+  void aStandbyWithAFullDiskYieldsToAReachablePrimary() {
     ClusterState clusterState = Fixtures.clusterState(1, 4, MASTER, Fixtures.ONLY_SLAVE);
     Event crash =
         TestNode.resigned(

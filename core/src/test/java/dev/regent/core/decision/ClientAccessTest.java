@@ -47,7 +47,8 @@ class ClientAccessTest {
     "0/1000000, 0/1FFFFFF, hidden",
     "0/1000000, 0/2000000, shown",
   })
-  void s9NothingUnconfirmedIsShown(String listedAfter, String confirmed, String outcome) {
+  void s9ClientsAreAdmittedOnlyAfterTheStandbyHasConfirmedTheWal(
+      String listedAfter, String confirmed, String outcome) {
     TestNode node = TestNode.newPrimary(Fixtures.pair(MASTER), REDUNDANT);
     node.on(new Event.LeaseExtended(epoch(1), node.leaseFromNow()));
     node.on(primarySees("0/6000000", streaming(SLAVES, confirmed)));
@@ -57,7 +58,7 @@ class ClientAccessTest {
   }
 
   @Test
-  void s9NothingIsShownBeforeTheListIsKnownToBeInForce() {
+  void s9ClientsAreBlockedUntilTheSyncStandbyListIsInForce() {
     TestNode node = TestNode.newPrimary(Fixtures.pair(MASTER), REDUNDANT);
     node.on(
         new Event.LeaseExtended(epoch(1), node.leaseFromNow()),
@@ -67,7 +68,7 @@ class ClientAccessTest {
   }
 
   @Test
-  void s9WithTwoConfirmationsOneIsNotEnough() {
+  void s9ClientsStayBlockedWithOneOfTwoRequiredConfirmations() {
     InSyncSet both = Fixtures.set(2, SLAVES, THIRDS);
     TestNode node = TestNode.newPrimary(Fixtures.trio(MASTER, 2), clusterState(1, 4, MASTER, both));
     node.on(
@@ -78,7 +79,7 @@ class ClientAccessTest {
   }
 
   @Test
-  void s9WhoIsAloneByTheRecordIsShownAtOnce() {
+  void s9ALonePrimaryAdmitsClientsAtOnce() {
     TestNode node = TestNode.newPrimary(Fixtures.pair(MASTER), ALONE).on(new Event.Ticked());
     assertThat(node.effects()).containsExactly(new Effect.OpenClientAccess(node.leaseFromNow()));
   }
@@ -86,14 +87,14 @@ class ClientAccessTest {
   // S10
 
   @Test
-  void s10ClientsAreLetInUntilTheLeaseEnds() {
+  void s10ClientsAreAdmittedUntilTheLeaseEnds() {
     TestNode node = redundant().later(Duration.ofMillis(100));
     node.on(new Event.LeaseExtended(epoch(1), node.leaseFromNow()));
     assertThat(node.effects()).containsExactly(new Effect.OpenClientAccess(node.leaseFromNow()));
   }
 
   @Test
-  void s10WithoutALeaseClientsAreNotLetInAgain() {
+  void s10WithoutALeaseClientsAreNotAdmittedAgain() {
     TestNode node = redundant();
     node.passes(Duration.ofSeconds(3), primarySees("0/6000000", streaming(SLAVES, "0/6000000")));
     assertThat(node.effects(Effect.OpenClientAccess.class)).isEmpty();
@@ -101,7 +102,7 @@ class ClientAccessTest {
 
   @ParameterizedTest(name = "a lease of epoch {0} that ends {1} ms from now opens nothing")
   @CsvSource({"2, 5000", "1, -1", "1, 0"})
-  void s10ALeaseOfAnotherEpochOrThatIsOverOpensNothing(long of, long ends) {
+  void s10AnExpiredLeaseOrOneOfAnotherEpochAdmitsNoClients(long of, long ends) {
     TestNode node = redundant().later(Duration.ofSeconds(5));
     node.on(new Event.LeaseExtended(epoch(of), node.now().plus(Duration.ofMillis(ends))));
     assertThat(node.effects(Effect.OpenClientAccess.class)).isEmpty();
@@ -113,7 +114,8 @@ class ClientAccessTest {
    */
   @ParameterizedTest(name = "asked {0} ms after its lease began => accepts clients: {1}")
   @CsvSource({"999, true", "1000, false", "10000, false"})
-  void s10WhoWakesAfterItsLeaseDoesNotSayThatClientsPass(long millis, boolean passes) {
+  void s10APrimaryThatResumesAfterItsLeaseReportsThatClientsAreBlocked(
+      long millis, boolean passes) {
     TestNode node = redundant().later(Duration.ofMillis(millis));
     MemberStatus status = StatusBuilder.of(node.rules(), node.state(), node.now());
     assertThat(status.fence().open()).isEqualTo(passes);
@@ -123,7 +125,7 @@ class ClientAccessTest {
   // S11
 
   @Test
-  void s11WhoIsAloneServesWithoutTheOthersLease() {
+  void s11ALonePrimaryServesWithoutALeaseFromTheWitnesses() {
     TestNode node = alone().passes(Duration.ofSeconds(10));
     List<Effect.OpenClientAccess> orders = node.effects(Effect.OpenClientAccess.class);
     assertThat(orders).isNotEmpty();
@@ -132,7 +134,7 @@ class ClientAccessTest {
   }
 
   @Test
-  void s11IsOverFromTheSendingOfARevisionThatNamesAnyone() {
+  void s11ALonePrimaryNeedsALeaseOnceItSendsARevisionWithAStandby() {
     TestNode node = alone();
     node.on(primarySees("0/6000000", streaming(SLAVES, "0/6000000")));
     node.on(new Event.SyncStandbysSet(ONLY_SLAVE, lsn("0/6000000")));
@@ -142,7 +144,7 @@ class ClientAccessTest {
   }
 
   @Test
-  void s11BeginsOnlyWhenTheEmptyRecordIsInForce() {
+  void s11APrimaryServesWithoutALeaseOnlyOnceTheEmptyInSyncSetIsInForce() {
     TestNode node = redundant().passes(Duration.ofMillis(400), primarySees("0/6000100"));
     assertThat(node.phase(Primary.class).clusterState().inSync()).isEqualTo(NOBODY);
 

@@ -76,7 +76,7 @@ class CloneSourceTest {
 
   @ParameterizedTest(name = "recorded {0}, lost {1} => pg-third clones {2}")
   @MethodSource("records")
-  void theRecordAndTheOwnGossipSayWhomToClone(
+  void theInSyncSetAndLocalGossipDetermineTheCloneSource(
       InSyncSet inSync, Set<MemberId> lost, MemberId expected) {
     TestNode node = third(inSync, Directory.ABSENT);
     node.knows(new Event.GossipObserved(lost)).on(MASTER_HEARTBEATS);
@@ -84,7 +84,7 @@ class CloneSourceTest {
   }
 
   @Test
-  void aStandbyIsClonedOnceAndThenThePrimary() {
+  void afterAFailedCloneOfAStandbyThePrimaryIsCloned() {
     TestNode node = third().on(MASTER_HEARTBEATS);
     for (int attempt = 2; attempt < 5; attempt++) {
       node.on(new Event.Failed(Operation.CLONE, "it was promoted"));
@@ -94,13 +94,13 @@ class CloneSourceTest {
   }
 
   @Test
-  void s13NobodyIsClonedBeforeThePrimaryIsHeard() {
+  void s13NoCloneStartsWithoutAHeartbeatFromThePrimary() {
     TestNode node = third().later(Fixtures.LEASE.plus(Fixtures.TICK)).on(new Event.Ticked());
     assertThat(source(node)).isEmpty();
   }
 
   @Test
-  void aCloneOfAStandbyThatDoesNotStartIsMadeAgainFromThePrimaryAndNeverAgain() {
+  void aCloneOfAStandbyThatDoesNotStartIsRepeatedOnceFromThePrimary() {
     TestNode node = third().on(MASTER_HEARTBEATS);
     node.on(new Event.DirectoryMade(directory(THIRDS)));
     startFails(node, 3);
@@ -113,7 +113,7 @@ class CloneSourceTest {
   }
 
   @Test
-  void aCloneThatStreamsEndsTheMatter() {
+  void aCloneThatStreamsResetsTheRejoinAttempts() {
     TestNode node = third().on(MASTER_HEARTBEATS);
     node.on(new Event.Failed(Operation.CLONE, "a reason")).passes(BACKOFF, MASTER_HEARTBEATS);
     node.on(new Event.DirectoryMade(directory(THIRDS)), new Event.Started(at(2, "0/3000000")));
@@ -123,7 +123,7 @@ class CloneSourceTest {
 
   /** The timeline history of that database must be compared with the primary's. */
   @Test
-  void whatIsToBeAdoptedIsAdoptedFromThePrimary() {
+  void aDatabaseToAdoptUsesThePrimaryAsItsSource() {
     Directory toAdopt =
         new Directory(Optional.empty(), Optional.of(SYSTEM), Optional.empty(), Optional.empty());
     assertThat(source(third(ONLY_SLAVE, toAdopt).on(MASTER_HEARTBEATS))).contains(MASTER);

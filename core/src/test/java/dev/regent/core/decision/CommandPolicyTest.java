@@ -52,7 +52,7 @@ class CommandPolicyTest {
   }
 
   @Test
-  void withoutANameTheFurthestTakesOver() {
+  void aSwitchoverWithoutATargetHandsOverToTheInSyncStandby() {
     TestNode node = primary().on(switchOver());
     assertThat(node.effects())
         .containsExactly(
@@ -64,7 +64,7 @@ class CommandPolicyTest {
   }
 
   @Test
-  void aNamedStandbyTakesOverThoughAnotherIsFurther() {
+  void aNamedStandbyTakesOverEvenIfAnotherHasMoreWal() {
     ClusterState both = clusterState(1, 4, MASTER, Fixtures.set(1, SLAVES, THIRDS));
     TestNode node =
         TestNode.primary(Fixtures.trio(MASTER, 1), both)
@@ -76,7 +76,7 @@ class CommandPolicyTest {
   }
 
   @Test
-  void nobodyIsInSync() {
+  void aSwitchoverIsRejectedIfNoStandbyIsInSync() {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), clusterState(1, 4, MASTER, NOBODY));
     node.on(new Event.Ticked(), new Event.ClientAccessChanged(true), switchOver());
     assertThat(node.effects(Effect.Reply.class))
@@ -87,7 +87,7 @@ class CommandPolicyTest {
   }
 
   @Test
-  void aStandbyThatStreamsButIsNotInSyncYetIsWorthWaitingFor() {
+  void aSwitchoverIsRejectedTemporarilyWhileAStandbyCatchesUp() {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), clusterState(1, 4, MASTER, NOBODY));
     node.on(new Event.Ticked(), new Event.ClientAccessChanged(true));
     node.on(primarySees("0/7000000", streaming(SLAVES, "0/1000000"))).on(switchOver());
@@ -99,7 +99,7 @@ class CommandPolicyTest {
   }
 
   @Test
-  void thePrimaryItselfAndStrangersAndArbiters() {
+  void aSwitchoverToThePrimaryAnArbiterOrANonMemberIsRejected() {
     assertDeclined(primary(), MASTER, false, "pg-master is already the primary");
     String data = " is not a data member; those are [pg-master, pg-slave]";
     assertDeclined(primary(), ARBITER, false, "arbiter" + data);
@@ -107,14 +107,14 @@ class CommandPolicyTest {
   }
 
   @Test
-  void aStandbyThatIsNotInTheSetLacksSomething() {
+  void aSwitchoverToAStandbyOutsideTheInSyncSetIsRejected() {
     TestNode node = TestNode.primary(Fixtures.trio(MASTER, 1), PAIR);
     assertDeclined(
         node, THIRD, false, "pg-third is not in sync: commits that it lacks would be lost");
   }
 
   @Test
-  void aStandbyThatGossipHasLostCouldNotBeElected() {
+  void aSwitchoverToAnUnreachableStandbyIsRejected() {
     assertDeclined(
         primary().knows(new Event.GossipObserved(Set.of(SLAVE))),
         SLAVE,
@@ -123,13 +123,13 @@ class CommandPolicyTest {
   }
 
   @Test
-  void clientsWouldWaitForALaggard() {
+  void aSwitchoverToALaggingStandbyIsRejected() {
     TestNode node = primary().on(primarySees("0/7000000", streaming(SLAVES, "0/6000000")));
     assertDeclined(node, SLAVE, true, "pg-slave lags by 16777216 bytes: clients would wait for it");
   }
 
   @Test
-  void aStandbyThatIsGone() {
+  void aSwitchoverToADisconnectedStandbyIsRejected() {
     TestNode node = primary().on(primarySees("0/6000000")).later(Duration.ofMillis(301));
     node.knows()
         .in(
@@ -146,7 +146,7 @@ class CommandPolicyTest {
   }
 
   @Test
-  void whatIsOverInAMomentIsSaidToBe() {
+  void aRejectionForATransientReasonIsMarkedAsTemporary() {
     assertDeclined(
         primary().on(new Event.LeaveRequested(SLAVE)),
         SLAVE,
@@ -162,7 +162,7 @@ class CommandPolicyTest {
   }
 
   @Test
-  void anOrderThatIsGivenAgainIsTheSameOrder() {
+  void aRepeatedSwitchoverCommandIsAcceptedWithoutASecondHandover() {
     TestNode node = primary().on(switchOver()).on(switchOver(SLAVE));
     assertThat(node.effects())
         .containsExactly(
@@ -171,7 +171,7 @@ class CommandPolicyTest {
   }
 
   @Test
-  void anOrderThatComesLateDoesNotEndTheNextEpoch() {
+  void aSwitchoverCommandFromAnEarlierEpochIsRejected() {
     ClusterState later = clusterState(2, 1, SLAVE, Fixtures.set(1, Fixtures.MASTERS));
     assertDeclined(
         TestNode.primary(Fixtures.pair(SLAVE), later),
@@ -181,7 +181,7 @@ class CommandPolicyTest {
   }
 
   @Test
-  void whoIsConfiguredNeverToBePromoted() {
+  void aSwitchoverToAStandbyWithNofailoverOrNosyncIsRejected() {
     TestNode node =
         TestNode.primary(Fixtures.withPromotable(Fixtures.trio(MASTER, 1), MASTER, SLAVE), PAIR);
     assertDeclined(node, THIRD, false, "pg-third is configured with nofailover or nosync");

@@ -39,7 +39,7 @@ class CommitsChangedTest {
   }
 
   @Test
-  void s6MoreConfirmationsTheListBeforeTheClusterState() {
+  void s6RaisingConfirmationsChangesTheSyncStandbyListBeforeTheClusterState() {
     InSyncSet both = set(2, SLAVES, THIRDS);
     TestNode node = withTwoStandbys(1).on(commits(2, false, false));
     assertThat(node.effects()).containsExactly(new Effect.SetSyncStandbys(both));
@@ -50,7 +50,7 @@ class CommitsChangedTest {
   }
 
   @Test
-  void s6FewerConfirmationsTheClusterStateBeforeTheList() {
+  void s6LoweringConfirmationsChangesTheClusterStateBeforeTheSyncStandbyList() {
     InSyncSet any = set(1, SLAVES, THIRDS);
     TestNode node = withTwoStandbys(2).on(commits(1, false, false));
     assertThat(node.effects(Effect.SetSyncStandbys.class)).isEmpty();
@@ -62,7 +62,7 @@ class CommitsChangedTest {
   }
 
   @Test
-  void aLaggardStaysOnceCommitsWaitForIt() {
+  void aLaggingStandbyStaysInSyncOnceCommitsBecomeSynchronous() {
     Event lags = primarySees("0/7000000", streaming(SLAVES, "0/6000000"));
     TestNode waiting =
         TestNode.primary(Fixtures.asynchronousPair(MASTER), clusterState(1, 4, MASTER, ONLY_SLAVE))
@@ -77,7 +77,7 @@ class CommitsChangedTest {
    * standby.
    */
   @Test
-  void strictModeBeginsWithTheNextStandby() {
+  void enablingStrictModeKeepsTheLastStandbyButDoesNotBlockALonePrimary() {
     TestNode node = PrimaryFixtures.alone().on(commits(1, false, true));
     node.passes(Duration.ofSeconds(2));
     assertThat(node.effects(Effect.BlockClientAccess.class)).isEmpty();

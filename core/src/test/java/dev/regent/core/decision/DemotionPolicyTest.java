@@ -44,21 +44,21 @@ class DemotionPolicyTest {
   }
 
   @Test
-  void s12WhoWasReplacedComesBackInRecovery() {
+  void s12AReplacedPrimaryRestartsAsAStandby() {
     TestNode node = primary(PAIR).on(TestNode.witnessed(SUCCESSOR)).on(STOPPED);
     assertThat(node.effects()).containsExactly(new Effect.Start());
     assertThat(node.phase(Standby.class).server()).isEqualTo(Phase.ServerState.STARTING);
   }
 
   @Test
-  void s12NothingIsStartedBeforeEveryProcessHasEnded() {
+  void s12PostgresIsNotStartedUntilEveryProcessHasExited() {
     TestNode node = primary(PAIR).on(TestNode.witnessed(SUCCESSOR));
     node.passes(LEASE.multipliedBy(10), EXITED, new Event.Started(at(2, "0/6000000")));
     assertThat(node.effects()).isEmpty();
   }
 
   @Test
-  void s3ACrashedPrimaryResignsSoThatNobodyWaitsForItsLease() {
+  void s3ACrashedPrimaryResignsSoThatNoMemberWaitsForItsLease() {
     TestNode node = primary(PAIR).on(EXITED);
     assertThat(node.effects())
         .containsExactly(
@@ -80,7 +80,7 @@ class DemotionPolicyTest {
   }
 
   @Test
-  void s14AResignerNeverGoesOnUnderItsEpochButIsACandidateInAHigherOne() {
+  void s14AResignedPrimaryLeavesItsEpochAndBecomesACandidateInAHigherOne() {
     TestNode node = primary(PAIR).on(EXITED).on(STOPPED).on(TestNode.resigned(PAIR, CRASH));
     node.answered(MASTER, new Answer.ResignationRecorded(epoch(1)));
     node.on(new Event.Started(at(2, "0/6000000")));
@@ -99,7 +99,7 @@ class DemotionPolicyTest {
 
   /** Each epoch has only one promotion. */
   @Test
-  void s11WhoIsAloneResignsNothingAndIsACandidateAtOnceInAHigherEpoch() {
+  void s11ACrashedLonePrimaryDoesNotResignAndIsACandidateAtOnce() {
     TestNode node = primary(ALONE).on(EXITED);
     assertThat(node.effects()).doesNotHaveAnyElementsOfTypes(Effect.Ask.class);
     node.on(STOPPED);
@@ -121,7 +121,7 @@ class DemotionPolicyTest {
 
   /** Each restart is a promotion, and adds a history file that lists all earlier ones. */
   @Test
-  void onlyAfterAHundredCrashesInARowItRests() {
+  void aLonePrimaryDelaysItsRestartOnlyAfterAHundredCrashesInARow() {
     assertThat(crashedAgainAfter(98).effects()).containsExactly(new Effect.Start());
     TestNode node = crashedAgainAfter(99);
     assertThat(node.effects(Effect.Start.class)).isEmpty();
@@ -140,7 +140,7 @@ class DemotionPolicyTest {
   }
 
   @Test
-  void s11WhoSentARevisionThatNamesSomebodyIsNotAloneAnyMore() {
+  void s11APrimaryThatSentARevisionWithAStandbyResignsAfterACrash() {
     TestNode node = primary(ALONE);
     node.on(Fixtures.primarySees("0/6000000", Fixtures.streaming(Fixtures.SLAVES, "0/6000000")));
     node.on(new Event.SyncStandbysSet(ONLY_SLAVE, lsn("0/6000000")));
@@ -150,19 +150,19 @@ class DemotionPolicyTest {
   }
 
   @Test
-  void s11WhoWasOvertakenByAPromiseIsNotAloneAnyMore() {
+  void s11APrimaryIsNoLongerLoneOnceAHigherEpochIsPromised() {
     TestNode node = primary(ALONE).knows(TestNode.witnessed(2, ALONE)).on(EXITED);
     assertThat(node.phase(Demoting.class).alone()).isFalse();
   }
 
   @Test
-  void s11WhoIsReplacedWhileItsServerEndsResignsNothing() {
+  void s11ALonePrimaryThatIsReplacedWhilePostgresStopsDoesNotResign() {
     TestNode node = primary(ALONE).on(EXITED).on(TestNode.witnessed(SUCCESSOR)).on(STOPPED);
     assertThat(node.effects()).containsExactly(new Effect.Start());
   }
 
   @Test
-  void s14ACrashedPrimaryThatIsToEndResignsFirst() {
+  void s14ACrashedPrimaryResignsBeforeItsNodeExits() {
     TestNode node = primary(PAIR).on(EXITED).on(new Event.StopRequested()).on(STOPPED);
     assertThat(node.asked()).containsExactly(TestNode.asked(new Request.Resign(CRASH), MASTER));
     node.on(TestNode.resigned(PAIR, CRASH));
@@ -173,7 +173,7 @@ class DemotionPolicyTest {
   }
 
   @Test
-  void whoCannotWriteItsResignationEndsWithoutIt() {
+  void aNodeThatCannotWriteItsResignationExitsAfterATimeout() {
     TestNode node = primary(PAIR).on(EXITED).on(new Event.StopRequested()).on(STOPPED);
     node.passes(Duration.ofSeconds(20));
     assertThat(node.effects(Effect.Exit.class)).isEmpty();
@@ -183,7 +183,7 @@ class DemotionPolicyTest {
   }
 
   @Test
-  void aServerThatDoesNotStopIsEndedOnceAndThenTheNode() {
+  void aServerThatDoesNotStopIsKilledOnceAndThenTheNodeExits() {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), clusterState(1, 4, MASTER, NOBODY));
     Event failed = new Event.Failed(Event.Operation.STOP, "it hangs");
     node.on(new Event.StopRequested()).on(failed);
@@ -193,14 +193,14 @@ class DemotionPolicyTest {
   }
 
   @Test
-  void s12WhoWasSucceededWhileItsServerEndedComesBack() {
+  void s12APrimaryThatIsReplacedWhilePostgresStopsRestartsAsAStandby() {
     TestNode node = primary(PAIR).on(EXITED).on(TestNode.witnessed(SUCCESSOR)).on(STOPPED);
     assertThat(node.phase()).isInstanceOf(Standby.class);
     assertThat(node.effects()).containsExactly(new Effect.Start());
   }
 
   @Test
-  void s12ARefusedResignationIsNoEnd() {
+  void s12APrimaryWhoseResignationIsRefusedStillBecomesAStandby() {
     TestNode node = primary(PAIR).on(EXITED).on(STOPPED);
     assertThat(node.phase()).isInstanceOf(Demoting.class);
     node.on(TestNode.witnessed(SUCCESSOR)).refused(MASTER, 2, SUCCESSOR, Refusal.OUTDATED);
@@ -209,7 +209,7 @@ class DemotionPolicyTest {
   }
 
   @Test
-  void s11WhoOnlySentTheEmptyRecordIsNotAlone() {
+  void s11APrimaryIsNotLoneUntilTheEmptyInSyncSetIsInForce() {
     // This proposes revision 1.5 with an empty in-sync set.
     TestNode node = primary(PAIR).on(new Event.LeaveRequested(SLAVE));
     node.on(EXITED);

@@ -77,7 +77,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s3AnElectionStartsWhenTheOwnGossipLosesThePrimary() {
+  void s3AnElectionStartsWhenLocalGossipLosesThePrimary() {
     TestNode node = slave().on(MASTER_LOST);
     assertThat(node.effects()).hasSize(1);
     assertThat(node.asked())
@@ -85,7 +85,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s3TheLossOfAnotherMemberStartsNothing() {
+  void s3TheLossOfAnotherMemberStartsNoElection() {
     TestNode node = slave().on(new Event.GossipObserved(Set.of(ARBITER)));
     assertThat(node.phase()).isInstanceOf(Standby.class);
   }
@@ -101,7 +101,7 @@ class ElectionPolicyTest {
   /** This member's own lease is 1 s. */
   @ParameterizedTest(name = "{0} ms")
   @ValueSource(longs = {300, 3000})
-  void s3TheLeaseIsThePrimarysAsItsHeartbeatSaid(long lease) {
+  void s3AStandbyWaitsForTheLeaseThatThePrimarysHeartbeatNamed(long lease) {
     long nanos = Duration.ofMillis(lease).toNanos();
     TestNode node = slave().on(new Event.HeartbeatHeard(MASTER, epoch(1), Duration.ofNanos(nanos)));
     node.passes(Duration.ofMillis(lease));
@@ -111,7 +111,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s3AHeartbeatOfAReplacedPrimaryCountsForNothing() {
+  void s3AHeartbeatOfAnotherEpochDoesNotDelayTheElection() {
     TestNode node = slave().passes(Duration.ofMillis(1100), Fixtures.heartbeat(MASTER, epoch(9)));
     assertThat(node.phase()).isInstanceOf(Candidate.class);
   }
@@ -120,7 +120,7 @@ class ElectionPolicyTest {
   @EnumSource(
       value = Refusal.class,
       names = {"REACHES_PRIMARY", "JUST_STARTED", "NO_RECORD", "PROMISED"})
-  void s3WhoIsRefusedThePreVoteBindsNobodyAndDetachesNothing(Refusal reason) {
+  void s3ARefusedPreVoteCausesNoPromiseAndNoDetachment(Refusal reason) {
     TestNode node = slave().on(MASTER_LOST).granted(SLAVE, 2, PAIR);
     assertThat(node.asked()).isEmpty();
     node.refused(ARBITER, 1, PAIR, reason);
@@ -139,7 +139,7 @@ class ElectionPolicyTest {
    * After a long time without a primary, witnesses get seconds to answer, because they may be busy.
    */
   @Test
-  void aSplitVoteIsBegunAnewSoonHoweverLongThereHasBeenNoPrimary() {
+  void aSplitVoteEndsSoonEvenAfterALongTimeWithoutAPrimary() {
     TestNode node = slaveOfThree(TRIO).later(Duration.ofMinutes(1)).on(MASTER_LOST);
     node.granted(SLAVE, 2, TRIO).granted(THIRD, 2, TRIO).granted(SLAVE, 2, TRIO);
     node.passes(Duration.ofSeconds(1));
@@ -150,7 +150,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s3ATriggerFileIsARequestThatGoesThroughTheVote() {
+  void s3ATriggerFileStartsOneVoteRoundThatWitnessesCanRefuse() {
     TestNode node = slave().on(new Event.PromotionRequested());
     assertThat(node.asked())
         .containsExactly(TestNode.asked(new Request.PreVote(epoch(2)), MASTER, SLAVE, ARBITER));
@@ -165,7 +165,7 @@ class ElectionPolicyTest {
   /** A vote cannot disturb a primary then, and clients are waiting. */
   @ParameterizedTest(name = "{0} ms after the resignation: pre-vote {1}")
   @CsvSource({"0, false", "999, false", "1000, true"})
-  void s3JustAfterAResignationItAsksForVotesAtOnce(long millis, boolean preVote) {
+  void s3ACandidateSkipsThePreVoteJustAfterAResignation(long millis, boolean preVote) {
     Resignation resignation = new Resignation(epoch(1), MASTER, Optional.empty(), Optional.empty());
     TestNode node = slave().knows(TestNode.resigned(PAIR, resignation));
     node.later(Duration.ofMillis(millis)).on(new Event.Ticked());
@@ -179,7 +179,7 @@ class ElectionPolicyTest {
   // S2
 
   @Test
-  void s2TheOwnWitnessPromisesBeforeAnyOtherIsAsked() {
+  void s2TheLocalWitnessPromisesBeforeAnyOtherIsAsked() {
     TestNode node = slave().on(MASTER_LOST).granted(SLAVE, 2, PAIR).granted(ARBITER, 2, PAIR);
     assertThat(node.asked())
         .containsExactly(TestNode.asked(new Request.RequestVote(epoch(2)), SLAVE));
@@ -189,7 +189,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s2APreVoteOfOthersWithoutTheOwnIsNotEnough() {
+  void s2APreVoteMajorityMustIncludeTheLocalWitness() {
     TestNode node = slave().on(MASTER_LOST).granted(MASTER, 2, PAIR).granted(ARBITER, 2, PAIR);
     assertThat(node.asked()).isEmpty();
   }
@@ -238,7 +238,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s4TheNewestClusterStateAmongTheVotesBinds() {
+  void s4ACandidateObeysTheNewestClusterStateAmongTheVotes() {
     ClusterState dropped =
         // Only one witness reports this revision, but it may be in force.
         clusterState(1, 5, MASTER, NOBODY);
@@ -250,7 +250,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s4OneOfOneToldAndIsPromoted() {
+  void s4TheOnlyInSyncStandbyIsPromotedOnceItHasDetached() {
     TestNode node = slave().knows(MASTER_LOST).electedIn(2, ARBITER, PAIR);
     node.detachedIn(2, at(2, "0/7000000"));
     assertThat(node.phase(Promoting.class).clusterState())
@@ -258,7 +258,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s4OneOfTwoIsTooFewWhenOneConfirmationIsEnough() {
+  void s4OneReportOfTwoIsTooFewWhenCommitsNeedOneConfirmation() {
     TestNode node = slaveOfThree(TRIO).knows(MASTER_LOST).electedIn(2, THIRD, TRIO);
     node.detachedIn(2, at(2, "0/7000000"));
     assertThat(node.phase()).isInstanceOf(Elected.class);
@@ -278,7 +278,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s4OneOfTwoIsEnoughWhenBothConfirmEachCommit() {
+  void s4OneReportOfTwoIsEnoughWhenBothStandbysConfirmEachCommit() {
     TestNode node = slaveOfThree(BOTH_CONFIRM).knows(MASTER_LOST).electedIn(2, THIRD, BOTH_CONFIRM);
     node.detachedIn(2, at(2, "0/7000000"));
     assertThat(node.phase(Promoting.class).clusterState().inSync()).isEqualTo(NOBODY);
@@ -292,7 +292,7 @@ class ElectionPolicyTest {
     "2:0/7000001, pg-third is to be a candidate",
     "3:0/1000000, pg-third is to be a candidate",
   })
-  void s4TheGreatestWinsAndItsEqualsStayInTheSet(String thirds, String outcome) {
+  void s4TheStandbyWithTheMostWalWinsAndThoseWithEqualWalStayInSync(String thirds, String outcome) {
     TestNode node = slaveOfThree(TRIO).knows(MASTER_LOST).electedIn(2, THIRD, TRIO);
     node.detachedIn(2, at(2, "0/7000000"));
     String[] parts = thirds.split(":", 2);
@@ -309,7 +309,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s4WhoCannotShowTheRecordedCopyDoesNotCount() {
+  void s4AReportFromACopyOtherThanTheRecordedOneDoesNotCount() {
     TestNode node = slaveOfThree(TRIO).knows(MASTER_LOST).electedIn(2, THIRD, TRIO);
     node.detachedIn(2, at(2, "0/7000000"));
     node.answered(THIRD, told(new Copy(THIRD, "00000000000000cc"), at(2, "0/6000000")));
@@ -317,14 +317,14 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s4TheOthersAloneDoNotElectACandidateThatHasNotTold() {
+  void s4ACandidateIsNotPromotedBeforeItsOwnWalPositionIsKnown() {
     TestNode node = slaveOfThree(BOTH_CONFIRM).knows(MASTER_LOST).electedIn(2, THIRD, BOTH_CONFIRM);
     node.answered(THIRD, told(THIRDS, at(2, "0/7000000")));
     assertThat(node.phase()).isInstanceOf(Elected.class);
   }
 
   @Test
-  void s4TheRecordedPrimaryMayAlwaysBeACandidateAndNeedsNobodyDetached() {
+  void s4TheRecordedPrimaryIsReelectedWithoutDetachingAnyStandby() {
     TestNode node = TestNode.restarted(Fixtures.pair(MASTER), PAIR).electedIn(2, ARBITER, PAIR);
     assertThat(node.effects(Effect.Detach.class)).isEmpty();
     assertThat(node.phase(Promoting.class).clusterState())
@@ -334,7 +334,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s4TheRecordedPrimaryOfAnOlderClusterStateDoesNotPassForTheNewestOne() {
+  void s4AFormerPrimaryIsNotReelectedIfAVoteShowsANewerPrimary() {
     ClusterState newer = clusterState(2, 1, SLAVE, NOBODY);
     TestNode node =
         TestNode.restarted(Fixtures.pair(MASTER), PAIR).knows(TestNode.witnessed(2, PAIR));
@@ -344,7 +344,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void whoIsAskedToBeACandidateIsOneAtOnce() {
+  void aStandbyThatIsAskedToBeACandidateStartsAPreVoteAtOnce() {
     TestNode node = slaveOfThree(TRIO).on(new Event.CandidacyRequested(THIRD, epoch(2)));
     assertThat(node.asked())
         .containsExactly(TestNode.asked(new Request.PreVote(epoch(2)), MASTER, SLAVE, THIRD));
@@ -353,7 +353,7 @@ class ElectionPolicyTest {
   // S5
 
   @Test
-  void s5VotesFirstThenDetachingThenTheRecordOnDiskThenTelling() {
+  void s5AStandbyIsElectedThenDetachesThenRecordsThatBeforeItsPositionCounts() {
     TestNode node = slave().on(MASTER_LOST);
     node.granted(SLAVE, 2, PAIR).granted(ARBITER, 2, PAIR).granted(SLAVE, 2, PAIR);
     assertThat(node.effects(Effect.Detach.class)).isEmpty();
@@ -384,7 +384,7 @@ class ElectionPolicyTest {
     "1, 0/7000000, detaches",
     "3, 0/7000000, detaches",
   })
-  void s5WhoHasAllWalOfAPrimaryThatWasShutDownNeedNotDetach(
+  void s5AStandbyWithAllWalOfAShutDownPrimaryNeedNotDetach(
       int timeline, String reaches, String outcome) {
     TestNode node =
         slave()
@@ -403,7 +403,8 @@ class ElectionPolicyTest {
   /** The end of its WAL is unknown, but no commit was acknowledged beyond this position. */
   @ParameterizedTest(name = "commits waited for the standby: {0} => {1}")
   @CsvSource({"true, promoted", "false, detaches"})
-  void s5NobodyDetachesFromAPrimaryWhoseDatabaseHasCrashed(boolean waited, String outcome) {
+  void s5ASynchronousStandbyNeedNotDetachFromAPrimaryThatResignedAfterACrash(
+      boolean waited, String outcome) {
     Rules rules = waited ? Fixtures.pair(SLAVE) : Fixtures.asynchronousPair(SLAVE);
     Resignation crashed = new Resignation(epoch(1), MASTER, Optional.empty(), Optional.empty());
     TestNode node = TestNode.standby(rules, PAIR).knows(TestNode.resigned(PAIR, crashed));
@@ -414,7 +415,7 @@ class ElectionPolicyTest {
 
   /** The other standbys must stay in the in-sync set. */
   @Test
-  void s5OneOfSeveralInSyncAsksTheOthersAllTheSame() {
+  void s5OneOfSeveralInSyncStandbysAwaitsTheOthersEvenAfterAHandover() {
     TestNode node =
         slaveOfThree(TRIO)
             .knows(
@@ -430,7 +431,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s5ForAnotherAMemberTellsOnlyWhenItsDetachmentIsOnDisk() {
+  void s5AStandbyReportsItsPositionOnlyWhenItsDetachmentIsOnDisk() {
     TestNode node = slaveOfThree(TRIO).on(new Event.DetachRequested(THIRD, epoch(2), 77));
     assertThat(node.effects())
         .containsExactly(
@@ -447,7 +448,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s5ADetachmentIsToldAgainToWhoAsksAgain() {
+  void s5ARepeatedDetachRequestIsAnsweredAgain() {
     TestNode node = slaveOfThree(TRIO).on(new Event.DetachRequested(THIRD, epoch(2), 77));
     node.on(new Event.DetachRequested(THIRD, epoch(2), 78)).detachedIn(2, at(2, "0/7000000"));
     assertThat(node.effects(Effect.Reply.class))
@@ -458,7 +459,7 @@ class ElectionPolicyTest {
 
   /** It has more WAL than the requester, and a lost request would waste an election. */
   @Test
-  void whoIsAskedToTakeOverWhileItDetachesIsACandidateAsSoonAsItHasAnswered() {
+  void aStandbyAskedToTakeOverWhileDetachingIsACandidateOnceItHasAnswered() {
     TestNode node = slaveOfThree(TRIO).knows(MASTER_LOST);
     node.on(new Event.DetachRequested(THIRD, epoch(2), 77));
     node.on(new Event.CandidacyRequested(THIRD, epoch(2))).later(LEASE.multipliedBy(2));
@@ -469,7 +470,7 @@ class ElectionPolicyTest {
 
   @ParameterizedTest(name = "asked for epoch {0}, detached in {1}, recorded 1 => refused: {2}")
   @CsvSource({"1, 0, true", "2, 3, true", "2, 2, false", "2, 0, false", "4, 3, false"})
-  void s5AnElectionOfThePastDetachesNobody(long asked, long detached, boolean refused) {
+  void s5ADetachRequestOfAnOutdatedEpochIsRefused(long asked, long detached, boolean refused) {
     TestNode node = slaveOfThree(TRIO).knows(TestNode.detached(detached, TRIO));
     node.on(new Event.DetachRequested(THIRD, epoch(asked), 77));
     assertThat(node.effects(Effect.Detach.class)).hasSize(refused ? 0 : 1);
@@ -486,7 +487,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s5AFailedDetachingElectsNobody() {
+  void s5ACandidateWhoseDetachmentFailsIsNotPromoted() {
     TestNode node = slave().knows(MASTER_LOST).electedIn(2, ARBITER, PAIR);
     node.on(new Event.Failed(Event.Operation.DETACH, "the receiver does not end"));
     assertThat(node.phase()).isInstanceOf(Standby.class);
@@ -502,7 +503,8 @@ class ElectionPolicyTest {
     "0/6FFFFFF, 59, held",
     "0/6FFFFFF, 61, promoted",
   })
-  void s14WhoHasLessThanAResignedPositionIsHeld(String reaches, long seconds, String outcome) {
+  void s14AStandbyWithLessWalThanTheResignedPrimaryIsHeldBack(
+      String reaches, long seconds, String outcome) {
     TestNode node = slave().knows(MASTER_LOST, TestNode.resigned(PAIR, HANDED_OVER));
     node.later(Duration.ofSeconds(seconds)).electedIn(2, ARBITER, PAIR);
     node.later(Duration.ofMillis(100)).on(new Event.Ticked());
@@ -522,7 +524,7 @@ class ElectionPolicyTest {
 
   /** The old primary resigned ahead, when its shutdown began (S14). */
   @Test
-  void s14WhoIsElectedBeforeTheOldPrimaryHasEndedWaitsForThat() {
+  void s14AStandbyElectedBeforeTheOldPrimaryHasShutDownWaitsForIt() {
     TestNode node = electedAhead().passes(LEASE);
     assertThat(node.phase()).isInstanceOf(Candidate.class);
     assertThat(node.effects()).isEmpty();
@@ -531,7 +533,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void s14AnOldPrimaryThatNeverTellsOfItsEndIsDetachedFrom() {
+  void s14ACandidateDetachesIfTheOldPrimaryNeverReportsItsFinalLsn() {
     TestNode node = electedAhead().passes(Duration.ofMillis(2020));
     assertThat(node.phase()).isInstanceOf(Candidate.class);
     node.passes(Fixtures.TICK);
@@ -541,13 +543,13 @@ class ElectionPolicyTest {
 
   /** All members are being stopped, so the old primary must not wait for its successor. */
   @Test
-  void s14WhoIsToStopItselfWhileItWaitsTellsTheOldPrimary() {
+  void s14AWaitingSuccessorThatIsStoppedNotifiesTheOldPrimary() {
     TestNode node = electedAhead().on(new Event.StopRequested());
     assertThat(node.asked()).containsExactly(TestNode.asked(new Request.Leave(), MASTER));
   }
 
   @Test
-  void s14WhoIsOutvotedWhileItWaitsIsNoCandidateAnyMore() {
+  void s14AWaitingSuccessorWithdrawsWhenAHigherEpochIsPromised() {
     TestNode node = electedAhead().on(TestNode.witnessed(3, PAIR));
     assertThat(node.phase()).isInstanceOf(Standby.class);
   }
@@ -555,7 +557,7 @@ class ElectionPolicyTest {
   // Timeouts and cancellations
 
   @Test
-  void aStageThatTakesTooLongIsGivenUp() {
+  void anElectionStageThatTakesTooLongIsAbandoned() {
     TestNode node = slave().on(MASTER_LOST).passes(Duration.ofSeconds(3));
     assertThat(node.phase()).isInstanceOf(Standby.class);
     node.passes(Duration.ofMillis(200), MASTER_LOST);
@@ -572,7 +574,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void nobodyIsAskedAgainBeforeTheOwnWitnessMayVote() {
+  void aPreVoteIsNotRepeatedUntilTheLocalWitnessMayVote() {
     TestNode node = refusedByItself();
     node.passes(Duration.ofMillis(260));
     assertThat(node.asked()).as("the hold is 2 %% longer than the lease").isEmpty();
@@ -582,7 +584,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void aResignationEndsThatWait() {
+  void aResignationEndsTheWaitForTheLocalWitness() {
     TestNode node = refusedByItself().passes(Duration.ofMillis(40));
     node.on(
         new Event.WitnessReported(epoch(1), Optional.of(PAIR), Optional.of(HANDED_OVER), epoch(0)));
@@ -598,7 +600,7 @@ class ElectionPolicyTest {
   }
 
   @Test
-  void whoseServerEndsIsNoCandidate() {
+  void aMemberWhosePostgresExitsLeavesTheElection() {
     for (TestNode node :
         List.of(
             slave().on(MASTER_LOST),

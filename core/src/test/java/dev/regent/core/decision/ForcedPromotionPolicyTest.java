@@ -58,7 +58,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void itAloneCountsInANewGeneration() {
+  void aForcedPromotionStartsANewGenerationWithOneVoter() {
     TestNode node = left().on(order(MASTER, ARBITER));
     ClusterState forced = node.phase(Promoting.class).clusterState();
     assertThat(forced.epoch()).isEqualTo(epoch(7_000_001)).hasToString("7:1");
@@ -95,13 +95,13 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void aCopyThatTheSetDoesNotNameSaysWhatIsLost() {
+  void forcingACopyOutsideTheInSyncSetReportsTheLostCommits() {
     assertThat(accepted(unnamed()))
         .contains("commits that pg-master acknowledged after that are lost (the amount is unknown");
   }
 
   @Test
-  void theGapIsNamedAsFarAsThePrimaryToldIt() {
+  void theLossIsEstimatedFromTheLastLsnThatThePrimaryReported() {
     Event streams = Fixtures.standbySees(at(2, "0/6000000"), lsn("0/6000100"), lsn("0/6000000"));
     Event detached = Fixtures.standbySees(at(2, "0/6000080"), false);
     assertThat(accepted(unnamed().knows(streams, detached)))
@@ -110,7 +110,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void theGapIsNamedInSecondsToo() {
+  void theLossIsAlsoReportedInSeconds() {
     Event has = Fixtures.standbySees(at(2, "0/6000000"), lsn("0/6000000"), lsn("0/6000000"));
     Event lags = Fixtures.standbySees(at(2, "0/6000000"), lsn("0/6000100"), lsn("0/6000000"));
     TestNode node = unnamed().knows(has).later(Duration.ofMillis(700));
@@ -178,7 +178,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void theGapIsNamedExactlyWhereThePrimaryResigned() {
+  void theLossIsExactIfThePrimaryResignedWithItsFinalLsn() {
     Resignation end =
         new Resignation(epoch(1), MASTER, Optional.of(at(2, "0/6000200")), Optional.empty());
     assertThat(accepted(unnamed().knows(TestNode.resigned(ALONE, end))))
@@ -186,7 +186,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void theEndOfAnotherTimelineSaysNothingOfTheGap() {
+  void theLossIsUnknownIfTheFinalLsnIsOnAnotherTimeline() {
     Resignation end =
         new Resignation(epoch(1), MASTER, Optional.of(at(3, "0/6000200")), Optional.empty());
     assertThat(accepted(unnamed().knows(TestNode.resigned(ALONE, end))))
@@ -194,7 +194,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void whatAnEarlierPrimaryToldSaysNothingOfTheGap() {
+  void theLossIsUnknownIfTheLastLsnIsFromAnEarlierEpoch() {
     Event streams = Fixtures.standbySees(at(2, "0/6000000"), lsn("0/6000100"), lsn("0/6000000"));
     ClusterState other = clusterState(2, 1, MASTER, NOBODY);
     assertThat(accepted(unnamed().knows(streams, TestNode.witnessed(other))))
@@ -202,7 +202,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void thePrimarysOwnCopyLacksWhatWasNotOnItsDisk() {
+  void forcingThePrimarysOwnCopyWarnsThatUnflushedCommitsAreLost() {
     TestNode node =
         TestNode.restarted(Fixtures.asynchronousPair(MASTER), PAIR).later(Duration.ofSeconds(3));
     node.on(
@@ -238,7 +238,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void aPrimaryThatServesIsLeftAlone() {
+  void aForcedPromotionOfAServingPrimaryIsRejected() {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), PAIR).on(ofThePrimary(SLAVE, ARBITER));
     assertThat(answer(node))
         .isInstanceOfSatisfying(Answer.Declined.class, no -> assertThat(no.passing()).isFalse());
@@ -246,7 +246,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void strictHoldsForItToo() {
+  void strictModeAlsoBlocksClientsAfterAForcedPromotion() {
     TestNode node = TestNode.standby(Fixtures.strict(Fixtures.pair(SLAVE)), PAIR);
     assertThat(accepted(node))
         .endsWith("Clients stay blocked until a standby has confirmed (replication.strict)");
@@ -259,7 +259,7 @@ class ForcedPromotionPolicyTest {
     "pg-master, 'they are a majority of [arbiter, pg-master, pg-slave]'",
     "pg-master arbiter pg-slave, is running, but was listed",
   })
-  void whatCouldServeOrVoteMustBeSaidToBeOff(String off, String reason) {
+  void membersThatCouldServeOrVoteMustBeConfirmedAsOff(String off, String reason) {
     MemberId[] names =
         Arrays.stream(off.split(" "))
             .map(MemberId::new)
@@ -269,7 +269,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void whileThePrimaryIsHeardNothingIsForced() {
+  void aForcedPromotionIsRejectedWhileThePrimarySendsHeartbeats() {
     TestNode node =
         TestNode.standby(Fixtures.pair(SLAVE), PAIR)
             .on(Fixtures.heartbeat(MASTER, epoch(1)))
@@ -279,7 +279,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void aPrimaryIsNoStandby() {
+  void aPrimaryRejectsAForcedPromotionBecauseItIsAlreadyThePrimary() {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), PAIR).on(order(SLAVE, ARBITER));
     assertDeclined(node, "is already the primary");
   }
@@ -295,7 +295,7 @@ class ForcedPromotionPolicyTest {
    * The primary had no standby in sync and is gone. A majority responds, but can elect no member.
    */
   @Test
-  void whereNobodyCanBeElectedAMajorityIsNoHindrance() {
+  void aForcedPromotionIsAcceptedDespiteAMajorityIfNoMemberCanBeElected() {
     TestNode node =
         TestNode.standby(Fixtures.pair(SLAVE), clusterState(1, 4, MASTER, NOBODY))
             .later(Duration.ofSeconds(3))
@@ -304,14 +304,14 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void givenAgainItIsAcceptedAgain() {
+  void aRepeatedForcedPromotionIsAcceptedAndKeepsItsEpoch() {
     TestNode node = left().on(order(MASTER, ARBITER)).on(order(MASTER, ARBITER));
     assertThat(answer(node)).isInstanceOf(Answer.Accepted.class);
     assertThat(node.phase(Promoting.class).clusterState().epoch()).isEqualTo(epoch(7_000_001));
   }
 
   @Test
-  void aGenerationIsAboveEveryEpochOfTheOneBefore() {
+  void aNewGenerationIsAboveEveryEpochOfThePreviousOne() {
     assertThat(epoch(999_999).nextGeneration(0)).hasToString("1:1");
     assertThat(epoch(7_000_002).nextGeneration(7)).hasToString("8:1");
     assertThat(epoch(7_000_002).nextGeneration(9)).hasToString("9:1");
@@ -330,7 +330,7 @@ class ForcedPromotionPolicyTest {
     "1809, 1810, 1811, 1810, 1812",
     "2500000, 2500001, 2500001, 2500001, 2500002"
   })
-  void s13ATimelineNamesItsEpochInEveryGeneration(
+  void s13TheTimelineNumberFollowsTheEpochInEveryGeneration(
       long before, int base, long epoch, int current, int timeline) {
     ClusterState state = promoted(before, base).succeededBy(epoch(epoch), SLAVE, InSyncSet.EMPTY);
     assertThat(TimelineNumbers.next(state, current)).isEqualTo(timeline);

@@ -55,7 +55,7 @@ class FullDiskTest {
   }
 
   @Test
-  void itIsNotClonedAndAsksForNoMoreWalUntilThereIsRoom() {
+  void aStandbyWithAFullDiskIsNotClonedAndFetchesNoWalUntilSpaceIsFree() {
     TestNode node =
         standby().on(NO_ROOM).passes(Duration.ofMillis(1100), NO_STREAM, MASTER_HEARTBEATS);
     assertThat(node.effects()).containsExactly(new Effect.BlockUpstream(Optional.of(MASTER)));
@@ -68,13 +68,13 @@ class FullDiskTest {
   }
 
   @Test
-  void aStreamThatGoesOnIsLeftAlone() {
+  void aStandbyThatStillStreamsIsNotDisconnected() {
     TestNode node = standby().on(NO_ROOM).passes(Duration.ofSeconds(20), STREAM, MASTER_HEARTBEATS);
     assertThat(node.effects(Effect.BlockUpstream.class)).isEmpty();
   }
 
   @Test
-  void aServerThatEndedIsStartedAgainSeldomUntilThereIsRoom() {
+  void aServerThatExitedIsRestartedSlowlyUntilSpaceIsFree() {
     TestNode node = standby().on(NO_ROOM, new Event.Exited());
     for (int i = 0; i < 4; i++) {
       node.passes(Duration.ofMillis(10_100), MASTER_HEARTBEATS);
@@ -86,7 +86,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aMemberWithoutDataWaitsForRoom() {
+  void aMemberWithoutDataClonesOnlyWhenSpaceIsFree() {
     TestNode node = standby().holds(Directory.ABSENT);
     node.in(Standby.begin(ServerState.ABSENT, node.now(), node.now()));
     node.on(NO_ROOM).passes(Duration.ofSeconds(20), MASTER_HEARTBEATS);
@@ -97,7 +97,7 @@ class FullDiskTest {
 
   /** It could not record that it has detached, so no member could be promoted. */
   @Test
-  void aStandbyLeavesItToAnotherWithRoomToConfirmCommits() {
+  void aStandbyWithAFullDiskLeavesTheInSyncSetIfAnotherHasSpace() {
     TestNode other = TestNode.standby(Fixtures.trio(THIRD, 1), TWO_IN_SYNC);
     TestNode.Asked leaves = TestNode.asked(new Request.Leave(), MASTER);
     for (ClusterState known : List.of(TWO_IN_SYNC, clusterState(1, 6, MASTER, ONLY_THIRD))) {
@@ -109,7 +109,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aStandbyIsWaitedForWhenTheOthersHaveNoRoomEitherOrEachHasToConfirm() {
+  void aStandbyWithAFullDiskStaysInSyncIfNoOtherCanReplaceIt() {
     TestNode other = TestNode.standby(Fixtures.trio(THIRD, 1), TWO_IN_SYNC).on(NO_ROOM);
     TestNode node =
         TestNode.standby(Fixtures.trio(SLAVE, 1), TWO_IN_SYNC).on(MASTER_HEARTBEATS).on(NO_ROOM);
@@ -121,14 +121,14 @@ class FullDiskTest {
   }
 
   @Test
-  void theStatusSaysSo() {
+  void theStatusReportsAFullDisk() {
     TestNode node = standby().on(NO_ROOM);
     assertThat(trouble(node)).isEqualTo("disk almost full: no room here");
     assertThat(trouble(node.on(ROOM))).isEmpty();
   }
 
   @Test
-  void theStatusSaysWhatAPrimaryCannotDo() {
+  void theStatusSaysWhyAPrimaryThatAdmitsClientsCannotServeThem() {
     TestNode node = PrimaryFixtures.redundant();
     assertThat(phase(node)).isEqualTo("accepts clients");
     assertThat(StatusBuilder.withoutLogins(status(node)).phase())
@@ -171,7 +171,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aPrimaryHandsOverToAStandbyThatHasRoomThoughItsCheckpointFails() {
+  void aPrimaryHandsOverToAStandbyWithSpaceEvenIfItsCheckpointFails() {
     assertThat(fullPrimary(Fixtures.pair(MASTER), Duration.ofSeconds(4)).asked())
         .as("a large sort fills it for a moment")
         .isEmpty();
@@ -186,7 +186,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aPrimaryStaysWhenItsStandbyHasNoRoomEither() {
+  void aPrimaryDoesNotHandOverIfItsStandbysDiskIsFullToo() {
     TestNode node = fullPrimary(Fixtures.pair(MASTER), Duration.ofSeconds(5));
     node.answered(SLAVE, reported(inSync().on(NO_ROOM)));
     assertThat(node.effects()).isEmpty();
@@ -197,7 +197,7 @@ class FullDiskTest {
 
   /** WAL that the standby lacks would be lost if PostgreSQL exited without a checkpoint. */
   @Test
-  void s14WhereNoCommitWaitsAFailedCheckpointKeepsThePrimary() {
+  void s14WithAsynchronousCommitsAFailedCheckpointCancelsTheHandover() {
     TestNode node = fullPrimary(Fixtures.asynchronousPair(MASTER), Duration.ofSeconds(5));
     node.answered(SLAVE, reported(inSync()))
         .on(new Event.Checkpointed(Optional.of("the checkpoint failed")));
@@ -209,7 +209,7 @@ class FullDiskTest {
    * disk.
    */
   @Test
-  void s6ASwitchoverIsNotDeclinedForARevisionThatNobodyElseWasTold() {
+  void s6ARevisionThatNoOtherMemberReceivedDelaysASwitchoverOnlyBriefly() {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), PrimaryFixtures.REDUNDANT).on(NO_ROOM);
     node.on(new Event.LeaveRequested(SLAVE));
     assertThat(node.phase(Phase.Primary.class).update()).isPresent();

@@ -26,12 +26,12 @@ class GoldenTableTest {
   private static final Path DIAGRAM = Path.of("../docs/states.md");
 
   @Test
-  void theDecisionsAreThoseThatWereReviewed() throws IOException {
+  void theDecisionsMatchTheReviewedTable() throws IOException {
     compare(TABLE, GoldenTable.lines());
   }
 
   @Test
-  void theDiagramOfTheStatesIsNewest() throws IOException {
+  void theStateDiagramIsUpToDate() throws IOException {
     compare(DIAGRAM, StateDiagram.page());
   }
 
@@ -58,7 +58,7 @@ class GoldenTableTest {
   }
 
   @Test
-  void anArbiterIsOrderedNothingAboutADatabase() {
+  void anArbiterNeverGetsADatabaseEffect() {
     SampleStates.states().values().stream()
         .filter(node -> node.rules().isArbiter())
         .forEach(

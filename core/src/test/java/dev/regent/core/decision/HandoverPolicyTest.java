@@ -107,7 +107,7 @@ class HandoverPolicyTest {
 
   /** The election and PostgreSQL's shutdown both take time, so they run in parallel. */
   @Test
-  void s14TheOnlyStandbyInSyncGetsItsVotesWhilePostgresIsShutDown() {
+  void s14TheOnlyInSyncStandbyCanCollectVotesWhilePostgresShutsDown() {
     Resignation ahead = Resignation.ahead(epoch(1), MASTER, SLAVE);
     TestNode node = asked(PAIR).on(CHECKPOINTED);
     assertThat(node.asked())
@@ -128,7 +128,7 @@ class HandoverPolicyTest {
 
   /** Its successor may have detached by then, and would wait for WAL that it cannot get. */
   @Test
-  void s14WhoEndsLateAfterItResignedAheadTellsNoEnd() {
+  void s14ALateShutdownAfterAnEarlyResignationReportsNoFinalLsn() {
     Resignation ahead = Resignation.ahead(epoch(1), MASTER, SLAVE);
     Resignation late = new Resignation(epoch(1), MASTER, Optional.empty(), Optional.empty());
     TestNode node = asked(PAIR).on(CHECKPOINTED);
@@ -140,14 +140,14 @@ class HandoverPolicyTest {
 
   /** Otherwise the successor might never learn where the WAL ended. */
   @Test
-  void s14WhereCommitsWaitForNothingNobodyIsElectedBeforeTheEnd() {
+  void s14WithAsynchronousCommitsThePrimaryDoesNotResignBeforeItsShutdown() {
     TestNode node = TestNode.primary(Fixtures.asynchronousPair(MASTER), PAIR);
     assertThat(node.on(STOP, CHECKPOINTED).effects(Effect.Demote.class)).hasSize(1);
     assertThat(node.asked()).isEmpty();
   }
 
   @Test
-  void s14OneOfSeveralInSyncHearsOfTheResignationWhenItIsOver() {
+  void s14WithSeveralInSyncStandbysThePrimaryDoesNotResignBeforeItsShutdown() {
     ClusterState both = clusterState(1, 4, MASTER, Fixtures.set(1, SLAVES, THIRDS));
     TestNode node = TestNode.primary(Fixtures.trio(MASTER, 1), both).on(STOP, CHECKPOINTED);
     assertThat(node.effects(Effect.Demote.class)).hasSize(1);
@@ -155,14 +155,14 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s14ClientsAreServedUntilTheCheckpointIsMade() {
+  void s14ClientsAreServedUntilTheCheckpointCompletes() {
     TestNode node = asked(PAIR).later(Duration.ofMillis(100));
     node.on(new Event.LeaseExtended(epoch(1), node.leaseFromNow()));
     assertThat(node.effects()).containsExactly(new Effect.OpenClientAccess(node.leaseFromNow()));
   }
 
   @Test
-  void itIsReadyAsLongAsClientsAreServed() {
+  void aPrimaryThatHandsOverIsReadyWhileItServesClients() {
     TestNode node = asked(PAIR);
     assertThat(isReady(node)).isTrue();
     node.later(Fixtures.LEASE);
@@ -178,14 +178,14 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s14AfterClientsAreBlockedNoLeaseLetsThemIn() {
+  void s14AfterClientsAreBlockedNoLeaseAdmitsThemAgain() {
     TestNode node = asked(PAIR).on(CHECKPOINTED);
     node.on(new Event.LeaseExtended(epoch(1), node.leaseFromNow()), new Event.Ticked());
     assertThat(node.effects()).isEmpty();
   }
 
   @Test
-  void s14TheNodeEndsWhenTheSuccessorIsRecorded() {
+  void s14TheNodeExitsWhenTheSuccessorIsRecorded() {
     TestNode node = resigning(toSlave()).answered(MASTER, done()).answered(ARBITER, done());
     assertThat(node.effects()).as("the target may need this member's vote").isEmpty();
     node.on(TestNode.witnessed(clusterState(2, 1, SLAVE, NOBODY)));
@@ -216,7 +216,7 @@ class HandoverPolicyTest {
    * that command finishes.
    */
   @Test
-  void s14NobodyWaitsForTheLastProcessButTheNodeItself() {
+  void s14TheNodeExitsOnlyAfterTheLastPostgresProcess() {
     TestNode node = asked(PAIR).on(CHECKPOINTED).on(new Event.ShutDown(END));
     node.on(TestNode.resigned(PAIR, toSlave())).answered(MASTER, done());
     node.on(TestNode.witnessed(clusterState(2, 1, SLAVE, NOBODY)));
@@ -241,7 +241,7 @@ class HandoverPolicyTest {
 
   /** All members are being stopped, so no member is left to take over. */
   @Test
-  void s14WhereNobodyElseCanBeElectedItDoesNotWaitForMembersThatStopToo() {
+  void s14ALonePrimaryDoesNotWaitLongForMembersThatAreStoppingToo() {
     TestNode node = asked(clusterState(1, 4, MASTER, NOBODY)).on(CHECKPOINTED, STOPPED);
     node.passes(Fixtures.LEASE.multipliedBy(2));
     assertThat(node.effects(Effect.Exit.class)).isEmpty();
@@ -251,7 +251,7 @@ class HandoverPolicyTest {
 
   /** The standby has just stopped too. It could return with less WAL and be elected. */
   @Test
-  void s14WhereAnotherCanBeElectedItTellsTheOthersForAsLongAsItCan() {
+  void s14APrimaryWithAnElectableStandbyAnnouncesItsResignationUntilTheDeadline() {
     TestNode node = asked(PAIR).on(CHECKPOINTED, STOPPED, new Event.LeaveRequested(SLAVE));
     node.passes(Duration.ofSeconds(20));
     assertThat(node.effects(Effect.Exit.class)).isEmpty();
@@ -260,7 +260,7 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s14WhoDoesNotKnowItsEndNamesNoTarget() {
+  void s14AResignationWithoutAFinalLsnNamesNoTarget() {
     TestNode node = asked(PAIR).on(CHECKPOINTED).on(new Event.Stopped(Optional.empty()));
     assertThat(node.asked()).containsExactly(resignation(Optional.empty()));
   }
@@ -272,7 +272,7 @@ class HandoverPolicyTest {
     "gone,      0/6000000, pg-third",
     "gone,      gone,      nobody",
   })
-  void s14TheTargetIsTheFurthestThatStreams(String slave, String third, String target) {
+  void s14TheTargetIsTheStreamingStandbyWithTheMostWal(String slave, String third, String target) {
     ClusterState both = clusterState(1, 4, MASTER, Fixtures.set(1, SLAVES, THIRDS));
     TestNode node = TestNode.primary(Fixtures.trio(MASTER, 1), both);
     ReplicationView.Standby[] standbys =
@@ -324,7 +324,7 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s14APostgresThatDoesNotStopIsEndedAndResignedWithoutItsEnd() {
+  void s14APostgresThatDoesNotStopIsKilledAndTheResignationHasNoFinalLsn() {
     TestNode node = asked(PAIR).on(CHECKPOINTED).passes(Duration.ofSeconds(20));
     assertThat(node.effects(Effect.Kill.class)).isEmpty();
     node.passes(Fixtures.TICK);
@@ -339,7 +339,7 @@ class HandoverPolicyTest {
 
   @ParameterizedTest(name = "stuck in {0}")
   @CsvSource({"RESIGNING_ALONE", "RESIGNING"})
-  void s14AStopWaitsForNobodyPastItsDeadline(HandoverStep step) {
+  void s14AStoppingNodeExitsAtItsDeadlineInEveryStep(HandoverStep step) {
     TestNode node = asked(PAIR).on(CHECKPOINTED, STOPPED);
     node.in(node.phase(HandingOver.class).at(step, node.round()));
     node.passes(Duration.ofSeconds(20));
@@ -349,7 +349,7 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s14AnEndThatIsToldLateIsResignedAllTheSame() {
+  void s14AShutdownThatCompletesAfterTheDeadlineStillLeadsToAResignation() {
     TestNode node = asked(PAIR).on(CHECKPOINTED).later(Duration.ofSeconds(21));
     node.on(STOPPED);
     assertThat(node.asked()).containsExactly(TestNode.asked(new Request.Resign(toSlave()), MASTER));
@@ -365,7 +365,7 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s14ARevisionUnderWayIsAnsweredFirst() {
+  void s14AHandoverWaitsForAPendingRevision() {
     TestNode node =
         TestNode.primary(Fixtures.pair(MASTER), PAIR).on(new Event.LeaveRequested(SLAVE));
     node.on(STOP);
@@ -375,7 +375,7 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void aPostgresThatEndsDuringTheCheckpointIsResignedWithoutItsEnd() {
+  void aCrashDuringTheCheckpointLeadsToAResignation() {
     TestNode node = asked(PAIR).on(new Event.Exited());
     assertThat(node.effects())
         .as("its backends may live on for a moment")
@@ -399,7 +399,7 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s12AHandoverThatIsOvertakenBlocksClientsAtOnce() {
+  void s12ANewerPrimaryDuringAHandoverBlocksClientsAtOnce() {
     TestNode node =
         TestNode.primary(Fixtures.pair(MASTER), PAIR)
             .on(new Event.StopRequested())
@@ -408,7 +408,7 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s9AHandoverLetsNoClientsInThatWereBlockedBefore() {
+  void s9AHandoverDoesNotAdmitClientsThatWereBlockedBefore() {
     TestNode node = TestNode.newPrimary(Fixtures.pair(MASTER), PAIR).on(new Event.Ticked());
     node.on(STOP, new Event.LeaseExtended(epoch(1), node.leaseFromNow()), new Event.Ticked());
     assertThat(node.phase(HandingOver.class).step()).isEqualTo(HandoverStep.CHECKPOINTING);
@@ -446,14 +446,14 @@ class HandoverPolicyTest {
 
   /** The successor admits no client without a standby. */
   @Test
-  void s14InStrictModeItComesBackAtOnce() {
+  void s14InStrictModeTheOldPrimaryRestartsAtOnce() {
     TestNode node = switching(Fixtures.strict(Fixtures.pair(MASTER))).on(CHECKPOINTED, STOPPED);
     node.on(TestNode.resigned(PAIR, toSlave())).answered(MASTER, done()).answered(ARBITER, done());
     assertThat(node.effects()).containsExactly(new Effect.Start());
   }
 
   @Test
-  void s14ASwitchoverWaitsForItsCheckpointAndClientsDoNot() {
+  void s14ClientsAreServedWhileASwitchoverWaitsForItsCheckpoint() {
     TestNode node = switching();
     for (int minute = 0; minute < 5; minute++) {
       node.later(Duration.ofMinutes(1))
@@ -466,7 +466,7 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s14APostgresThatDoesNotStopForASwitchoverIsEnded() {
+  void s14APostgresThatDoesNotStopForASwitchoverIsKilled() {
     TestNode node = switching().on(CHECKPOINTED);
     node.passes(Duration.ofSeconds(20).plus(Fixtures.TICK));
     assertThat(node.effects()).contains(new Effect.Kill());
@@ -477,7 +477,7 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s14WhenNobodyTakesOverItComesBackAndIsACandidateItself() {
+  void s14IfNoStandbyTakesOverTheOldPrimaryRestartsAndBecomesACandidate() {
     TestNode node = switching().on(CHECKPOINTED).on(STOPPED);
     node.on(TestNode.resigned(PAIR, toSlave())).answered(MASTER, done());
     node.passes(Duration.ofSeconds(20).plus(Fixtures.TICK));
@@ -487,7 +487,7 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s14AStopDuringASwitchoverEndsTheNode() {
+  void s14AStopDuringASwitchoverMakesTheNodeExit() {
     TestNode node = switching().on(STOP, CHECKPOINTED).on(STOPPED);
     node.on(TestNode.resigned(PAIR, toSlave())).answered(MASTER, done());
     node.on(TestNode.witnessed(clusterState(2, 1, SLAVE, NOBODY)));
@@ -496,7 +496,7 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s14WhatWouldStallASwitchoverBeforeTheStopLeavesThePrimaryAsItIs() {
+  void s14ALastingObstacleBeforeTheShutdownCancelsTheSwitchover() {
     assertThat(switching().on(new Event.Checkpointed(Optional.of("the checkpoint failed"))).phase())
         .as("the stop would fail too")
         .isInstanceOf(Primary.class);
@@ -523,7 +523,7 @@ class HandoverPolicyTest {
   }
 
   @Test
-  void s14WhoHandsOverAndLivesOnComesBackThoughNobodyTakesOver() {
+  void s14TheOldPrimaryRestartsOnceAMajorityHasItsResignation() {
     TestNode node = switching().on(CHECKPOINTED).on(STOPPED);
     node.on(TestNode.resigned(PAIR, toSlave())).answered(MASTER, done());
     node.later(HALF_A_LEASE).on(new Event.Ticked());

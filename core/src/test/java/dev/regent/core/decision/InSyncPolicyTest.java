@@ -49,7 +49,7 @@ class InSyncPolicyTest {
   }
 
   @Test
-  void s6CoversMeansThatConfirmationsAndVotersAlwaysMeet() {
+  void s6AListCoversASetIfConfirmationsAndVotersAlwaysIntersect() {
     for (InSyncSet list : sets()) {
       for (InSyncSet record : sets()) {
         if (!record.isEmpty()) {
@@ -80,35 +80,35 @@ class InSyncPolicyTest {
   }
 
   @Test
-  void s6NothingIsDoneWhereNothingIsToDo() {
+  void s6NoStepIsTakenOnceTheGoalIsReached() {
     for (Goal goal : goals().toList()) {
       assertThat(InSyncPolicy.next(goal.set(), goal.set(), goal.copies(), goal.acks())).isEmpty();
     }
   }
 
   @Test
-  void s6TheFirstNameIsListedFirstAndRecordedSecond() {
+  void s6TheFirstStandbyIsListedBeforeItIsRecorded() {
     assertThat(walk(Fixtures.NOBODY, Fixtures.NOBODY, 1, Fixtures.SLAVES))
         .containsExactly(
             new Step.SetSyncStandbys(Fixtures.ONLY_SLAVE), new Step.Write(Fixtures.ONLY_SLAVE));
   }
 
   @Test
-  void s6TheLastNameIsTakenOutOfTheRecordFirst() {
+  void s6TheLastStandbyLeavesTheClusterStateBeforeTheList() {
     assertThat(walk(Fixtures.ONLY_SLAVE, Fixtures.ONLY_SLAVE, 1))
         .containsExactly(
             new Step.Write(Fixtures.NOBODY), new Step.SetSyncStandbys(Fixtures.NOBODY));
   }
 
   @Test
-  void s6BesideOtherNamesAStandbyIsRecordedFirstAndListedSecond() {
+  void s6AnAdditionalStandbyIsRecordedBeforeItIsListed() {
     InSyncSet both = Fixtures.set(1, Fixtures.SLAVES, Fixtures.THIRDS);
     assertThat(walk(Fixtures.ONLY_SLAVE, Fixtures.ONLY_SLAVE, 1, Fixtures.SLAVES, Fixtures.THIRDS))
         .containsExactly(new Step.Write(both), new Step.SetSyncStandbys(both));
   }
 
   @Test
-  void s6BesideOtherNamesAStandbyLeavesTheListFirstAndTheRecordSecond() {
+  void s6OneOfSeveralStandbysLeavesTheListBeforeTheClusterState() {
     InSyncSet both = Fixtures.set(1, Fixtures.SLAVES, Fixtures.THIRDS);
     assertThat(walk(both, both, 1, Fixtures.SLAVES))
         .containsExactly(
@@ -215,7 +215,7 @@ class InSyncPolicyTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("goals")
-  void s6EveryWalkEndsAtItsGoal(Goal goal) {
+  void s6EverySequenceOfStepsReachesItsGoal(Goal goal) {
     for (InSyncSet start : goals().map(Goal::set).toList()) {
       Pair pair = new Pair(start, start);
       for (int steps = 0; steps < 12; steps++) {

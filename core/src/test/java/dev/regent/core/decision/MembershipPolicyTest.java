@@ -81,7 +81,7 @@ class MembershipPolicyTest {
   }
 
   @Test
-  void whoIsAddedIsRecordedAndCountsForNothingYet() {
+  void anAddedMemberIsRecordedButNeitherVotesNorIsInSyncYet() {
     TestNode node = ordered(pair(), new OperatorCommand.Add(MemberLists.data(THIRD)));
     ClusterState next = proposed(node).orElseThrow();
     assertThat(next.memberList().orElseThrow().names())
@@ -91,7 +91,7 @@ class MembershipPolicyTest {
   }
 
   @Test
-  void fromTheRecordOnEverybodySpeaksToIt() {
+  void aNodeUpdatesItsPeersWhenTheRecordedMemberListChanges() {
     MemberList five = FOUR.with(MemberLists.arbiter(new MemberId("arbiter-new")));
     TestNode node = four().on(TestNode.witnessed(ofFour().withMemberList(five)));
     assertThat(node.effects(Effect.SetMembers.class)).containsExactly(new Effect.SetMembers(five));
@@ -100,7 +100,7 @@ class MembershipPolicyTest {
   }
 
   @Test
-  void whoIsAMemberAlreadyNeedsNoOrder() {
+  void addingAnExistingMemberIsAcceptedAndChangesNothing() {
     TestNode node = ordered(four(), new OperatorCommand.Add(FOUR.member(THIRD).orElseThrow()));
     assertThat(node.effects(Effect.Reply.class))
         .extracting(Effect.Reply::answer)
@@ -109,7 +109,7 @@ class MembershipPolicyTest {
   }
 
   @Test
-  void anAddressThatIsTakenOrAnotherRoleIsDeclined() {
+  void addingAMemberWithAConflictingAddressRoleOrSiteIsRejected() {
     Member slave = FOUR.member(SLAVE).orElseThrow();
     Member sameAddress =
         new Member(
@@ -143,7 +143,7 @@ class MembershipPolicyTest {
   }
 
   @Test
-  void anArbiterMovesAsLongAsTheOthersAreEnough() {
+  void anArbiterCanMoveUnlessItsVoteIsNeeded() {
     TestNode node = ordered(pair(), new OperatorCommand.Move(ARBITER, "elsewhere"));
     ClusterState next = proposed(node).orElseThrow();
     assertThat(next.memberList().orElseThrow().member(ARBITER).orElseThrow().host())
@@ -198,7 +198,7 @@ class MembershipPolicyTest {
 
   /** It may have been elected in the meantime, and then it could not be removed. */
   @Test
-  void whoIsOnItsWayOutMayStayAfterAll() {
+  void addingALeavingMemberCancelsItsRemoval() {
     TestNode leaving =
         TestNode.primary(Fixtures.pair(MASTER), ofFour().withMemberList(leaving(SLAVE)));
     ordered(leaving, new OperatorCommand.Add(FOUR.member(SLAVE).orElseThrow()));
@@ -207,7 +207,7 @@ class MembershipPolicyTest {
 
   /** The member was marked for removal as a standby, and then elected. */
   @Test
-  void aPrimaryDoesNotTakeItselfOut() {
+  void aPrimaryDoesNotRemoveItself() {
     ClusterState marked =
         clusterState(1, 2, MASTER, ONLY_SLAVE)
             .withVoters(ALL.without(MASTER))
@@ -236,7 +236,7 @@ class MembershipPolicyTest {
   }
 
   @Test
-  void whoHasToStayStays() {
+  void aRemovalIsRejectedIfTheMemberIsNeededOrTheClusterIsPaused() {
     assertDeclined(
         four(),
         new OperatorCommand.Remove(MASTER),
@@ -280,7 +280,7 @@ class MembershipPolicyTest {
 
   /** It may have the only copy of a commit, so it stays a member until nothing depends on it. */
   @Test
-  void whoIsRemovedIsMarkedThenOutOfTheSetThenOutOfTheCountThenGone() {
+  void aRemovedMemberLeavesTheInSyncSetThenTheVotersThenTheMemberList() {
     TestNode node = ordered(four(), new OperatorCommand.Remove(THIRD));
     ClusterState marked = proposed(node).orElseThrow();
     assertThat(marked.memberList()).contains(leaving(THIRD));
@@ -312,7 +312,7 @@ class MembershipPolicyTest {
   }
 
   @Test
-  void whoIsOutEndsItsPostgreSqlAndItsNode() {
+  void aRemovedMemberStopsPostgresAndExits() {
     ClusterState out =
         clusterState(1, 3, MASTER, ONLY_SLAVE)
             .withVoters(ALL.without(THIRD))
@@ -325,7 +325,7 @@ class MembershipPolicyTest {
 
   /** The in-sync set or the voters may still need it. */
   @Test
-  void whoIsMarkedGoesOnAsLongAsAnythingRestsOnIt() {
+  void aLeavingMemberKeepsRunningWhileItIsAVoter() {
     ClusterState counts =
         clusterState(1, 3, MASTER, ONLY_SLAVE).withVoters(ALL).withMemberList(leaving(THIRD));
     TestNode node =
@@ -335,7 +335,7 @@ class MembershipPolicyTest {
 
   /** A newcomer's witness may remember another cluster of the same name. */
   @Test
-  void s13AClusterStateOfAnotherDatabaseSystemProvesNothing() {
+  void s13AClusterStateOfAnotherDatabaseSystemIsIgnored() {
     ClusterState alien =
         new ClusterState(
             Fixtures.epoch(50),

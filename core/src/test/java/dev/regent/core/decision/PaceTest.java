@@ -32,13 +32,13 @@ class PaceTest {
   private final TestNode standby = TestNode.standby(Fixtures.pair(SLAVE), REDUNDANT);
 
   @Test
-  void calmWhenAllIsWell() {
+  void thePaceIsCalmInAHealthyCluster() {
     assertThat(primary.pace()).isEqualTo(Pace.CALM);
     assertThat(standby.pace()).isEqualTo(Pace.CALM);
   }
 
   @Test
-  void anArbiterRests() {
+  void anArbiterHasTheRestingPaceUntilItStops() {
     TestNode arbiter =
         TestNode.started(Fixtures.pair(Fixtures.ARBITER))
             .on(
@@ -55,7 +55,7 @@ class PaceTest {
   }
 
   @Test
-  void standbyTiresOfAPrimaryThatDoesNotComeBack() {
+  void standbyReturnsToCalmIfThePrimaryStaysSilent() {
     assertThat(standby.later(SOME_SECONDS).pace()).isEqualTo(Pace.BRISK);
     assertThat(standby.later(SOME_SECONDS.multipliedBy(2)).pace()).isEqualTo(Pace.CALM);
   }
@@ -68,7 +68,7 @@ class PaceTest {
 
   /** Clients are waiting for the successor, which first needs the end of the old primary's WAL. */
   @Test
-  void successorLooksAtItsWalOftenWhenItLacksTheEndAndHardlyEverBeforeAndAfter() {
+  void successorPollsEagerlyOnlyWhileItLacksThePrimarysFinalWal() {
     standby.knows(
         Fixtures.standbySees(at(2, "0/6FFFFFF"), true),
         TestNode.resigned(REDUNDANT, Resignation.ahead(epoch(1), MASTER, SLAVE)));
@@ -95,7 +95,7 @@ class PaceTest {
   }
 
   @Test
-  void briskWhileClientsAreBlockedAndWhenPostgresqlIsUnhealthy() {
+  void primaryIsBriskWhileClientsAreBlockedOrPostgresIsUnhealthy() {
     primary.on(new Event.ClientAccessChanged(false));
     assertThat(primary.pace()).isEqualTo(Pace.BRISK);
     primary.on(new Event.ClientAccessChanged(true));

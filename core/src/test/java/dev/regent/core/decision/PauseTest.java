@@ -53,7 +53,7 @@ class PauseTest {
   }
 
   @Test
-  void itIsInTheRecord() {
+  void aPauseIsRecordedInTheClusterState() {
     TestNode node = primary(RUNNING).on(PAUSE);
     assertThat(node.asked())
         .containsExactly(TestNode.asked(new Request.RecordClusterState(PAUSED), MASTER));
@@ -62,7 +62,7 @@ class PauseTest {
   }
 
   @Test
-  void itsEndIsInTheRecordToo() {
+  void aResumeIsRecordedInTheClusterState() {
     TestNode node = primary(PAUSED).on(RESUME);
     assertThat(node.asked())
         .containsExactly(
@@ -70,7 +70,7 @@ class PauseTest {
   }
 
   @Test
-  void nobodyElseIsACandidate() {
+  void noStandbyBecomesACandidateDuringAPause() {
     TestNode node = orphan(PAUSED).passes(Duration.ofSeconds(20));
     assertThat(node.phase()).isInstanceOf(Standby.class);
     node.on(new Event.PromotionRequested(), new Event.Ticked());
@@ -78,21 +78,21 @@ class PauseTest {
   }
 
   @Test
-  void whoDidNotKnowOfItIsToldByTheVotes() {
+  void aCandidateThatLearnsOfThePauseFromTheVotesWithdraws() {
     TestNode node = orphan(RUNNING).electedIn(2, ARBITER, PAUSED);
     assertThat(node.phase()).isInstanceOf(Standby.class);
     assertThat(node.effects(Effect.Detach.class)).isEmpty();
   }
 
   @Test
-  void thePrimaryItselfBecomesPrimaryAgain() {
+  void theRecordedPrimaryCanBeReelectedDuringAPause() {
     TestNode node = TestNode.restarted(Fixtures.pair(MASTER), PAUSED);
     node.later(Duration.ofSeconds(2)).electedIn(2, ARBITER, PAUSED);
     assertThat(node.phase(Phase.Promoting.class).clusterState().paused()).isTrue();
   }
 
   @Test
-  void whereThePrimaryIsGoneAnOperatorEndsItByAnElection() {
+  void aResumeWithoutAPrimaryStartsAnElection() {
     TestNode node = orphan(PAUSED).on(RESUME);
     assertThat(node.effects())
         .contains(new Effect.Reply(7, new Answer.Accepted("pg-slave is requesting votes")));
@@ -104,7 +104,7 @@ class PauseTest {
   }
 
   @Test
-  void aStandbyThatHearsThePrimaryLeavesTheResumptionToIt() {
+  void aStandbyRejectsAResumeWhileThePrimaryIsReachable() {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), PAUSED).on(RESUME);
     assertThat(node.effects())
         .containsExactly(
@@ -114,7 +114,7 @@ class PauseTest {
   }
 
   @Test
-  void aServerThatEndedOrHangsIsLeftAsItIs() {
+  void aServerThatExitedOrHangsIsNeitherStartedNorKilled() {
     TestNode ended = TestNode.standby(Fixtures.pair(SLAVE), PAUSED).on(new Event.Exited());
     ended.passes(Duration.ofSeconds(10), Fixtures.heartbeat(MASTER, epoch(1)));
     assertThat(ended.effects()).isEmpty();
@@ -128,7 +128,7 @@ class PauseTest {
   }
 
   @Test
-  void aPrimaryWhosePostgresEndedIsShutAndNotStarted() {
+  void aPrimaryWhosePostgresExitedBlocksClientsAndStaysStoppedUntilResumed() {
     TestNode node = primary(PAUSED).on(new Event.Exited());
     assertThat(node.effects()).contains(new Effect.BlockClientAccess());
     node.on(new Event.Stopped(Optional.empty()));
@@ -146,7 +146,7 @@ class PauseTest {
 
   /** The events may arrive in either order, because the guard is a separate process. */
   @Test
-  void whatItsOwnFenceEndedIsStartedAgain() {
+  void aServerThatTheFenceKilledIsRestartedDuringAPause() {
     TestNode standby = TestNode.standby(Fixtures.pair(SLAVE), PAUSED);
     standby.on(new Event.Exited()).passes(Duration.ofSeconds(2));
     assertThat(standby.effects(Effect.Start.class)).isEmpty();
@@ -162,7 +162,7 @@ class PauseTest {
 
   /** The pause was recorded while the kill was under way. */
   @Test
-  void whatItEndedItselfIsStartedAgain() {
+  void aServerThatTheNodeKilledIsRestartedDuringAPause() {
     TestNode node =
         primary(RUNNING).on(new Event.Probed(new Health.Stopped("its postmaster is stopped")));
     node.knows(TestNode.witnessed(PAUSED)).on(new Event.Stopped(Optional.empty()));
@@ -172,7 +172,7 @@ class PauseTest {
   }
 
   @Test
-  void anUnhealthyPrimaryServesOnAndALaggardIsDroppedAsEver() {
+  void anUnhealthyPrimaryIsNotDemotedButALostStandbyIsStillDropped() {
     TestNode node = primary(PAUSED);
     node.passes(Duration.ofSeconds(20), new Event.Probed(new Health.Unresponsive("no answer")));
     node.on(new Event.Probed(new Health.Stopped("its postmaster is stopped")));
@@ -184,7 +184,7 @@ class PauseTest {
   }
 
   @Test
-  void aPlannedStopHandsOverToNobodyAndASwitchoverIsDeclined() {
+  void aPlannedStopHasNoTargetAndASwitchoverIsRejected() {
     TestNode node = primary(PAUSED).on(primarySees("0/6000000", streaming(SLAVES, "0/6000000")));
     node.on(
         new Event.CommandReceived(
@@ -202,7 +202,7 @@ class PauseTest {
    * pause.
    */
   @Test
-  void whoIsAskedToEndItMendsItsOwnServerFirst() {
+  void aStandbyThatReceivesAResumeFirstKillsItsHungServer() {
     TestNode hangs = orphan(PAUSED);
     hangs.passes(Duration.ofSeconds(11), new Event.Probed(new Health.Unresponsive("no answer")));
     assertThat(hangs.effects(Effect.Kill.class)).isEmpty();
@@ -211,7 +211,7 @@ class PauseTest {
   }
 
   @Test
-  void anOrderThatIsRepeatedDoesNotBringItsTurnForward() {
+  void aRepeatedResumeDoesNotChangeTheTimeOfTheCandidacy() {
     TestNode node = orphan(PAUSED).on(RESUME);
     Moment candidateAt = node.phase(Standby.class).candidateAt();
     node.later(Duration.ofMillis(100)).on(RESUME);

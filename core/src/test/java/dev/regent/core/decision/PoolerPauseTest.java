@@ -38,7 +38,7 @@ class PoolerPauseTest {
   }
 
   @Test
-  void withoutAPoolerNothingIsWaitedFor() {
+  void withoutAPoolerTheHandoverDoesNotWait() {
     assertThat(primary().on(STOP, CHECKPOINTED).effects()).contains(DEMOTE);
   }
 
@@ -59,7 +59,7 @@ class PoolerPauseTest {
   }
 
   @Test
-  void aTransactionThatDoesNotEndIsWaitedForForASecond() {
+  void anOpenTransactionDelaysTheSwitchoverByOneSecondAtMost() {
     TestNode node = primary().on(OPEN, SWITCH_OVER, CHECKPOINTED);
     node.passes(Duration.ofSeconds(1), OPEN);
     assertThat(node.effects()).doesNotContain(DEMOTE);
@@ -85,7 +85,7 @@ class PoolerPauseTest {
    * PostgreSQL fails one probe and recovers. The poolers resume, and are then asked to pause again.
    */
   @Test
-  void whatHindersTheSwitchoverLetsPoolersGoOn() {
+  void poolersResumeWhileAnObstacleDelaysTheSwitchover() {
     TestNode node = primary().on(OPEN, SWITCH_OVER, CHECKPOINTED);
     node.on(new Event.Probed(new Health.Unresponsive("busy")));
     assertThat(asksToPause(node)).isFalse();
@@ -95,7 +95,7 @@ class PoolerPauseTest {
   }
 
   @Test
-  void aSwitchoverThatIsCancelledLetsPoolersGoOn() {
+  void aFailedCheckpointCancelsASwitchoverThatWaitsForPoolers() {
     TestNode node = primary().on(OPEN, SWITCH_OVER, CHECKPOINTED);
     node.on(new Event.Checkpointed(Optional.of("a slot lags")));
     assertThat(node.phase()).isInstanceOf(Primary.class);

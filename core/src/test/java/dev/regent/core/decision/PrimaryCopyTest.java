@@ -52,18 +52,18 @@ class PrimaryCopyTest {
   // Candidacy
 
   @Test
-  void s4WithTheRecordedCopyItIsACandidate() {
+  void s4APrimaryWithTheRecordedCopyIsACandidate() {
     assertThat(stands(TestNode.restarted(Fixtures.pair(MASTER), PAIR))).isTrue();
   }
 
   @Test
-  void s4WithAnotherCopyItIsNoCandidateInTheSetOrAlone() {
+  void s4APrimaryWithAnotherCopyIsNotACandidate() {
     assertThat(stands(TestNode.displaced(PAIR))).isFalse();
     assertThat(stands(TestNode.displaced(ALONE))).isFalse();
   }
 
   @Test
-  void s4NotEvenWhenItIsAskedTo() {
+  void s4APrimaryWithAnotherCopyIsNotACandidateEvenOnRequest() {
     assertThat(stands(TestNode.displaced(PAIR).on(new Event.PromotionRequested()))).isFalse();
     assertThat(stands(TestNode.displaced(PAIR).on(new Event.CandidacyRequested(SLAVE, epoch(2)))))
         .isFalse();
@@ -71,7 +71,7 @@ class PrimaryCopyTest {
 
   /** The newest cluster state among the votes also decides which copy may be promoted. */
   @Test
-  void s4WhatTheVotesNameIsLookedAtAgain() {
+  void s4ACandidateWithdrawsIfTheVotesNameAnotherCopy() {
     ClusterState named = PAIR.withInSync(ONLY_SLAVE);
     TestNode node =
         TestNode.displaced(PAIR.withPrimaryCopy(Fixtures.MASTERS_RESTORED))
@@ -94,7 +94,7 @@ class PrimaryCopyTest {
   // Rejoining
 
   @Test
-  void s13WhileNobodyElseIsPrimaryItsDataIsLeftAsItIs() {
+  void s13AnUnrecordedCopyIsLeftUntouchedUntilAnotherMemberIsPrimary() {
     List<Effect> effects = TestNode.displaced(PAIR).passes(LONG).effects();
     assertThat(effects)
         .allSatisfy(
@@ -106,7 +106,7 @@ class PrimaryCopyTest {
   }
 
   @Test
-  void onceAnotherIsElectedItFollowsWhatItsPastFits() {
+  void anUnrecordedCopyFollowsTheNewPrimaryIfItsHistoryMatches() {
     TestNode node =
         TestNode.displaced(PAIR)
             .knows(TestNode.witnessed(clusterState(2, 3, SLAVE, NOBODY)))
@@ -115,7 +115,7 @@ class PrimaryCopyTest {
   }
 
   @Test
-  void itIsSaidOnceAndShownAsLongAsItIsSo() {
+  void anUnrecordedCopyIsLoggedOnceAndStaysInTheStatusUntilAnElection() {
     TestNode node =
         TestNode.started(Fixtures.pair(MASTER))
             .on(
@@ -131,7 +131,7 @@ class PrimaryCopyTest {
   }
 
   @Test
-  void aDiskThatIsGoneIsSaidToo() {
+  void aMissingDataDirectoryOfThePrimaryIsReported() {
     TestNode node =
         TestNode.started(Fixtures.pair(MASTER))
             .on(TestNode.witnessed(PAIR), new Event.DirectoryFound(Directory.ABSENT));
@@ -154,13 +154,13 @@ class PrimaryCopyTest {
   }
 
   @Test
-  void theRecordedCopyIsElectedAndNeedsNoForce() {
+  void aForcedPromotionIsRejectedIfTheRecordedCopyCanBeElected() {
     TestNode node = TestNode.restarted(Fixtures.pair(MASTER), PAIR).later(LONG).on(forced(SLAVE));
     assertThat(answer(node).toString()).contains("can elect a member that has every commit");
   }
 
   @Test
-  void anotherCopyIsPromotedByForceOnlyAndSaysWhatIsLost() {
+  void aForcedPromotionOfAnotherCopyReportsTheLostCommits() {
     TestNode node = TestNode.displaced(PAIR).later(LONG).on(forced(SLAVE));
     assertThat(answer(node))
         .isInstanceOfSatisfying(
@@ -174,13 +174,13 @@ class PrimaryCopyTest {
   }
 
   @Test
-  void whereTheSetCanElectItIsNotForced() {
+  void aForcedPromotionIsRejectedIfAnInSyncStandbyCanBeElected() {
     assertThat(answer(TestNode.displaced(PAIR).later(LONG).on(forced(ARBITER))).toString())
         .contains("can elect a member that has every commit");
   }
 
   @Test
-  void aPauseIsEndedByWhoCanBeElected() {
+  void aResumeTellsAnElectablePrimaryFromOneWithAnotherCopy() {
     Event resume = new Event.CommandReceived(new OperatorCommand.Resume(false), 77);
     ClusterState paused = PAIR.withPaused(true);
     assertThat(
@@ -192,7 +192,7 @@ class PrimaryCopyTest {
   }
 
   @Test
-  void aRenewalNamesItToo() {
+  void aRenewalRecordsThePrimarysCurrentCopy() {
     ClusterState before = PAIR.withPrimaryCopy(Fixtures.MASTERS_RESTORED);
     TestNode node =
         TestNode.primary(Fixtures.pair(MASTER), before)

@@ -88,7 +88,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void s7ARevisionIsInForceWhenAMajorityHasItAndTheOwnWitnessFirst() {
+  void s7ARevisionGoesToTheLocalWitnessFirstAndIsInForceWithAMajority() {
     TestNode node = alone();
     node.on(primarySees("0/6000000", streaming(SLAVES, "0/6000000")));
     node.on(new Event.SyncStandbysSet(ONLY_SLAVE, lsn("0/6000000")));
@@ -105,7 +105,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void s7AListedFirstStandbyThatDoesNotConfirmIsLetGo() {
+  void s7AFirstStandbyThatDoesNotConfirmIsRemovedFromTheList() {
     TestNode node = alone();
     node.on(primarySees("0/6000000", streaming(SLAVES, "0/6000000")));
     node.on(new Event.SyncStandbysSet(ONLY_SLAVE, lsn("0/6000100")));
@@ -148,7 +148,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void s7AFarewellIsForgottenWhenTheStandbyStreamsOn() {
+  void s7AStandbyThatAnnouncedAStopButKeepsStreamingIsListedAgain() {
     TestNode node = redundant().on(new Event.LeaveRequested(SLAVE)).recordedBy(MASTER, ARBITER);
     node.on(new Event.SyncStandbysSet(NOBODY, lsn("0/6000100")));
     Event streams = primarySees("0/6000100", streaming(SLAVES, "0/6000100"));
@@ -159,7 +159,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void s7WhoWasDroppedComesBackWithBackoff() {
+  void s7ADroppedStandbyIsListedAgainAfterABackoff() {
     TestNode node = redundant();
     node.passes(Duration.ofMillis(400), primarySees("0/6000100"));
     node.recordedBy(MASTER, ARBITER);
@@ -174,14 +174,14 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void s7AfterAPromotionTheRecordedListIsProvenAnew() {
+  void s7ANewPrimarySetsTheRecordedSyncStandbyListAgain() {
     TestNode node = TestNode.newPrimary(Fixtures.pair(MASTER), REDUNDANT).on(new Event.Ticked());
     assertThat(node.effects()).containsExactly(new Effect.SetSyncStandbys(ONLY_SLAVE));
   }
 
   @ParameterizedTest(name = "lag of {0} bytes => {1}")
   @CsvSource({"1000000, stays", "1000001, is dropped"})
-  void asynchronousModesDropWhoLags(long bytes, String outcome) {
+  void asynchronousModesDropALaggingStandby(long bytes, String outcome) {
     TestNode node = TestNode.primary(Fixtures.asynchronousPair(MASTER), REDUNDANT);
     String end = "0/" + Long.toHexString(0x6000000 + bytes);
     node.on(primarySees(end, streaming(SLAVES, "0/6000000")));
@@ -194,7 +194,7 @@ class PrimaryPolicyTest {
    */
   @ParameterizedTest(name = "lag of {0} bytes => {1}")
   @CsvSource({"1000000, joins", "1000001, stays out"})
-  void asynchronousModesLetNobodyInWhoWouldBeDropped(long bytes, String outcome) {
+  void asynchronousModesDoNotAddALaggingStandby(long bytes, String outcome) {
     TestNode node = TestNode.primary(Fixtures.asynchronousPair(MASTER), ALONE);
     String end = "0/" + Long.toHexString(0x6000000 + bytes);
     node.on(primarySees(end, streaming(SLAVES, "0/6000000")));
@@ -202,7 +202,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void s6TheLastNameLeavesTheRecordBeforeTheListIsEmptied() {
+  void s6TheLastStandbyLeavesTheClusterStateBeforeTheListIsEmptied() {
     TestNode node = redundant();
     node.passes(Duration.ofMillis(400), primarySees("0/6000100"));
     assertThat(node.effects(Effect.SetSyncStandbys.class)).isEmpty();
@@ -215,7 +215,7 @@ class PrimaryPolicyTest {
 
   /** A witness without a record refuses, and learns the revision from the others later. */
   @Test
-  void s7WhoHasRefusedARevisionIsAskedAnew() {
+  void s7AWitnessThatRefusedARevisionIsAskedAgain() {
     TestNode node = alone();
     node.on(primarySees("0/6000000", streaming(SLAVES, "0/6000000")));
     node.on(new Event.SyncStandbysSet(ONLY_SLAVE, lsn("0/6000000")));
@@ -231,7 +231,7 @@ class PrimaryPolicyTest {
   // Other cases
 
   @Test
-  void s3APrimaryThatIsUnresponsiveForLongGivesUp() {
+  void s3APrimaryThatIsUnresponsiveForLongIsDemoted() {
     Event unhealthy = new Event.Probed(new Health.Unresponsive("no answer"));
     TestNode node = redundant().passes(Fixtures.UNRESPONSIVE, unhealthy);
     assertThat(node.phase()).isInstanceOf(Primary.class);
@@ -245,14 +245,14 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void s3APrimaryWhoseProcessesAreStoppedGivesUpAtOnce() {
+  void s3APrimaryWhoseProcessesAreStoppedIsDemotedAtOnce() {
     Event stopped = new Event.Probed(new Health.Stopped("its postmaster is stopped"));
     assertThat(redundant().on(stopped).phase()).isInstanceOf(Demoting.class);
     assertThat(alone().on(stopped).phase()).as("alone too").isInstanceOf(Demoting.class);
   }
 
   @Test
-  void s11WhoIsAloneIsEndedForItsSlownessOnlyMuchLater() {
+  void s11AnUnresponsiveLonePrimaryIsDemotedMuchLater() {
     TestNode node = alone();
     node.passes(
         Fixtures.UNRESPONSIVE.multipliedBy(3),
@@ -267,7 +267,7 @@ class PrimaryPolicyTest {
    * too.
    */
   @Test
-  void s3TimeInWhichNobodyLookedCountsForLittle() {
+  void s3ALongGapBetweenProbesDoesNotDemoteThePrimary() {
     Event unhealthy = new Event.Probed(new Health.Unresponsive("no answer"));
     TestNode node =
         redundant().on(unhealthy).later(Duration.ofMinutes(1)).on(unhealthy, new Event.Ticked());
@@ -275,7 +275,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void s3OneGoodProbeMakesItHealthyAgain() {
+  void s3OneSuccessfulProbeResetsTheUnresponsiveTime() {
     Event unhealthy = new Event.Probed(new Health.Unresponsive("no new connection"));
     TestNode node = redundant().passes(Duration.ofSeconds(9), unhealthy);
     node.on(new Event.Probed(new Health.Well())).passes(Duration.ofSeconds(9), unhealthy);
@@ -283,7 +283,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void aWitnessThatLagsIsToldTheRecordInForceOnly() {
+  void aLaggingWitnessIsSentOnlyTheRevisionInForce() {
     TestNode node = redundant().on(new Event.WitnessBehind(ARBITER, 3));
     assertThat(node.asked())
         .containsExactly(TestNode.asked(new Request.RecordClusterState(REDUNDANT), ARBITER));
@@ -294,7 +294,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void anAnswerToAnotherRoundOrRevisionCountsForNothing() {
+  void anAnswerToAnotherRoundOrRevisionIsIgnored() {
     TestNode node = redundant().on(new Event.LeaveRequested(SLAVE)).recordedBy(MASTER);
     node.on(
         new Event.Answered(node.round() - 1, ARBITER, new Answer.ClusterStateRecorded(epoch(1), 5)),
@@ -312,7 +312,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void s6AListWhoseSettingFailedMayBeInForce() {
+  void s6NoStandbyIsRecordedAfterAFailedChangeOfTheList() {
     Event slow = primarySees("0/6000200", streaming(SLAVES, "0/6000000"));
     Event well = primarySees("0/6000200", streaming(SLAVES, "0/6000200"));
     TestNode node = alone().on(primarySees("0/6000000", streaming(SLAVES, "0/6000000")));
@@ -343,7 +343,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void s11TheOwnLeaseEndsWhenSomebodyIsNamed() {
+  void s11ALonePrimaryNeedsALeaseBeforeItRecordsAStandby() {
     TestNode node = alone().passes(LEASE.multipliedBy(3)); // No majority acknowledges.
     node.on(primarySees("0/6000000", streaming(SLAVES, "0/6000000")));
     node.on(new Event.SyncStandbysSet(ONLY_SLAVE, lsn("0/6000000")), new Event.Ticked());
@@ -359,21 +359,21 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void s7WithoutALookThereIsNoVerdict() {
+  void s7NoStandbyIsDroppedWithoutAFreshReplicationView() {
     TestNode node = redundant().on(primarySees("0/6000100", streaming(SLAVES, "0/6000000")));
     node.passes(Duration.ofSeconds(30));
     assertThat(node.asked()).as("PostgreSQL hangs, and says nothing of its standby").isEmpty();
   }
 
   @Test
-  void s7AnUnhealthyPrimaryDropsNobody() {
+  void s7AnUnhealthyPrimaryDropsNoStandby() {
     TestNode node = redundant().on(new Event.Probed(new Health.Unresponsive("no new connection")));
     node.passes(Duration.ofMillis(900), primarySees("0/6000100"));
     assertThat(node.asked()).isEmpty();
   }
 
   @Test
-  void s6AListWhoseSettingFailedIsSetAgainBeforeAnythingElse() {
+  void s6AFailedChangeOfTheListIsRetriedBeforeAnythingElse() {
     TestNode node = alone().on(primarySees("0/6000000", streaming(SLAVES, "0/6000000")));
     assertThat(node.effects(Effect.SetSyncStandbys.class))
         .containsExactly(new Effect.SetSyncStandbys(ONLY_SLAVE));
@@ -386,7 +386,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void s6AListThatWasNotOrderedIsNotBelieved() {
+  void s6AnUnrequestedChangeOfTheListIsIgnored() {
     TestNode node = redundant().on(new Event.SyncStandbysSet(NOBODY, lsn("0/6000000")));
     assertThat(node.phase(Primary.class).replication().syncStandbys()).isEqualTo(ONLY_SLAVE);
   }
@@ -398,7 +398,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void strictTheLastStandbyStaysInTheSetHoweverLongItIsGone() {
+  void strictModeKeepsTheLastStandbyInSyncHoweverLongItIsGone() {
     TestNode node = strict(REDUNDANT);
     node.passes(Duration.ofSeconds(30), primarySees("0/6000000"));
     assertThat(node.effects(Effect.Ask.class)).isEmpty();
@@ -406,7 +406,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void strictTheLastStandbyGoesWhenAnotherHasComeBesideIt() {
+  void strictModeDropsTheLastStandbyOnceAnotherHasJoined() {
     TestNode node = TestNode.primary(Fixtures.strict(Fixtures.trio(MASTER, 1)), REDUNDANT);
     Event thirdOnly = primarySees("0/6000100", streaming(THIRDS, "0/6000100"));
     node.passes(Duration.ofSeconds(2), thirdOnly);
@@ -419,7 +419,7 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void strictNoClientIsLetInBeforeAStandbyHasConfirmed() {
+  void strictModeAdmitsNoClientBeforeAStandbyHasConfirmed() {
     TestNode node = TestNode.newPrimary(Fixtures.strict(Fixtures.pair(MASTER)), ALONE);
     node.passes(Duration.ofSeconds(5), primarySees("0/6000000"));
     assertThat(node.effects(Effect.OpenClientAccess.class)).isEmpty();
@@ -433,14 +433,14 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void whoIsConfiguredToStayOutIsNotTakenIn() {
+  void aStandbyThatIsNotPromotableDoesNotJoinTheInSyncSet() {
     TestNode node = TestNode.primary(Fixtures.withPromotable(Fixtures.pair(MASTER), MASTER), ALONE);
     node.passes(Duration.ofSeconds(2), primarySees("0/6000000", streaming(SLAVES, "0/6000000")));
     assertThat(node.effects(Effect.SetSyncStandbys.class)).isEmpty();
   }
 
   @Test
-  void whoIsNowConfiguredToStayOutIsDropped() {
+  void aStandbyThatIsNoLongerPromotableIsDropped() {
     TestNode node =
         TestNode.primary(Fixtures.withPromotable(Fixtures.pair(MASTER), MASTER), REDUNDANT);
     node.on(primarySees("0/6000000", streaming(SLAVES, "0/6000000")));

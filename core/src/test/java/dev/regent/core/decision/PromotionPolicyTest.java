@@ -60,7 +60,7 @@ class PromotionPolicyTest {
   }
 
   @Test
-  void recordThenListThenPromotionThenHistoryThenPrimary() {
+  void aPromotionRecordsTheElectionSetsTheListPromotesAndRecordsTheTimeline() {
     ClusterState first = PAIR.succeededBy(epoch(2), SLAVE, NOBODY).withPrimaryCopy(Fixtures.SLAVES);
     TestNode node = elected();
     assertThat(node.asked())
@@ -96,7 +96,7 @@ class PromotionPolicyTest {
     "0/7000000, false, records it",
     "0/7000008, true,  records another",
   })
-  void s13APromotionThatIsForeseenIsRecordedWhileItIsMade(
+  void s13APromotionWithAKnownStartLsnIsRecordedWhileItRuns(
       String began, boolean recorded, String outcome) {
     Position end = at(2, "0/7000000");
     Resignation handedOver =
@@ -138,7 +138,7 @@ class PromotionPolicyTest {
   }
 
   @Test
-  void s8WhatIsNotInForcePromotesNobody() {
+  void s8NoPromotionBeginsUntilTheElectionIsInForce() {
     TestNode node = elected().recordedBy(SLAVE);
     node.on(
         new Event.SyncStandbysSet(NOBODY, lsn("0/0")),
@@ -150,14 +150,14 @@ class PromotionPolicyTest {
   }
 
   @Test
-  void s9ReadersAreShutOutBeforeThePromotion() {
+  void s9ReadersAreBlockedBeforeThePromotion() {
     TestNode node = elected();
     assertThat(node.effects()).contains(new Effect.AdmitReaders(false));
     assertThat(node.effects(Effect.Promote.class)).isEmpty();
   }
 
   @Test
-  void s9NoClientIsLetInWhilePromoting() {
+  void s9NoClientIsAdmittedWhilePromoting() {
     TestNode node = promoting().passes(Fixtures.LEASE.multipliedBy(3), leaseOf(2));
     assertThat(node.effects(Effect.OpenClientAccess.class)).isEmpty();
   }
@@ -167,7 +167,7 @@ class PromotionPolicyTest {
   }
 
   @Test
-  void s13TheHistoryIsExtendedBeforeClientsAreLetIn() {
+  void s13TheHistoryIsExtendedBeforeClientsAreAdmitted() {
     TestNode node = promoting().on(new Event.Promoted(TERM), leaseOf(2)).recordedBy(SLAVE);
     assertThat(node.effects(Effect.OpenClientAccess.class)).isEmpty();
     node.recordedBy(ARBITER).on(leaseOf(2), new Event.Ticked());
@@ -253,7 +253,7 @@ class PromotionPolicyTest {
     "SETTING_SYNC_STANDBYS, SET_SYNC_STANDBYS",
     "PROMOTING, PROMOTE"
   })
-  void whatFailsUnderAClusterStateIsClosedAndTriedInAHigherEpoch(
+  void aFailedPromotionStepBlocksClientsAndRestartsPostgres(
       PromotionStep step, Event.Operation operation) {
     TestNode node = promoting();
     node.in(node.phase(Promoting.class).at(step));
@@ -275,7 +275,7 @@ class PromotionPolicyTest {
   }
 
   @Test
-  void theFirstPrimaryOfANewClusterIsMadeInThisOrder() {
+  void theFirstPrimaryIsRecordedThenInitializedThenStartedThenPromoted() {
     Directory made = Fixtures.directory(Fixtures.MASTERS);
     TestNode node = founder();
     ClusterState first = ClusterState.founding(MASTER, EVERYBODY);
@@ -300,7 +300,7 @@ class PromotionPolicyTest {
   }
 
   @Test
-  void aBootstrapThatWasInterruptedIsTakenUpWhereItStopped() {
+  void anInterruptedBootstrapResumesAfterAnElection() {
     ClusterState unfinished = ClusterState.founding(MASTER, EVERYBODY);
     TestNode node = TestNode.started(Fixtures.pair(MASTER));
     node.knows(TestNode.witnessed(unfinished), new Event.DirectoryFound(Directory.ABSENT));
@@ -335,13 +335,13 @@ class PromotionPolicyTest {
   }
 
   @Test
-  void anOrderOfTheTimeBeforeTheElectionDoesNotAbortThePromotion() {
+  void aFailureOfAnOperationFromBeforeTheElectionDoesNotAbortThePromotion() {
     TestNode node = elected().on(new Event.Failed(Event.Operation.FOLLOW, "the primary is dead"));
     assertThat(node.phase()).isInstanceOf(Phase.Promoting.class);
   }
 
   @Test
-  void onlyTheElectionsListLetsThePromotionBegin() {
+  void thePromotionWaitsForTheSyncStandbyListOfTheElection() {
     TestNode node = elected().recordedBy(SLAVE, ARBITER);
     node.on(new Event.SyncStandbysSet(ONLY_SLAVE, lsn("0/0")));
     assertThat(node.effects(Effect.Promote.class)).isEmpty();
@@ -350,7 +350,7 @@ class PromotionPolicyTest {
   }
 
   @Test
-  void s9ThePromotionWaitsUntilTheReadersAreOut() {
+  void s9ThePromotionWaitsUntilReadersAreBlocked() {
     TestNode node = elected().knows(new Event.ReaderAccessChanged(true)).recordedBy(SLAVE, ARBITER);
     node.on(new Event.SyncStandbysSet(NOBODY, lsn("0/0")));
     assertThat(node.effects()).isEmpty();
@@ -359,21 +359,21 @@ class PromotionPolicyTest {
   }
 
   @Test
-  void s13APromotionIsMarkedWhenItIsOrdered() {
+  void s13APromotionIsMarkedAsSoonAsItIsRequested() {
     TestNode node = promoting();
     assertThat(node.state().facts().data().directory().orElseThrow().promotion())
         .contains(new BegunPromotion(epoch(2), 3));
   }
 
   @Test
-  void s9AFollowOfTheTimeBeforeTheElectionDoesNotHoldThePromotionUp() {
+  void s9AnUpstreamChangeFromBeforeTheElectionDoesNotDelayThePromotion() {
     TestNode node = elected().on(new Event.ReaderAccessChanged(false), new Event.Followed(MASTER));
     node.recordedBy(SLAVE, ARBITER).on(new Event.SyncStandbysSet(NOBODY, lsn("0/0")));
     assertThat(node.effects(Effect.Promote.class)).hasSize(1);
   }
 
   @Test
-  void s9ReadersThatGoWhileTheListIsOnItsWayDoNotOrderItTwice() {
+  void s9BlockingReadersDoesNotSetAPendingSyncStandbyListTwice() {
     TestNode node = elected().knows(new Event.ReaderAccessChanged(true)).recordedBy(SLAVE, ARBITER);
     assertThat(node.effects(Effect.SetSyncStandbys.class)).hasSize(1);
     node.on(new Event.ReaderAccessChanged(false));

@@ -41,7 +41,7 @@ class ReinitializeTest {
   }
 
   @Test
-  void theOnlyOneThatCouldTakeOverStaysAsItIs() {
+  void reinitIsRejectedOnTheOnlyStandbyThatCouldTakeOver() {
     TestNode node = slave(clusterState(1, 4, MASTER, ONLY_SLAVE)).on(ordered(false));
     assertThat(node.effects())
         .containsExactly(
@@ -49,7 +49,7 @@ class ReinitializeTest {
   }
 
   @Test
-  void whomCommitsWaitForLeavesFirstAndIsClonedWhenThatIsRecorded() {
+  void anInSyncStandbyIsClonedOnlyAfterItHasLeftTheInSyncSet() {
     TestNode node = slave(clusterState(1, 4, MASTER, ONLY_SLAVE)).on(ordered(true));
     assertThat(node.asked()).containsExactly(TestNode.asked(new Request.Leave(), MASTER));
     assertThat(node.effects())
@@ -63,7 +63,7 @@ class ReinitializeTest {
   }
 
   @Test
-  void onWhichCommitsCountByNowGoesOnAsItIs() {
+  void reinitIsCancelledIfTheStandbyRejoinsTheInSyncSetMeanwhile() {
     TestNode node =
         slave(clusterState(1, 4, MASTER, NOBODY))
             .on(
@@ -78,7 +78,7 @@ class ReinitializeTest {
   }
 
   @Test
-  void rebuildThatLosesThePrimaryLogsWhyItIsCancelled() {
+  void reinitThatLosesThePrimaryLogsWhyItIsCancelled() {
     TestNode node = slave(clusterState(1, 4, MASTER, NOBODY)).on(ordered(false));
     node.later(Duration.ofSeconds(30)).on(new Event.Stopped(Optional.empty()));
     assertThat(node.effects(Effect.Clone.class)).isEmpty();
@@ -89,7 +89,7 @@ class ReinitializeTest {
 
   /** Otherwise an operator's repeated attempts would be delayed by minutes. */
   @Test
-  void copiesThatFailedBeforeDelayNothing() {
+  void reinitResetsTheBackoffOfEarlierFailedClones() {
     TestNode node = slave(clusterState(1, 4, MASTER, NOBODY));
     for (int attempt = 0; attempt < 8; attempt++) {
       node.on(
@@ -104,14 +104,14 @@ class ReinitializeTest {
   }
 
   @Test
-  void whereAnotherCouldTakeOverNobodyHasToForceIt() {
+  void reinitNeedsNoForceIfAnotherStandbyCouldTakeOver() {
     ClusterState both = amongThree(1, 4, MASTER, Fixtures.set(1, SLAVES, THIRDS));
     TestNode node = TestNode.standby(Fixtures.trio(SLAVE, 1), both).on(ordered(false));
     assertThat(node.asked()).containsExactly(TestNode.asked(new Request.Leave(), MASTER));
   }
 
   @Test
-  void duringAPauseAndOnThePrimaryNothingIsCloned() {
+  void reinitIsRejectedDuringAPauseAndOnThePrimary() {
     ClusterState paused = clusterState(1, 4, MASTER, NOBODY).withPaused(true);
     assertThat(slave(paused).on(ordered(true)).effects())
         .containsExactly(declined("the cluster is paused: run regent resume first", false));

@@ -57,13 +57,13 @@ class RejoinAttemptsTest {
   }
 
   @Test
-  void aMemberWithoutDataClonesThePrimaryThatItHears() {
+  void aMemberWithoutDataClonesThePrimaryAfterAHeartbeat() {
     TestNode node = withoutData().on(MASTER_HEARTBEATS);
     assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Clone(MASTER));
   }
 
   @Test
-  void clonesThatFailAreTriedAgainEverMoreSlowlyAndTheStatusSaysSo() {
+  void failedClonesAreRetriedWithBackoffAndShownInTheStatus() {
     TestNode node = withoutData().on(MASTER_HEARTBEATS);
     for (long seconds : new long[] {1, 2, 4, 8, 16, 32, 64, 128, 256, 300, 300}) {
       node.on(failed(Operation.CLONE));
@@ -77,7 +77,7 @@ class RejoinAttemptsTest {
   }
 
   @Test
-  void aStandbyWithoutAStreamIsClonedAnewAfterTheTimeoutIfTheCopyIsWhy() {
+  void aStandbyThatCannotStreamBecauseOfItsDataIsClonedAfterATimeout() {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), clusterState(1, 4, MASTER, NOBODY));
     Event noStream = standbySees(at(2, "0/1900000"), false);
     node.passes(Duration.ofSeconds(10), noStream, MASTER_HEARTBEATS, said(true));
@@ -106,7 +106,7 @@ class RejoinAttemptsTest {
 
   /** A wrong password or a lack of WAL senders says nothing about the copy. */
   @Test
-  void aStandbyWithoutAStreamKeepsACopyThatIsNotWhy() {
+  void aStandbyThatCannotStreamForAnotherReasonKeepsItsData() {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), clusterState(1, 4, MASTER, NOBODY));
     Event noStream = standbySees(at(2, "0/1900000"), false);
     node.passes(Duration.ofSeconds(60), noStream, MASTER_HEARTBEATS, said(false));
@@ -123,7 +123,7 @@ class RejoinAttemptsTest {
     "3, true, true, false",
     "30, false, false, false"
   })
-  void aCopyThatDoesNotStartIsClonedWhenItIsWhy(
+  void aCopyThatDoesNotStartIsClonedOnlyIfItsDataIsTheCause(
       int times, boolean why, boolean named, boolean cloned) {
     ClusterState clusterState = named ? OF_MASTER : clusterState(1, 4, MASTER, NOBODY);
     TestNode node = TestNode.standby(Fixtures.trio(SLAVE, 1), clusterState, Fixtures.copyOf(SLAVE));
@@ -137,7 +137,7 @@ class RejoinAttemptsTest {
   }
 
   @Test
-  void aServerThatDoesNotStartIsTriedEverMoreSlowlyAndTheStatusSaysWhy() {
+  void aFailedStartIsRetriedWithBackoffAndTheStatusSaysWhy() {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), OF_MASTER);
     node.on(new Event.Exited());
     for (long seconds : new long[] {1, 1, 1, 1, 2, 4, 8, 10, 10}) {
@@ -160,7 +160,7 @@ class RejoinAttemptsTest {
   }
 
   @Test
-  void aCloneThatDoesNotStartEitherIsNotMadeAgain() {
+  void aFreshCloneThatDoesNotStartIsNotClonedAgain() {
     TestNode node = withoutData().on(MASTER_HEARTBEATS);
     node.on(new Event.DirectoryMade(directory(Fixtures.SLAVES)));
     for (int i = 0; i < 10; i++) {

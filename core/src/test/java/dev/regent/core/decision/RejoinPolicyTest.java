@@ -100,7 +100,8 @@ class RejoinPolicyTest {
     "3:0/6000000, 3:3, kept",
     "3:0/6000000, 1:3, STOPPING_TO_CLONE",
   })
-  void s13ACopyWithAPastThatTheHistoryLacks(String position, String promotion, String outcome) {
+  void s13ACopyFollowsOnlyIfItsPastIsInTheClustersHistory(
+      String position, String promotion, String outcome) {
     TestNode node = oldMaster(position, promotion).on(SLAVE_HEARTBEATS);
     if (outcome.equals("follows")) {
       assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Follow(SLAVE));
@@ -122,7 +123,7 @@ class RejoinPolicyTest {
     "2:0/4000000, none, kept",
     "3:0/6000000, 3:4, kept",
   })
-  void s13ACopyFromBeforeTheFirstPromotionOnRecord(
+  void s13ACopyOlderThanTheRecordedHistoryIsKept(
       String position, String promotion, String outcome) {
     ClusterState forgetful =
         OF_SLAVE
@@ -135,7 +136,7 @@ class RejoinPolicyTest {
   }
 
   @Test
-  void s13TwoPromotionsToTheSameTimelineAreToldApart() {
+  void s13TwoPromotionsToTheSameTimelineAreDistinguished() {
     ClusterState history =
         new ClusterState(
             epoch(3),
@@ -162,7 +163,7 @@ class RejoinPolicyTest {
     "2, 0/2000001, kept",
     "7, 0/4000000, follows",
   })
-  void s13ACopyWhoseTimelineBeganElsewhere(int timeline, String began, String outcome) {
+  void s13ACopyWhoseTimelineBeganAtAnotherLsnIsKept(int timeline, String began, String outcome) {
     Directory found =
         new Directory(
             Optional.of(Fixtures.MASTERS),
@@ -202,7 +203,7 @@ class RejoinPolicyTest {
 
   @ParameterizedTest(name = "{0} => nothing is replaced")
   @CsvSource({AHEAD, "4:0/5000000"})
-  void s13APrimaryThatFallsSilentWhileTheServerIsEndedIsWaitedFor(String position) {
+  void s13NoDataIsReplacedIfThePrimaryFallsSilentWhilePostgresStops(String position) {
     TestNode node =
         oldMaster(position, "1:2").on(SLAVE_HEARTBEATS).later(LEASE.plus(TICK)).on(STOPPED);
     assertThat(node.effects()).isEmpty();
@@ -210,7 +211,7 @@ class RejoinPolicyTest {
   }
 
   @Test
-  void s13TheServerIsEndedBeforeTheRewindAndStartedAfterIt() {
+  void s13TheServerIsKilledBeforeTheRewindAndStartedAfterIt() {
     TestNode node = oldMaster(AHEAD, "1:2").on(SLAVE_HEARTBEATS).on(STOPPED);
     assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Rewind(SLAVE));
     assertThat(node.state().facts().copy()).as("S4: whatever becomes of it").isEmpty();
@@ -250,7 +251,8 @@ class RejoinPolicyTest {
   /** The primary was restarted, and sends its new WAL before the cluster state names it. */
   @ParameterizedTest(name = "copy at {0} => {1}")
   @CsvSource({"4:0/9000000, follows", "5:0/9000000, replaced", "6:0/9000000, replaced"})
-  void s13ACopyOnTheTimelineOfAPromotionThatIsYetToBeRecorded(String position, String outcome) {
+  void s13ACopyMayFollowOnTheTimelineOfAPromotionThatIsNotRecordedYet(
+      String position, String outcome) {
     ClusterState again = OF_SLAVE.succeededBy(epoch(4), SLAVE, NOBODY);
     TestNode node = oldMaster(position, "1:2").knows(TestNode.witnessed(again));
     node.passes(Duration.ofSeconds(5), Fixtures.heartbeat(SLAVE, epoch(4)));
@@ -284,7 +286,7 @@ class RejoinPolicyTest {
   }
 
   @Test
-  void s13TheServerIsEndedBeforeTheCloneAndStartedAfterIt() {
+  void s13TheServerIsKilledBeforeTheCloneAndStartedAfterIt() {
     TestNode node = oldMaster("4:0/5000000", "1:2").on(SLAVE_HEARTBEATS).on(STOPPED);
     assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Clone(SLAVE));
     node.on(new Event.DirectoryMade(directory(Fixtures.MASTERS)));

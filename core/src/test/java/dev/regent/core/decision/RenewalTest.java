@@ -40,7 +40,7 @@ class RenewalTest {
   }
 
   @Test
-  void s12APrimaryWithoutStandbysIsDemotedAllTheSame() {
+  void s12ALonePrimaryIsDemotedByAHigherEpochToo() {
     TestNode node = alone().on(TestNode.witnessed(clusterState(2, 1, SLAVE, NOBODY)));
     assertThat(node.effects())
         .containsExactly(
@@ -51,7 +51,7 @@ class RenewalTest {
   }
 
   @Test
-  void s12AMerePromiseElectsNobodyThePrimaryRenews() {
+  void s12APromiseOfAHigherEpochMakesThePrimaryRenewWithoutARestart() {
     TestNode node = redundant().on(refusedHeartbeat(3));
     assertThat(node.asked())
         .containsExactly(TestNode.asked(new Request.RequestVote(epoch(4)), MASTER));
@@ -111,7 +111,7 @@ class RenewalTest {
   }
 
   @Test
-  void s12ARenewalSucceedsWhatWasSentAndMayBeInForce() {
+  void s12ARenewalBuildsOnTheLastRevisionThatWasSent() {
     TestNode node =
         // Revision 1.5 names no standby and has been sent.
         redundant().on(new Event.LeaveRequested(SLAVE));

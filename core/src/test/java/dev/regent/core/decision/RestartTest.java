@@ -33,7 +33,7 @@ class RestartTest {
   }
 
   @Test
-  void noCommitWaitsForItThenItStopsAndStartsAgain() {
+  void aStandbyLeavesTheInSyncSetBeforeItRestarts() {
     TestNode node = standby().on(ORDER);
     assertThat(node.asked()).containsExactly(TestNode.asked(new Request.Leave(), MASTER));
     assertThat(node.effects()).doesNotContain(new Effect.Stop());
@@ -52,7 +52,7 @@ class RestartTest {
   }
 
   @Test
-  void notWhenThePrimaryIsMissedMeanwhile() {
+  void aRestartIsCancelledIfThePrimaryBecomesUnreachable() {
     TestNode node = standby().on(ORDER, new Event.GossipObserved(Set.of(MASTER)));
     assertThat(node.phase(Candidate.class).base().leaving()).isEmpty();
     assertThat(node.effects(Effect.Stop.class)).isEmpty();
@@ -60,7 +60,7 @@ class RestartTest {
 
   /** The standby may be the only member that can take over. */
   @Test
-  void notWhileNoPrimaryIsHeard() {
+  void aRestartIsRejectedWhileTheStandbyHasNoPrimary() {
     TestNode node = standby().later(Duration.ofSeconds(3)).on(ORDER);
     assertThat(node.effects())
         .containsExactly(
@@ -68,7 +68,7 @@ class RestartTest {
   }
 
   @Test
-  void aPrimaryIsSwitchedOver() {
+  void aRestartOfThePrimaryIsRejectedInFavorOfASwitchover() {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), PAIR).on(ORDER);
     assertThat(node.effects())
         .containsExactly(

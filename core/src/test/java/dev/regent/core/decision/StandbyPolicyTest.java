@@ -43,7 +43,7 @@ class StandbyPolicyTest {
 
   @ParameterizedTest(name = "detached in epoch {0}, primary of epoch 1 => follows: {1}")
   @CsvSource({"0, true", "1, true", "2, false"})
-  void s5NobodyFollowsAPrimaryBelowTheDetachedEpoch(long detached, boolean follows) {
+  void s5AStandbyDoesNotFollowAPrimaryBelowTheDetachedEpoch(long detached, boolean follows) {
     TestNode node =
         TestNode.restarted(Fixtures.pair(SLAVE), OF_MASTER)
             .knows(TestNode.detached(detached, OF_MASTER))
@@ -52,7 +52,7 @@ class StandbyPolicyTest {
   }
 
   @Test
-  void s12TheRecordedPrimaryIsFollowedWhoeverItIs() {
+  void s12AStandbyFollowsTheNewlyRecordedPrimary() {
     TestNode node = TestNode.standby(Fixtures.trio(Fixtures.THIRD, 1), OF_MASTER);
     node.knows(standbySees(at(2, "0/4000000"), true));
     node.on(TestNode.witnessed(OF_SLAVE)).on(SLAVE_HEARTBEATS);
@@ -70,14 +70,14 @@ class StandbyPolicyTest {
   }
 
   @Test
-  void nothingIsOrderedWhileAChangeOfUpstreamIsUnderWay() {
+  void aStandbyEmitsNoEffectWhileAChangeOfUpstreamIsPending() {
     TestNode node = oldMaster().on(SLAVE_HEARTBEATS);
     node.passes(Duration.ofSeconds(30), SLAVE_HEARTBEATS);
     assertThat(node.effects()).isEmpty();
   }
 
   @Test
-  void s8AServerThatEndedIsStartedAgainInRecoveryAfterASecond() {
+  void s8AServerThatExitedIsRestartedInRecoveryAfterASecond() {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), OF_MASTER).on(new Event.Exited());
     assertThat(node.effects()).isEmpty();
     node.passes(Duration.ofMillis(1100), MASTER_HEARTBEATS);
@@ -94,7 +94,7 @@ class StandbyPolicyTest {
 
   @ParameterizedTest(name = "exit {0} => restarted after {1} s")
   @CsvSource({"2, 1", "9, 1", "200, 2"})
-  void aServerThatEndsAgainAndAgainRestsLongerOnlyAfterHundreds(int exits, int seconds) {
+  void theRestartDelayGrowsOnlyAfterHundredsOfExits(int exits, int seconds) {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), OF_MASTER);
     for (int i = 1; i < exits; i++) {
       node.on(new Event.Exited()).passes(Duration.ofSeconds(3), MASTER_HEARTBEATS);
@@ -110,7 +110,7 @@ class StandbyPolicyTest {
   }
 
   @Test
-  void aServerThatHasRunForAWhileIsStartedAsAfterItsFirstExit() {
+  void theRestartDelayIsResetOnceTheServerHasRunForAWhile() {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), OF_MASTER);
     for (int i = 0; i < 3; i++) {
       node.on(new Event.Exited()).passes(Duration.ofMinutes(10), MASTER_HEARTBEATS);
@@ -121,7 +121,7 @@ class StandbyPolicyTest {
   }
 
   @Test
-  void s7AStandbyThatIsToStopLeavesTheSetFirst() {
+  void s7AStoppingStandbyLeavesTheInSyncSetFirst() {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), OF_MASTER).on(new Event.StopRequested());
     assertThat(node.asked()).containsExactly(TestNode.asked(new Request.Leave(), MASTER));
     assertThat(node.effects(Effect.ToLifecycle.class)).isEmpty();
@@ -135,14 +135,14 @@ class StandbyPolicyTest {
   }
 
   @Test
-  void aStandbyWhosePrimaryDoesNotLetItGoStopsAllTheSame() {
+  void aStandbyStopsAfterATimeoutIfThePrimaryDoesNotDropIt() {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), OF_MASTER).on(new Event.StopRequested());
     node.passes(Duration.ofMillis(1100), MASTER_HEARTBEATS);
     assertThat(node.effects(Effect.Stop.class)).hasSize(1);
   }
 
   @Test
-  void whatAMemberKnowsMayBeOldSoItAsks() {
+  void aStandbyWithoutHeartbeatsAsksTheOthersForTheClusterState() {
     TestNode node = TestNode.standby(Fixtures.pair(SLAVE), clusterState(1, 4, MASTER, NOBODY));
     node.passes(Duration.ofMillis(1100));
     assertThat(node.asked())
@@ -150,7 +150,7 @@ class StandbyPolicyTest {
   }
 
   @Test
-  void aCandidacyRequestToWhoCannotBeElectedDoesNotKeepItFromStreaming() {
+  void aPromotionRequestDoesNotKeepAnUnelectableStandbyFromStreaming() {
     TestNode node =
         TestNode.standby(Fixtures.trio(THIRD, 1), OF_MASTER).on(new Event.PromotionRequested());
     node.knows(standbySees(at(2, "0/4000000"), false));
@@ -159,7 +159,7 @@ class StandbyPolicyTest {
   }
 
   @Test
-  void s8AServerThatTakesWritesWithoutAClusterStateIsEnded() {
+  void s8AStandbyWhoseServerHasLeftRecoveryIsKilledAndRestarted() {
     TestNode node =
         TestNode.standby(Fixtures.pair(SLAVE), OF_MASTER).on(Fixtures.primarySees("0/6000000"));
     assertThat(node.effects())
@@ -173,7 +173,7 @@ class StandbyPolicyTest {
   }
 
   @Test
-  void s3AStandbyThatDoesNotAnswerIsEndedAndStartedAgain() {
+  void s3AnUnresponsiveStandbyIsKilledAndRestarted() {
     Event unhealthy = new Event.Probed(new Health.Unresponsive("no answer"));
     TestNode node =
         TestNode.standby(Fixtures.pair(SLAVE), OF_MASTER)
@@ -189,7 +189,7 @@ class StandbyPolicyTest {
 
   /** Otherwise clients would wait for this setting after the standby's promotion. */
   @Test
-  void s7TheListThatItWouldNeedAsPrimaryIsSetWheneverTheSetChanges() {
+  void s7AStandbyPresetsItsSyncStandbyListWheneverTheInSyncSetChanges() {
     ClusterState both =
         Fixtures.amongThree(1, 5, MASTER, Fixtures.set(1, Fixtures.SLAVES, Fixtures.THIRDS));
     ClusterState alone = both.withInSync(Fixtures.ONLY_SLAVE);
@@ -205,7 +205,7 @@ class StandbyPolicyTest {
   }
 
   @Test
-  void s9ReadersComeInThoughTheStandbyIsACandidateWhenItsUpstreamIsSet() {
+  void s9ReadersAreAdmittedEvenIfTheUpstreamWasSetDuringACandidacy() {
     TestNode node = TestNode.restarted(Fixtures.pair(SLAVE), OF_MASTER).on(MASTER_HEARTBEATS);
     node.on(new Event.GossipObserved(Set.of(MASTER)));
     node.on(new Event.Followed(MASTER), new Event.GossipObserved(Set.of()));

@@ -39,7 +39,7 @@ class StandbysTest {
    * penalty.
    */
   @Test
-  void s7WhoStillOwesWhatItWasDroppedForIsNotTakenIn() {
+  void s7ADroppedStandbyRejoinsOnlyAfterConfirmingTheWalThatItMissed() {
     TestNode node = TestNode.primary(Fixtures.trio(MASTER, 1), clusterState(1, 4, MASTER, BOTH));
     assertThat(wantsBoth(node)).isTrue();
     node.passes(Duration.ofMillis(900), seen("0/6000000"));

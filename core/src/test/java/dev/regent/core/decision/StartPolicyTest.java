@@ -123,7 +123,7 @@ class StartPolicyTest {
   }
 
   @Test
-  void whoHoldsDataFoundsNothing() {
+  void aMemberWithDataRefusesToFoundANewCluster() {
     TestNode node = started(MASTER).on(EMPTY_RECORD, DATA);
     node.answered(SLAVE, known(true, false));
     assertThat(node.effects()).isEmpty();
@@ -134,7 +134,7 @@ class StartPolicyTest {
   }
 
   @Test
-  void s8EveryStartIsInRecoveryAndFollowsNobody() {
+  void s8EveryStartIsInRecoveryAndWithoutAnUpstream() {
     TestNode node = started(SLAVE).on(TestNode.witnessed(PAIR), DATA);
     assertThat(node.effects()).containsExactly(new Effect.Start());
     assertThat(node.phase(Standby.class).upstream()).isEmpty();
@@ -171,7 +171,8 @@ class StartPolicyTest {
     "of this cluster,    is of a bootstrap,         true",
     "of this cluster,    is of the own bootstrap,   false",
   })
-  void s13AStrangersDataIsNeitherStartedNorWiped(String directory, String record, boolean refused) {
+  void s13AForeignDataDirectoryIsNeitherStartedNorWiped(
+      String directory, String record, boolean refused) {
     Directory found =
         switch (directory) {
           case "of this cluster" -> Fixtures.directory(SLAVES);
@@ -250,14 +251,14 @@ class StartPolicyTest {
   }
 
   @Test
-  void aStopBeforeTheBeginningEndsTheNode() {
+  void aStopDuringStartupMakesTheNodeExit() {
     TestNode node = started(SLAVE).on(new Event.StopRequested());
     assertThat(node.effects(Effect.Exit.class)).hasSize(1);
     assertThat(node.state().facts().witnesses().promise()).isEqualTo(epoch(0));
   }
 
   @Test
-  void aMemberWhoseAddressIsNotTheRecordedOneSaysSoUntilItHearsAPrimary() {
+  void aMemberAtAnUnrecordedAddressReportsThatUntilItHearsAPrimary() {
     Rules rules = Fixtures.pair(Fixtures.ARBITER);
     Member own = rules.memberList().member(rules.me()).orElseThrow();
     Member former =

@@ -177,7 +177,7 @@ class UpgradePolicyTest {
 
   /** The standby has just restarted, and is in sync but not yet back in the gossip ring. */
   @Test
-  void aStandbyThatGossipHasLostIsAPassingReason() {
+  void anUnreachableStandbyIsATemporaryReasonToRejectAnUpgrade() {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), PAIR);
     ordered(node.knows(new Event.GossipObserved(Set.of(SLAVE))));
     Answer answer = new Answer.Declined("pg-slave is unreachable, so it cannot be elected", true);
@@ -185,7 +185,7 @@ class UpgradePolicyTest {
   }
 
   @Test
-  void s15ThePrimaryStaysInOfficeWhileItsCopyIsUpgraded() {
+  void s15ThePrimaryKeepsItsRoleWhileItsCopyIsUpgraded() {
     TestNode node = stopping();
     assertThat(node.effects())
         .as("nobody is to take over yet")
@@ -231,7 +231,7 @@ class UpgradePolicyTest {
   }
 
   @Test
-  void s15ClientsAreLetInOnceTheNewSystemIsTheOnlyOne() {
+  void s15ClientsAreAdmittedOnceTheNewSystemIsTheOnlyOne() {
     TestNode node = upgraded();
     ClusterState now = node.phase(Primary.class).committed();
     assertThat(now.systemId()).contains(NEW_SYSTEM);
@@ -254,7 +254,7 @@ class UpgradePolicyTest {
   }
 
   @Test
-  void s15ByForceTheWayBackBeginsAtOnce() {
+  void s15AForcedRollbackBeginsAtOnce() {
     TestNode node = goingBack();
     assertThat(node.effects())
         .contains(new Effect.BlockClientAccess(), new Effect.Kill())
@@ -289,7 +289,7 @@ class UpgradePolicyTest {
   }
 
   @Test
-  void s15WhatClientsHaveWrittenIsGivenUpByForceOnly() {
+  void s15ARollbackDiscardsClientWritesOnlyIfItIsForced() {
     TestNode node = lookingForWrites();
     assertThat(node.effects()).contains(new Effect.CheckForWrites(7));
     node.on(new Event.CheckedForWrites(7, true));
@@ -300,7 +300,7 @@ class UpgradePolicyTest {
   }
 
   @Test
-  void s15EvenBeforeAnyClientIsAdmittedWritesAreLookedFor() {
+  void s15ARollbackChecksForWritesEvenIfNoClientWasAdmitted() {
     TestNode node =
         strictlyUpgraded().on(new Event.CommandReceived(new OperatorCommand.UndoUpgrade(false), 7));
     assertThat(node.phase()).as("a subscription may have written").isInstanceOf(Primary.class);
@@ -308,7 +308,7 @@ class UpgradePolicyTest {
   }
 
   @Test
-  void s15WritesAreLookedForAgainWhenNobodyCanWriteAnyMore() {
+  void s15ARollbackChecksForWritesAgainAfterPostgresHasStopped() {
     TestNode node = lookingBack();
     assertThat(node.effects())
         .contains(new Effect.BlockClientAccess(), new Effect.Stop())
@@ -320,7 +320,7 @@ class UpgradePolicyTest {
   }
 
   @Test
-  void s15TheLookOfARepeatedOrderIsNotTheLastOne() {
+  void s15TheCheckOfARepeatedRollbackCommandDoesNotReplaceTheFinalCheck() {
     TestNode node =
         lookingForWrites().on(new Event.CommandReceived(new OperatorCommand.UndoUpgrade(false), 8));
     node.on(new Event.CheckedForWrites(7, false)).on(new Event.CheckedForWrites(8, false));
@@ -349,14 +349,14 @@ class UpgradePolicyTest {
   }
 
   @Test
-  void s15AWriteOfTheLastMomentStays() {
+  void s15AWriteJustBeforeTheShutdownCancelsTheRollback() {
     TestNode node = lookingBack().on(new Event.Stopped(Optional.of(END)));
     node.on(new Event.CheckedForWrites(0, true));
     assertThat(node.phase(Phase.Demoting.class).clusterState().systemId()).contains(NEW_SYSTEM);
   }
 
   @Test
-  void s15TheKeeperOfTheFormerSystemUsesItsOldCopy() {
+  void s15AfterARollbackTheStandbyStartsItsFormerCopy() {
     ClusterState back = after().rolledBack();
     TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), after(), Fixtures.SLAVES_CLONE);
     slave.holds(SLAVES_UPGRADED);
@@ -368,7 +368,7 @@ class UpgradePolicyTest {
 
   /** After a failover the primary may be the member that has kept the former system. */
   @Test
-  void s15ThePrimaryItselfCanHaveTheFormerCopy() {
+  void s15APrimaryCanRollBackToItsOwnFormerCopy() {
     ClusterState now = after().succeededBy(epoch(3), SLAVE, NOBODY);
     TestNode primary = TestNode.primary(Fixtures.pair(SLAVE), now).holds(SLAVES_UPGRADED);
     primary.on(new Event.CommandReceived(new OperatorCommand.UndoUpgrade(true), 7));
@@ -387,14 +387,14 @@ class UpgradePolicyTest {
   }
 
   @Test
-  void theFormerCopiesGoWhenTheWayBackIsGivenUp() {
+  void formerCopiesAreDeletedWhenTheUpgradeIsFinished() {
     TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), after(), Fixtures.SLAVES_CLONE);
     slave.on(TestNode.witnessed(after().withoutFormerSystem()));
     assertThat(slave.effects()).contains(new Effect.DropFormer());
   }
 
   @Test
-  void aClusterKnowsAllItsSystems() {
+  void clusterStatesBeforeAndAfterAnUpgradeAreNotForeignToEachOther() {
     assertThat(List.of(after(), after().withoutFormerSystem(), after().rolledBack()))
         .noneMatch(PAIR::isForeignTo)
         .noneMatch(later -> later.isForeignTo(PAIR));

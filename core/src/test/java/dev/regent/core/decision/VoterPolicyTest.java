@@ -68,7 +68,8 @@ class VoterPolicyTest {
     "m,     m a,   s,   -", // With two voters, neither could outvote the other.
     "m,     m a,   -,   -", // pg-slave must answer before it becomes a voter.
   })
-  void twoDataMembersAndAnArbiter(String now, String answering, String silent, String next) {
+  void votersFollowTheReachableMembersWithTwoDataMembersAndAnArbiter(
+      String now, String answering, String silent, String next) {
     assertThat(next(Fixtures.pair(MASTER), now, answering, silent, MASTER))
         .isEqualTo(next.equals("-") ? Optional.empty() : Optional.of(Voters.of(members(next))));
   }
@@ -83,7 +84,8 @@ class VoterPolicyTest {
     "m s t,   m s a,   t,   m s t a", // Adding before removing keeps a majority in both lists.
     "m s t a, m s a,   t,   m s a",
   })
-  void threeDataMembersAndAnArbiter(String now, String answering, String silent, String next) {
+  void votersFollowTheReachableMembersWithThreeDataMembersAndAnArbiter(
+      String now, String answering, String silent, String next) {
     Rules trio = Fixtures.trio(MASTER, 1);
     Rules rules =
         new Rules(
@@ -96,7 +98,7 @@ class VoterPolicyTest {
   }
 
   @Test
-  void beforeAHandoverWhoTakesOverComesInAndTheOldPrimaryGoes() {
+  void beforeAHandoverTheSuccessorBecomesAVoterAndThenTheOldPrimaryLeaves() {
     Rules rules = Fixtures.pair(MASTER);
     assertThat(next(rules, "m", "m s", "a", SLAVE)).contains(Voters.of(Set.of(MASTER, SLAVE)));
     assertThat(next(rules, "m s", "m s", "a", SLAVE)).contains(Voters.of(Set.of(SLAVE)));

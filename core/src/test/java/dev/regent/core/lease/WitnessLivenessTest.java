@@ -20,7 +20,7 @@ class WitnessLivenessTest {
   }
 
   @Test
-  void nobodyAnswersBeforeItHasAnsweredAndNobodyIsSilentYet() {
+  void aWitnessIsNeitherAnsweringNorSilentBeforeItsFirstAnswer() {
     WitnessLiveness begun = begin();
     assertThat(begun.changeSince(begun)).isEmpty();
     assertThat(begun.heard(A, 100 * SECOND).changeSince(begun))
@@ -28,7 +28,7 @@ class WitnessLivenessTest {
   }
 
   @Test
-  void whoWasNotHeardForALeaseDoesNotAnswerAndIsSilentMuchLater() {
+  void aWitnessStopsCountingAsAnsweringAfterALeaseAndIsSilentMuchLater() {
     WitnessLiveness both = begin().heard(A, 100 * SECOND).heard(B, 101 * SECOND);
     assertThat(both.at(102 * SECOND).changeSince(both))
         .contains(new Event.WitnessesHeard(Set.of(B), Set.of()));
@@ -40,7 +40,7 @@ class WitnessLivenessTest {
   }
 
   @Test
-  void whoIsAddedAmidATermHasItsTimeAndWhoIsRemovedIsForgotten() {
+  void anAddedWitnessGetsAGracePeriodAndARemovedOneIsForgotten() {
     WitnessLiveness heard = begin().heard(A, 159 * SECOND).at(160 * SECOND);
     WitnessLiveness grown = heard.among(Set.of(A, C));
     assertThat(grown.changeSince(begin())).contains(new Event.WitnessesHeard(Set.of(A), Set.of()));
@@ -51,7 +51,7 @@ class WitnessLivenessTest {
   }
 
   @Test
-  void nothingIsToldTwice() {
+  void unchangedLivenessIsNotReportedAgain() {
     WitnessLiveness heard = begin().heard(A, 100 * SECOND);
     assertThat(heard.heard(A, 100 * SECOND + 1).changeSince(heard)).isEmpty();
   }

@@ -80,7 +80,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void whereNoCommitWaitsAFailoverIsARisk() {
+  void aFailoverWithAsynchronousCommitsIsMarkedAsAtRisk() {
     TestNode slave = TestNode.standby(Fixtures.asynchronousPair(SLAVE), PAIR);
     takeOver(slave, UNREACHABLE);
 
@@ -102,7 +102,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void aPrimaryTellsOfItsClientsAndOfItsEnd() {
+  void aPrimaryRecordsChangesOfClientAccessAndItsDemotion() {
     TestNode master = PrimaryFixtures.redundant();
     Watched watched = watch(master);
     watched.on(new Event.ClientAccessChanged(false));
@@ -135,7 +135,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void aPrimaryThatHandsOverTellsItWhenClientsAreBlocked() {
+  void aHandoverIsRecordedAsADemotionOnlyAfterClientsAreBlocked() {
     Watched master = watch(PrimaryFixtures.redundant()).on(new Event.StopRequested());
     assertThat(changes).isEmpty();
     master.on(new Event.Checkpointed(Optional.empty())).on(new Event.ShutDown(at(2, "0/6000080")));
@@ -155,7 +155,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void aCloneThatFailedIsNoNewCopyAndItsReasonIsToldOnce() {
+  void aRepeatedlyFailingCloneIsRecordedOnceAndNotAsANewCopy() {
     TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), clusterState(1, 4, MASTER, NOBODY));
     Event again = new Event.CommandReceived(new OperatorCommand.Reinitialize(SLAVE, false), 7);
     Event failed = new Event.Failed(Event.Operation.CLONE, "no connection");
@@ -170,7 +170,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void nothingHappensWhereNothingChanges() {
+  void aHealthyPrimaryRecordsNoChanges() {
     Watched master = watch(PrimaryFixtures.redundant());
     for (int i = 0; i < 100; i++) {
       master.later(20).on(new Event.Ticked());
@@ -180,7 +180,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void aFailoverIsToldWithTheTimeUntilClientsAreLetIn() {
+  void aFailoverIsRecordedWithTheTimeUntilClientsAreAdmitted() {
     Watched slave = promote(TestNode.standby(Fixtures.pair(SLAVE), PAIR), UNREACHABLE);
     slave.later(3000).on(new Event.Ticked());
     assertThat(changes).isEmpty();
@@ -191,7 +191,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void aPrimaryThatNeverLetClientsInIsToldToo() {
+  void aFailoverIsRecordedEvenIfItsPrimaryNeverAdmittedClients() {
     Watched slave = promote(TestNode.standby(Fixtures.pair(SLAVE), PAIR), UNREACHABLE);
     slave.on(TestNode.witnessed(2, clusterState(3, 1, MASTER, NOBODY)));
 
@@ -201,7 +201,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void withoutAMajorityItIsToldOnceWhoDidNotVote() {
+  void anOutageWithoutAMajorityIsRecordedOnceWithEachVotersAnswer() {
     Watched slave = watch(TestNode.standby(Fixtures.pair(SLAVE), PAIR)).on(UNREACHABLE);
     Answer no =
         new Answer.Refused(epoch(1), Optional.of(PAIR), Optional.empty(), Refusal.REACHES_PRIMARY);
@@ -257,7 +257,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void eachOutageIsToldAgain() {
+  void eachOutageIsRecordedSeparately() {
     ClusterState alone = clusterState(1, 5, MASTER, NOBODY);
     Watched slave = watch(TestNode.standby(Fixtures.pair(SLAVE), alone));
     for (int i = 0; i < 2; i++) {
@@ -269,7 +269,7 @@ class ChangeRecorderTest {
   }
 
   @Test
-  void aPrimaryThatBlocksClientsSaysWhoDoesNotAnswer() {
+  void aPrimaryThatBlocksClientsNamesTheUnreachableVoters() {
     Watched master = watch(PrimaryFixtures.redundant());
     master.on(new Event.WitnessesHeard(Set.of(MASTER), Set.of()));
     master.on(new Event.ClientAccessChanged(false)).later(6000).on(new Event.Ticked());

@@ -40,14 +40,14 @@ class ClauseTest {
 
   @ParameterizedTest
   @MethodSource("clauses")
-  void theSimulatorNoticesItsRemoval(Clause clause) {
+  void theSimulatorDetectsTheRemovalOfAClause(Clause clause) {
     notices(clause.without(), clause.scenario(), clause.toString());
   }
 
   /** Either clause is sufficient, so the second is needed only if the first is missing. */
   @ParameterizedTest
   @MethodSource("secondLines")
-  void theSimulatorNoticesItsRemovalOnceTheFirstLineIsGone(Clause clause) {
+  void theSimulatorDetectsTheRemovalOfABackupClauseOnceTheFirstIsRemoved(Clause clause) {
     Clause first = clause.firstLine().orElseThrow();
     passes(clause.without(), clause.scenario());
     passes(first.without(), clause.scenario());

@@ -20,7 +20,7 @@ class InterruptedSequencesTest {
 
   @ParameterizedTest
   @EnumSource
-  void everyStepMayBeTheLastOfALife(Sequence sequence) {
+  void everySequenceSurvivesAnInterruptionAtEveryStep(Sequence sequence) {
     int cuts =
         switch (sequence) {
           case ADDITION ->

@@ -23,7 +23,7 @@ class PowerLossTest {
 
   @ParameterizedTest(name = "lease {0} ms, a write takes {1} ms, pauses of up to {2} ms")
   @CsvSource({"900, 300, 0", "900, 1000, 0", "6000, 300, 1000", "6000, 1000, 0"})
-  void aFewEpochsAreEnough(int lease, int write, int pause) {
+  void aClusterElectsAPrimaryWithinAFewEpochsAfterAPowerLoss(int lease, int write, int pause) {
     List<Long> epochs =
         LongStream.range(0, RUNS)
             .mapToObj(run -> epochs(run, Duration.ofMillis(lease), write, pause))

@@ -60,7 +60,7 @@ class RecordRecoveryTest {
     "false, false, true,  2, recovered",
     "false, false, false, 2, mute",
   })
-  void s2ItStaysSilentUntilEveryOtherHasARecordOrTheClusterIsNew(
+  void s2AWitnessRecoversOnlyIfEveryOtherHasARecordOrTheClusterIsNew(
       boolean own, boolean data, boolean recorded, long promise, String outcome) {
     Optional<WitnessRecord> record = recover(own, NEW, known(recorded, data, promise));
     switch (outcome) {
@@ -71,13 +71,13 @@ class RecordRecoveryTest {
   }
 
   @Test
-  void s2OneSilentMemberIsEnoughToStaySilent() {
+  void s2OneOtherWitnessWithoutARecordPreventsTheRecovery() {
     assertThat(recover(false, known(true, true, 5), NEW_AND_SILENT)).isEmpty();
   }
 
   /** The voters are pg-master, pg-slave and the arbiter. A fourth member has just been added. */
   @Test
-  void s2ANewcomerThatIsSilentItselfIsNotWaitedFor() {
+  void s2ANewMemberThatAnswersWithoutARecordDoesNotPreventTheRecovery() {
     MemberId newcomer = new MemberId("newcomer");
     Answer.Known told = known(5, Optional.of(Records.clusterState()), Optional.empty(), 0);
     Map<MemberId, Answer.Known> answers = Map.of(Records.MASTER, told, Records.SLAVE, told);
@@ -92,7 +92,7 @@ class RecordRecoveryTest {
   }
 
   @Test
-  void s2ItTakesTheMostThatAnyOtherKnows() {
+  void s2ARecoveredRecordHasTheHighestValuesThatAnyOtherWitnessKnows() {
     ClusterState older = Records.clusterState();
     ClusterState newer = older.withInSync(older.inSync());
     Resignation resignation = Records.resignation();
@@ -115,7 +115,7 @@ class RecordRecoveryTest {
   }
 
   @Test
-  void s2ItMayHaveVotedInThePromisedEpochSoItVotesInALaterOneOnly() {
+  void s2ARecoveredWitnessVotesOnlyAboveThePromisedEpoch() {
     WitnessRecord record =
         recover(false, known(5, Optional.of(Records.clusterState()), Optional.empty(), 0), NEW)
             .orElseThrow();
@@ -165,7 +165,7 @@ class RecordRecoveryTest {
 
   /** The member was replaced while another member is still down. */
   @Test
-  void s2WhoIsNoVoterNeedsAMajorityOfTheVoters() {
+  void s2ANonVoterRecoversItsRecordFromAMajorityOfTheVoters() {
     assertThat(recover(false, counting(Records.MASTER))).isPresent();
     assertThat(recover(false, counting(Records.MASTER), NEW_AND_SILENT)).isPresent();
     assertThat(recover(false, counting(Records.MASTER, Records.SLAVE))).isEmpty();
@@ -179,7 +179,7 @@ class RecordRecoveryTest {
 
   /** Every majority that included this member also includes a member that it asks now. */
   @Test
-  void s2AMajorityOfTheVotersMeetsEachThatNeededItsVote() {
+  void s2AMajorityOfTheVotersIntersectsEveryMajorityThatNeededTheLostVote() {
     for (int size = 1; size <= 6; size++) {
       List<MemberId> others =
           IntStream.range(0, size).mapToObj(i -> new MemberId("voter-" + i)).toList();
@@ -206,7 +206,7 @@ class RecordRecoveryTest {
 
   /** It may be the only member that knows what it recorded last. */
   @Test
-  void s2WhoMayHaveCountedAloneStaysSilent() {
+  void s2AWitnessThatMayHaveDecidedAloneDoesNotRecoverItsRecord() {
     Answer.Known alone = counting(Records.ARBITER);
     assertThat(recover(true, alone, alone)).isEmpty();
     Answer.Known ofTwo = counting(Records.ARBITER, Records.SLAVE);

@@ -169,7 +169,7 @@ class VoterTest {
 
   @ParameterizedTest(name = "{0} ms after its start => {1}")
   @CsvSource({"0, JUST_STARTED", "1000, JUST_STARTED", "1019, JUST_STARTED", "1020, granted"})
-  void s2WhoHasJustStartedVotesForNobodyForALease(long millis, String outcome) {
+  void s2AWitnessGrantsNoVoteForALeaseAfterItsStart(long millis, String outcome) {
     WitnessFixture witness = new WitnessFixture().later(Duration.ofMillis(millis));
     for (Request.ToWitness request : List.of(preVote(2), vote(2))) {
       if (outcome.equals("granted")) {
@@ -183,7 +183,7 @@ class VoterTest {
   /** This member's own lease is 1 s. */
   @ParameterizedTest(name = "the primary''s lease is {0} ms => no vote for {1} ms")
   @CsvSource({"3000, 3060", "300, 306"})
-  void s10AVoteIsHeldForThePrimarysLeaseAndARestartKnowsIt(long lease, long held) {
+  void s10AWitnessWithholdsItsVoteForThePrimarysLeaseEvenAfterARestart(long lease, long held) {
     WitnessFixture witness = witness().hasRecorded(clusterState(1, 4, MASTER));
     for (boolean restarts : new boolean[] {false, true}) {
       witness.asks(MASTER, heartbeat(1, Duration.ofMillis(lease)));
@@ -253,7 +253,7 @@ class VoterTest {
   }
 
   @Test
-  void s2AResignationEndsTheWaitOfWhoHasJustStarted() {
+  void s2AResignationEndsTheWaitOfARestartedWitness() {
     WitnessFixture witness = witness().hasRecorded(clusterState(1, 4, MASTER));
     witness.asks(MASTER, heartbeat(1));
     witness.restarts();
@@ -280,7 +280,7 @@ class VoterTest {
     "1020, pg-slave,  granted",
     "0,    pg-master, granted",
   })
-  void s3AndS10WhoReachesThePrimaryVotesForNobodyElse(
+  void s3AndS10AWitnessThatReachesThePrimaryVotesForNoOtherMember(
       long millis, String candidate, String outcome) {
     WitnessFixture witness = witness().hasRecorded(clusterState(1, 4, MASTER));
     assertThat(witness.asks(MASTER, heartbeat(1)))
@@ -297,7 +297,7 @@ class VoterTest {
   }
 
   @Test
-  void s14AResignationEndsTheHold() {
+  void s14AResignationEndsTheWaitForThePrimarysLease() {
     WitnessFixture witness = witness().hasRecorded(clusterState(1, 4, MASTER));
     witness.asks(MASTER, heartbeat(1));
     witness.asks(MASTER, resign(1, MASTER));
@@ -305,7 +305,7 @@ class VoterTest {
   }
 
   @Test
-  void s10ARefusedHeartbeatHoldsNothing() {
+  void s10ARefusedHeartbeatDoesNotDelayAVote() {
     WitnessFixture witness = witness().hasRecorded(clusterState(1, 4, MASTER));
     assertGranted(witness.asks(SLAVE, vote(2)));
     assertRefused(witness.asks(MASTER, heartbeat(1)), Refusal.PROMISED);
@@ -321,8 +321,7 @@ class VoterTest {
     "pg-master, 2, PROMISED",
     "pg-master, 3, acknowledged",
   })
-  void s1AHeartbeatIsAcknowledgedToWhomeverTheOthersElected(
-      String from, long epoch, String outcome) {
+  void s1AWitnessAcknowledgesAPrimaryThatItDidNotVoteFor(String from, long epoch, String outcome) {
     WitnessFixture witness = witness();
     witness.asks(SLAVE, vote(3));
     Answer answer = witness.asks(new MemberId(from), heartbeat(epoch));
@@ -394,7 +393,7 @@ class VoterTest {
   }
 
   @Test
-  void s1WhoLostAnElectionRecordsTheOneWhoWonIt() {
+  void s1AWitnessThatVotedForTheLoserRecordsTheWinner() {
     WitnessFixture witness = witness();
     witness.asks(SLAVE, vote(2));
     ClusterState won = clusterState(2, 1, THIRD);
@@ -412,7 +411,7 @@ class VoterTest {
   }
 
   @Test
-  void s14AResignerRecordsNothingUnderItsEpoch() {
+  void s14AResignedPrimaryCannotRecordARevisionInItsEpoch() {
     WitnessFixture witness = witness().hasRecorded(clusterState(1, 4, MASTER));
     witness.asks(MASTER, resign(1, MASTER));
     assertRefused(witness.asks(MASTER, write(clusterState(1, 5, MASTER))), Refusal.RESIGNED);
@@ -450,7 +449,7 @@ class VoterTest {
 
   /** A message that was delayed must not undo a later one. */
   @Test
-  void s14AResignationAheadIsReplacedByTheOneThatTellsTheEnd() {
+  void s14AnEarlyResignationIsReplacedByTheOneWithTheFinalLsn() {
     Resignation ahead = Resignation.ahead(new Epoch(1), MASTER, SLAVE);
     Resignation over =
         new Resignation(
@@ -468,7 +467,7 @@ class VoterTest {
     "pg-master, 2, pg-slave,  OUTDATED",
     "pg-master, 1, pg-master, OUTDATED",
   })
-  void s14AResignationIsThePrimarysOwnStatement(
+  void s14AResignationIsAcceptedOnlyFromThePrimaryItself(
       String from, long epoch, String of, String outcome) {
     WitnessFixture witness = witness().hasRecorded(clusterState(2, 1, SLAVE));
     Answer answer = witness.asks(new MemberId(from), resign(epoch, new MemberId(of)));
@@ -500,7 +499,7 @@ class VoterTest {
     "3, pg-third, 4, false",
     "3, pg-slave, 3, false",
   })
-  void aRingNumberIsGrantedOnceAndByNobodyWhoIsInARing(
+  void aGossipRingNumberIsGrantedOnceAndOnlyByAWitnessOutsideAnyRing(
       long in, String claimant, long number, boolean granted) {
     WitnessFixture witness = witness();
     assertThat(witness.asks(SLAVE, new Request.ClaimRing(3))).isEqualTo(new Answer.RingGranted(3));

@@ -55,7 +55,7 @@ final class CheckerTest {
   }
 
   @Test
-  void lostAppend() {
+  void aLostAppendIsDetected() {
     add(COMMITTED, 0, 1, new Append(X, 1));
     add(COMMITTED, 2, 3, read(X));
     assertThat(Checker.check(history))
@@ -64,42 +64,42 @@ final class CheckerTest {
   }
 
   @Test
-  void abortedRead() {
+  void aReadOfAnAbortedAppendIsDetected() {
     add(ABORTED, 0, 1, new Append(X, 1));
     add(COMMITTED, 2, 3, read(X, 1));
     assertThat(kinds()).containsExactly(Kind.ABORTED_READ);
   }
 
   @Test
-  void valueOfAnotherList() {
+  void aValueFromAnotherListIsACorruptRead() {
     add(COMMITTED, 0, 1, new Append(Y, 1));
     add(COMMITTED, 2, 3, read(X, 1));
     assertThat(kinds()).containsExactly(Kind.CORRUPT_READ);
   }
 
   @Test
-  void duplicateValue() {
+  void aDuplicateValueIsACorruptRead() {
     add(COMMITTED, 0, 1, new Append(X, 1));
     add(COMMITTED, 2, 3, read(X, 1, 1));
     assertThat(kinds()).containsExactly(Kind.CORRUPT_READ);
   }
 
   @Test
-  void ownAppendMissingOrReadTooEarly() {
+  void aTransactionThatMisreadsItsOwnAppendsIsDetected() {
     add(COMMITTED, 0, 1, new Append(X, 1), read(X));
     add(COMMITTED, 0, 1, read(Y, 2), new Append(Y, 2));
     assertThat(kinds()).containsExactly(Kind.OWN_APPENDS_MISREAD, Kind.OWN_APPENDS_MISREAD);
   }
 
   @Test
-  void twoPrimariesGiveIncompatibleOrders() {
+  void incompatibleHistoriesOfTwoPrimariesAreDetected() {
     add(COMMITTED, 0, 9, new Append(X, 1), read(X, 1));
     add(COMMITTED, 0, 9, new Append(X, 2), read(X, 2));
     assertThat(kinds()).containsExactly(Kind.INCOMPATIBLE_ORDER);
   }
 
   @Test
-  void writeCycle() {
+  void aWriteCycleIsDetected() {
     add(COMMITTED, 0, 1, new Append(X, 1), new Append(Y, 2));
     add(COMMITTED, 0, 1, new Append(X, 3), new Append(Y, 4));
     add(COMMITTED, 2, 3, read(X, 1, 3), read(Y, 4, 2));
@@ -107,14 +107,14 @@ final class CheckerTest {
   }
 
   @Test
-  void circularInformationFlow() {
+  void circularInformationFlowIsDetected() {
     add(COMMITTED, 0, 1, new Append(X, 1), read(Y, 2));
     add(COMMITTED, 0, 1, new Append(Y, 2), read(X, 1));
     assertThat(kinds()).containsExactly(Kind.READ_CYCLE);
   }
 
   @Test
-  void writeSkew() {
+  void writeSkewIsDetected() {
     add(COMMITTED, 0, 1, read(X), new Append(Y, 1));
     add(COMMITTED, 0, 1, read(Y), new Append(X, 2));
     add(COMMITTED, 2, 3, read(X, 2), read(Y, 1));
@@ -122,7 +122,7 @@ final class CheckerTest {
   }
 
   @Test
-  void intermediateRead() {
+  void anIntermediateReadIsDetected() {
     add(COMMITTED, 0, 1, new Append(X, 1), new Append(X, 2));
     add(COMMITTED, 0, 1, read(X, 1));
     add(COMMITTED, 2, 3, read(X, 1, 2));
@@ -130,7 +130,7 @@ final class CheckerTest {
   }
 
   @Test
-  void halfOfATransactionWithAnUnknownOutcome() {
+  void aPartlyVisibleTransactionWithAnUnknownOutcomeIsDetected() {
     add(UNKNOWN, 0, 1, new Append(X, 1), new Append(Y, 2));
     add(COMMITTED, 2, 3, read(X, 1), read(Y));
     add(COMMITTED, 4, 5, read(Y, 2));
@@ -138,7 +138,7 @@ final class CheckerTest {
   }
 
   @Test
-  void staleReadAfterAnUnrelatedTransaction() {
+  void aStaleReadAfterAnUnrelatedTransactionIsDetected() {
     add(COMMITTED, 0, 1, new Append(X, 1));
     add(COMMITTED, 2, 3, new Append(Y, 2));
     add(COMMITTED, 4, 5, read(X));

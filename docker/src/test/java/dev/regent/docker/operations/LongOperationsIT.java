@@ -38,13 +38,13 @@ final class LongOperationsIT {
 
   @Test
   @Area("operations-2")
-  void secondSeed(Cluster cluster) {
+  void everyOutcomeHoldsInTheSequenceOfTheSecondSeed(Cluster cluster) {
     random(2, cluster);
   }
 
   @Test
   @Area("operations-3")
-  void clusterOfTheLastRelease(Cluster cluster) {
+  void everyOutcomeHoldsInAClusterUpdatedFromTheLastRelease(Cluster cluster) {
     random(5, cluster);
   }
 

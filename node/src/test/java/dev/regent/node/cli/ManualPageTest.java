@@ -12,7 +12,7 @@ class ManualPageTest {
   private final Map<String, String> pages = ManualPage.all(Regent.forHelp(Main.addOns()));
 
   @Test
-  void everyCommandHasOneWithItsOptions() {
+  void everyCommandHasAManPageWithItsOptions() {
     CommandLine regent = Regent.forHelp(Main.addOns());
     regent.getSubcommands().values().stream()
         .map(CommandLine::getCommandSpec)
@@ -32,7 +32,7 @@ class ManualPageTest {
   }
 
   @Test
-  void aPage() {
+  void theManPageOfStatusHasTheExpectedText() {
     assertThat(pages.get("regent-status.1"))
         .isEqualTo(
             """

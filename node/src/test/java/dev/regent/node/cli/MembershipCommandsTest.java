@@ -33,7 +33,7 @@ class MembershipCommandsTest {
   }
 
   @Test
-  void whoIsAddedIsWrittenAsTheConfigurationHasIt() throws Exception {
+  void addSendsTheMemberInTheNotationOfTheConfiguration() throws Exception {
     member.after = List.of(row("10.0.0.9:7355", ""));
     TypedCommand run = run("add", "d", "--host", "10.0.0.9", "--priority", "7", "--nosync");
     assertThat(run.status()).isZero();
@@ -51,7 +51,7 @@ class MembershipCommandsTest {
   }
 
   @Test
-  void theWaitForItShowsWhatItDoes() throws Exception {
+  void addWithWaitPrintsTheNewMembersProgress() throws Exception {
     member.after =
         List.of(
             row("10.0.0.9:1", ", \"phase\": \"no answer\""),
@@ -74,7 +74,7 @@ class MembershipCommandsTest {
   }
 
   @Test
-  void whatIsWrongIsSaidBeforeAnythingIsOrdered() {
+  void invalidArgumentsAreReportedBeforeAnyCommandIsSent() {
     assertThat(run("add", "d").err()).contains("--host");
     assertThat(run("add", "D!", "--host", "h").err()).contains("name", "a-z, 0-9");
     assertThat(run("add", "d", "--host", "a b").err()).contains("host");
@@ -85,7 +85,7 @@ class MembershipCommandsTest {
   }
 
   @Test
-  void whatIsDeclinedForGoodIsSaid() {
+  void aPermanentRejectionIsPrintedAndNotRetried() {
     member.answer =
         "{\"accepted\": false, \"reason\": \"a already uses that address\", \"passing\": false}";
     assertThat(run("add", "d", "--host", "h"))
@@ -95,7 +95,7 @@ class MembershipCommandsTest {
   }
 
   @Test
-  void whoIsRemovedIsFirstOnItsWayOut() {
+  void removeWaitsUntilTheLeavingMemberIsGone() {
     member.before = row("h:1", "");
     member.after =
         List.of(
@@ -112,7 +112,7 @@ class MembershipCommandsTest {
   }
 
   @Test
-  void whoDoesNotGetOutInTimeIsNamed() {
+  void removeFailsIfTheMemberIsStillListedAtTheTimeout() {
     member.before = row("h:1", "");
     member.after = List.of(row("h:1", ", \"leaving\": true"));
     TypedCommand run = run("remove", "d", "--timeout", "1");
@@ -121,7 +121,7 @@ class MembershipCommandsTest {
   }
 
   @Test
-  void whoIsNoMemberIsNotRemoved() {
+  void removeRejectsANonMember() {
     assertThat(run("remove", "dd"))
         .isEqualTo(
             new TypedCommand(
@@ -130,7 +130,7 @@ class MembershipCommandsTest {
   }
 
   @Test
-  void nobodySeesItsOwnRemovalThrough() {
+  void removeMustBeRunOnAnotherMember() {
     assertThat(run("remove", "p").err()).contains("run this command on another member");
     assertThat(member.orders).isEmpty();
   }

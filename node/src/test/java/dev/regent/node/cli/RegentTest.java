@@ -55,7 +55,7 @@ class RegentTest {
   }
 
   @Test
-  void url() {
+  void urlPrintsTheJdbcAndLibpqUrls() {
     TypedCommand run = run("url");
 
     assertThat(run)
@@ -97,7 +97,7 @@ class RegentTest {
   }
 
   @Test
-  void urlForProgramsAndForClientsOutside() throws Exception {
+  void urlPrintsJsonWithThePublishedAddresses() throws Exception {
     var document = new ObjectMapper().readTree(run("url", "--json", "--hosts", "published").out());
 
     assertThat(document.get("jdbc").asText())
@@ -110,7 +110,7 @@ class RegentTest {
   }
 
   @Test
-  void urlForClientsThatKnowTheAuthority() {
+  void urlWithVerifyFullNamesTheRootCertificate() {
     assertThat(run("url", "--verify-full", "/home/me & you/authority.crt").out().lines())
         .filteredOn(line -> line.contains("://"))
         .hasSize(2)
@@ -133,7 +133,7 @@ class RegentTest {
         "prisma",
         "rails"
       })
-  void urlForALibrary(String library) {
+  void urlForALibraryNamesAllHostsAndTheUser(String library) {
     assertThat(run("url", "--for", library, "--user", "me").out())
         .containsPattern("127\\.0\\.0\\.1.*127\\.0\\.0\\.2")
         .contains("me")
@@ -145,12 +145,12 @@ class RegentTest {
   }
 
   @Test
-  void urlForALibraryThatIsUnknown() {
+  void urlRejectsAnUnknownLibrary() {
     assertThat(run("url", "--for", "odbc").status()).isEqualTo(2);
   }
 
   @Test
-  void urlWithoutTls() {
+  void urlHasNoSslOptionsWithoutTls() {
     config = ConfigFactory.parseString("regent.tls.enabled = false").withFallback(config);
 
     assertThat(run("url").out()).doesNotContain("ssl");
@@ -159,18 +159,18 @@ class RegentTest {
   }
 
   @Test
-  void anAddressOfIpv6HasBrackets() {
+  void anIpv6AddressHasBrackets() {
     assertThat(MemberRow.address("fd00::1", 5432)).isEqualTo("[fd00::1]:5432");
   }
 
   @Test
-  void nodeRunsWithTheSettingsAndGivesItsStatus() {
+  void nodeRunsWithTheSettingsAndReturnsItsExitStatus() {
     assertThat(run("node").status()).isEqualTo(7);
     assertThat(started).containsExactly(Statuses.settings(NOBODYS));
   }
 
   @Test
-  void aWrongConfigurationIsOneLineAndNothingStarts() {
+  void aWrongConfigurationIsReportedInOneLineAndNothingStarts() {
     config = ConfigFactory.parseString("regent.member = q").withFallback(config);
 
     for (String command : List.of("node", "reload", "url")) {
@@ -214,7 +214,7 @@ class RegentTest {
   }
 
   @Test
-  void whatTheNodeItselfFindsWrongIsOneLineToo() {
+  void aSettingsErrorFromTheNodeIsReportedInOneLine() {
     node =
         (settings, written) -> {
           throw new SettingsException("not\n  mine");
@@ -225,7 +225,7 @@ class RegentTest {
   }
 
   @Test
-  void wrongUsage() {
+  void wrongUsageExitsWithStatus2() {
     assertThat(run("stauts").status()).isEqualTo(2);
     assertThat(run().status()).isEqualTo(2);
     assertThat(run("url", "--hosts", "nowhere").status()).isEqualTo(2);
@@ -234,14 +234,14 @@ class RegentTest {
   }
 
   @Test
-  void helpAndVersion() {
+  void helpAndVersionArePrinted() {
     assertThat(run("--help").out()).contains("status", "url", "node", "REGENT_MEMBER");
     assertThat(run("status", "--help").out()).contains("--member", "Exit status");
     assertThat(run("--version").out()).startsWith("regent ");
   }
 
   @Test
-  void statusOfThisMember() throws Exception {
+  void statusAsksTheLocalMember() throws Exception {
     try (FakeMember member =
         FakeMember.telling(200, Statuses.document(Statuses.primary(true)).toString())) {
       config = Statuses.config(member.port());
@@ -255,7 +255,7 @@ class RegentTest {
   }
 
   @Test
-  void statusForProgramsIsTheAnswerAsItIs() throws Exception {
+  void statusWithJsonPrintsTheAnswerUnchanged() throws Exception {
     String answer = Statuses.document(Statuses.primary(false), Statuses.arbiter()).toPrettyString();
     try (FakeMember member = FakeMember.telling(200, answer)) {
       config = Statuses.config(member.port());
@@ -269,7 +269,7 @@ class RegentTest {
   }
 
   @Test
-  void statusOfAnotherMemberWhenThisOneIsDown() throws Exception {
+  void statusAsksAnotherMemberIfTheLocalOneIsDown() throws Exception {
     try (FakeMember member =
         FakeMember.telling(200, Statuses.document(Statuses.primary(true)).toString())) {
       config =
@@ -282,7 +282,7 @@ class RegentTest {
   }
 
   @Test
-  void statusWhenNobodyAnswers() throws Exception {
+  void statusFailsAndListsTheMembersIfNoneAnswers() throws Exception {
     try (FakeMember member = FakeMember.telling(503, "{}")) {
       config = Statuses.config(member.port());
 
@@ -299,7 +299,7 @@ class RegentTest {
   }
 
   @Test
-  void adoptDeclinesWhatIsNoDatabaseToAdopt(@TempDir Path folder) throws Exception {
+  void adoptRejectsAnEmptyDirectory(@TempDir Path folder) throws Exception {
     try (FakeMember member = FakeMember.telling(503, "{}")) { // The member's node is not running.
       config = Statuses.config(member.port());
     }
@@ -321,7 +321,7 @@ class RegentTest {
   }
 
   @Test
-  void adoptIsForADataMemberWhoseNodeDoesNotRun() throws Exception {
+  void adoptRejectsAnArbiterAndARunningNode() throws Exception {
     config = ConfigFactory.parseString("regent.member = a").withFallback(config);
     assertThat(run("adopt"))
         .isEqualTo(new TypedCommand(1, "", "regent: a is an arbiter and has no database\n"));
@@ -337,7 +337,7 @@ class RegentTest {
   }
 
   @Test
-  void adoptForPrograms(@TempDir Path folder) throws Exception {
+  void adoptPrintsJsonThatMatchesTheApiDocument(@TempDir Path folder) throws Exception {
     Path data = Files.createDirectory(folder.resolve("data"));
     new AdoptionMark(data).set();
     config =
@@ -356,7 +356,7 @@ class RegentTest {
   }
 
   @Test
-  void certificatesForPrograms(@TempDir Path folder) throws Exception {
+  void certificatesPrintsJsonThatMatchesTheApiDocument(@TempDir Path folder) throws Exception {
     TypedCommand run =
         run(
             "certificates",
@@ -373,7 +373,7 @@ class RegentTest {
 
   /** Every command has JSON output, except long-running ones, picocli's own, and setup. */
   @Test
-  void everyCommandSpeaksToPrograms() {
+  void everyCommandExceptTheListedOnesHasAJsonOption() {
     assertThat(Regent.commandLine(node, Main.addOns(), () -> config).getSubcommands())
         .allSatisfy(
             (name, command) ->

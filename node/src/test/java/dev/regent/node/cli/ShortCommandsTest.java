@@ -20,7 +20,7 @@ class ShortCommandsTest {
   private final ShortCommands commands = new ShortCommands(Main.addOns(), SettingsReader::loadOwn);
 
   @Test
-  void saysWhatTheCommandPrintsAndItsExitStatus() throws Exception {
+  void theNodeReturnsACommandsOutputAndExitStatus() throws Exception {
     assertThat(run(false, "url", "--help")).get().asString().startsWith("out Usage: regent url");
     assertThat(run(false, "url", "--help")).get().asString().endsWith("\nexit 0\n");
     assertThat(run(false, "url", "--nonsense"))
@@ -32,13 +32,13 @@ class ShortCommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"node", "switchover", "passwords", "reinit", "watch"})
-  void leavesTheOthersToThemselves(String word) throws Exception {
+  void theNodeDoesNotRunOtherCommands(String word) throws Exception {
     assertThat(run(false, word)).isEmpty();
     assertThat(run(true, word)).isEmpty();
   }
 
   @Test
-  void knowsWhichCommandWasMeant() throws Exception {
+  void aMisspelledCommandGetsASuggestion() throws Exception {
     assertThat(run(false, "stauts", "--json"))
         .get()
         .asString()
@@ -48,7 +48,7 @@ class ShortCommandsTest {
   }
 
   @Test
-  void leavesWhatNeverEnds() throws Exception {
+  void theNodeDoesNotRunCommandsThatNeverEnd() throws Exception {
     assertThat(run(false, "events", "--follow")).isEmpty();
     assertThat(run(false, "status", "--watch", "1")).isEmpty();
     assertThat(run(false, "status", "--watch=1")).isEmpty();
@@ -56,34 +56,34 @@ class ShortCommandsTest {
   }
 
   @Test
-  void whoMayOnlyReadChangesNothing() throws Exception {
+  void aReadRequestCannotRunACommandThatChangesTheCluster() throws Exception {
     assertThat(run(false, "pause")).isEmpty();
     assertThat(run(true, "pause", "--help")).isPresent();
     assertThat(run(true, "status")).isEmpty();
   }
 
   @Test
-  void showsNobodyAFileThatOnlyTheNodeMayRead(@TempDir Path folder) throws Exception {
+  void anArgumentFileIsNotReadWithTheNodesPrivileges(@TempDir Path folder) throws Exception {
     Path secret = Files.writeString(folder.resolve("secret"), "swordfish");
 
     assertThat(run(false, "url", "@" + secret)).get().asString().doesNotContain("swordfish");
   }
 
   @Test
-  void whatWasTypedComesBeforeWhatTheNodeWouldSay() throws Exception {
+  void typedOptionsTakePrecedenceOverTheNodesDefaults() throws Exception {
     assertThat(run(false, "status", "--colours=maybe")).get().asString().contains("'maybe'");
     assertThat(run(true, "pause", "--timeout", "-1")).get().asString().contains("--timeout");
   }
 
   @Test
-  void leavesAWrongConfigurationToWhoMayReadIt() throws Exception {
+  void theNodeRunsNoCommandIfItsConfigurationIsInvalid() throws Exception {
     ShortCommands wrong = new ShortCommands(Main.addOns(), ConfigFactory::empty);
 
     assertThat(wrong.run(false, List.of("url"), false).toCompletableFuture().get()).isEmpty();
   }
 
   @Test
-  void hasTimeForTwoAtOnce() throws Exception {
+  void theNodeRunsAtMostTwoCommandsAtOnce() throws Exception {
     CountDownLatch end = new CountDownLatch(1);
     ShortCommands slow =
         new ShortCommands(
@@ -106,7 +106,7 @@ class ShortCommandsTest {
   }
 
   @Test
-  void hasTimeAgainAsSoonAsItAnswered() throws Exception {
+  void theNodeAcceptsTheNextCommandAsSoonAsItHasAnswered() throws Exception {
     for (int command = 0; command < 2_000; command++) {
       assertThat(run(false, "url", "-x")).as("command %d", command).isPresent();
     }

@@ -166,7 +166,7 @@ class FencingTest {
   }
 
   @Test
-  void oneCallAtATimeAndTheNewestLast() {
+  void peerChangesRunOneAtATimeAndOnlyTheNewestIsApplied() {
     Call first = let("a");
     fencing.tell(new Fencing.AdmitPeers(peers("a", "b")));
     fencing.tell(new Fencing.AdmitPeers(peers("a", "c")));

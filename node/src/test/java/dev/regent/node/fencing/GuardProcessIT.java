@@ -40,7 +40,7 @@ class GuardProcessIT {
 
   /** S10: the server of a suspended node serves no client past its lease. */
   @Test
-  void killsWhenItsNodeIsStopped() throws Exception {
+  void theGuardKillsPostgresWhenItsNodeIsSuspended() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       Process node = feeder();
       try {
@@ -56,7 +56,7 @@ class GuardProcessIT {
   }
 
   @Test
-  void killsAtOnceWhenItsNodeIsDead() throws Exception {
+  void theGuardKillsPostgresAtOnceWhenItsNodeDies() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       Process node = feeder();
       node.destroyForcibly();
@@ -82,7 +82,7 @@ class GuardProcessIT {
   }
 
   @Test
-  void releasedGuardLetsLiveUntilItsNodeEnds() throws Exception {
+  void aReleasedGuardLeavesPostgresRunningUntilItsNodeExits() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       Guard guard = GuardProcess.start(data, () -> {});
       long end = System.nanoTime() + FIRST_LEASE.toNanos();
@@ -101,7 +101,7 @@ class GuardProcessIT {
   }
 
   @Test
-  void saysThatItHasKilledAndGoesOn() throws Exception {
+  void theGuardReportsAKillAndKeepsRunning() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       CompletableFuture<Void> said = new CompletableFuture<>();
       Guard guard = GuardProcess.start(data, () -> said.complete(null));
@@ -120,7 +120,7 @@ class GuardProcessIT {
 
   /** Terminal signals are meant for the node, which hands over. They must not kill its guard. */
   @Test
-  void isDeafToTheTerminal() throws Exception {
+  void theGuardIgnoresTerminalSignals() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       Guard guard = GuardProcess.start(data, () -> {});
       long pid = pid();
@@ -135,7 +135,7 @@ class GuardProcessIT {
 
   /** A JVM with the attach mechanism would leave a socket in /tmp each time it is killed. */
   @Test
-  void leavesNothingBehind() throws Exception {
+  void theGuardCreatesNoAttachSocket() throws Exception {
     Guard guard = GuardProcess.start(data, () -> {});
     long pid = pid();
     assertThat(guard.answers()).isTrue();
@@ -144,7 +144,7 @@ class GuardProcessIT {
   }
 
   @Test
-  void guardThatWasKilledHasNotStruck() throws Exception {
+  void aKilledGuardIsNotAssumedToHaveKilledPostgres() throws Exception {
     Guard guard = GuardProcess.start(data, () -> {});
     guard.stop();
     assertThatThrownBy(guard::killServer).hasMessageContaining("without killing PostgreSQL");

@@ -13,7 +13,7 @@ class LeaseWatchTest {
   private static final GuardLine LEASE_TO_100 = new GuardLine(Command.LEASE, 1, 100);
 
   @Test
-  void releasedGuardKillsNobody() {
+  void aReleasedGuardIsNeverDueToKill() {
     assertThat(LeaseWatch.RELEASED.isDue(Long.MAX_VALUE)).isFalse();
     assertThat(LeaseWatch.RELEASED.nanosLeft(7)).isEqualTo(Long.MAX_VALUE);
   }
@@ -30,7 +30,7 @@ class LeaseWatchTest {
 
   /** After a brief pause of the machine, PostgreSQL need not be killed. */
   @Test
-  void renewalEndsASuspensionSilenceIsDueForTheKill() {
+  void aSuspensionEndsWithARenewalOrWithAKillAfterTheDelay() {
     LeaseWatch suspended = LeaseWatch.until(100).suspend(100);
     long patience = LeaseWatch.KILL_DELAY.toNanos();
     assertThat(suspended.isDue(99 + patience)).isFalse();
@@ -72,7 +72,7 @@ class LeaseWatchTest {
   }
 
   @Test
-  void lookTellsTheTimeAndChangesNothing() {
+  void theLookCommandReturnsTheTimeAndChangesNothing() {
     LeaseWatch watch = LeaseWatch.RELEASED.handle(LEASE_TO_100, 40).next();
     LeaseWatch.Heard looked = watch.handle(new GuardLine(Command.LOOK, 2, 0), 50);
     assertThat(looked.next()).isEqualTo(watch);
@@ -102,7 +102,7 @@ class LeaseWatchTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "lease", "lease 1", "lease 1 x", "lease 1 2 3", "seize 1 2", "LEASE 1 2"})
-  void whatIsNoLineIsNotHeard(String text) {
+  void aMalformedLineIsIgnored(String text) {
     assertThat(GuardLine.parse(text)).isEmpty();
   }
 }

@@ -104,7 +104,7 @@ class MemberMarksIT {
   }
 
   @Test
-  void markCountsOnlyWhileTheMachineIsAMembers() throws Exception {
+  void aMarkCountsOnlyWhileItsMachineBelongsToAMember() throws Exception {
     markEveryConnection();
     assertThatThrownBy(Net::connect).isInstanceOf(ConnectException.class);
     admit(Net.OUTSIDE);

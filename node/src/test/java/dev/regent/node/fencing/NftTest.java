@@ -36,7 +36,7 @@ class NftTest {
 
   /** During a package update, the old nft process is kept until a new one can be started. */
   @Test
-  void aProcessThatWorksIsKeptUntilAnotherOneDoes() throws Exception {
+  void aWorkingNftProcessIsKeptUntilItsReplacementWorks() throws Exception {
     install(ANSWERS);
     Nft nft = new Nft(folder.resolve("nft").toString(), "first");
     String before = nft.apply(() -> "pid").output();

@@ -71,14 +71,14 @@ class NftablesFenceIT {
   }
 
   @Test
-  void closedByDefaultAndRefusesAtOnce() {
+  void theFenceIsClosedByDefaultAndRefusesConnectionsAtOnce() {
     // If the first SYN were dropped, the attempt would time out before its retransmission.
     assertThatThrownBy(Net::connect).isInstanceOf(ConnectException.class);
   }
 
   /** S10: a pooler on the database's own machine is a client, too. */
   @Test
-  void loopbackIsShutLikeEveryOtherWay() throws Exception {
+  void loopbackConnectionsAreFencedToo() throws Exception {
     String[] connect = {"bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/" + Net.PORT};
     assertThat(Net.inside(connect)).isFalse();
     done(fence.open(System.nanoTime() + LONG_LEASE.toNanos()));
@@ -108,7 +108,7 @@ class NftablesFenceIT {
 
   /** A client that waits for an answer has nothing to send that could be rejected. */
   @Test
-  void answerThatComesTooLateIsAReset() throws Exception {
+  void aResponseAfterTheLeaseHasEndedBecomesAReset() throws Exception {
     done(fence.open(System.nanoTime() + LONG_LEASE.toNanos()));
     try (Socket session = Net.connect()) {
       Net.echo(session); // The server is slow to start its first session.
@@ -141,7 +141,7 @@ class NftablesFenceIT {
   }
 
   @Test
-  void batchThatComesLateOpensNothing() throws Exception {
+  void aLateBatchDoesNotOpenTheFence() throws Exception {
     Net.endNft();
     Ruleset rules = new Ruleset(Net.PORT, 0);
     Nft nft = new Nft(net.nft(""), rules.adopt());
@@ -256,7 +256,7 @@ class NftablesFenceIT {
 
   /** A member that is added or removed changes nothing about clients. */
   @Test
-  void peersComeAndGoAndClientAccessStaysAsItIs() throws Exception {
+  void aChangeOfPeersDoesNotChangeClientAccess() throws Exception {
     done(fence.open(System.nanoTime() + LONG_LEASE.toNanos()));
     try (Socket client = Net.connect()) {
       done(fence.peers(List.of(new Fence.Peer(List.of(Net.OUTSIDE), UNMARKED))));
@@ -277,7 +277,7 @@ class NftablesFenceIT {
 
   /** S9: read-only clients are admitted separately. */
   @Test
-  void readersComeAndGo() throws Exception {
+  void readersAreAdmittedAndBlocked() throws Exception {
     done(fence.readers(true));
     try (Socket session = Net.connect()) {
       Net.echo(session);
@@ -338,7 +338,7 @@ class NftablesFenceIT {
 
   /** This port is for clients that use the first server that accepts them. */
   @Test
-  void anotherPortLeadsToAPrimaryOnly() throws Exception {
+  void thePrimaryPortIsOpenOnlyOnAPrimary() throws Exception {
     String[] here = {"bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/" + PRIMARY_PORT};
     done(fence.readers(true)); // As on a standby.
     Net.connect().close();

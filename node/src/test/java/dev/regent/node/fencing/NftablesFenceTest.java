@@ -101,7 +101,7 @@ class NftablesFenceTest {
     "20 150 70 180 10 120 30",
     "20 200 70 260 10 140 30"
   })
-  void s10SlowCallsAloneCutNobody(String millis) {
+  void s10SlowCallsAloneCutNoSession(String millis) {
     assertThat(renewed()).isTrue();
     firewall.takes(millis);
     long last = firewall.now;
@@ -169,7 +169,7 @@ class NftablesFenceTest {
 
   /** Otherwise neither the log nor the history would show why the sessions ended. */
   @Test
-  void clientsThatWereCutAndLetInAgainAtOnceAreReported() {
+  void aBriefCutOfClientAccessIsReported() {
     assertThat(renewed()).isTrue();
     assertThat(cuts).isZero();
     firewall.now += LEASE.toNanos();

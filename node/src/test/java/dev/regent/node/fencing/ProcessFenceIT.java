@@ -135,7 +135,7 @@ class ProcessFenceIT {
 
   /** S9: read-only clients are accepted again after a restart of PostgreSQL. */
   @Test
-  void readersComeAndGo() throws Exception {
+  void readersAreAdmittedAndBlocked() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
       Fence fence = fence(one);
       done(fence.readers(true));

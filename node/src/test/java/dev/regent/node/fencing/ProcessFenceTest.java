@@ -40,20 +40,20 @@ class ProcessFenceTest {
 
   /** S10: no client is admitted before the guard holds the lease, which it ends slightly early. */
   @Test
-  void guardHasTheLeaseBeforeAnybodyIsLetIn() {
+  void guardHasTheLeaseBeforeAnyClientIsAdmitted() {
     assertThat(done(fence.open(SECOND))).isTrue();
     assertThat(deeds).containsExactly("lease 900", "admit");
   }
 
   @Test
-  void leaseThatIsOverOpensNothing() {
+  void anExpiredLeaseAdmitsNoClients() {
     guards.getFirst().over = true;
     assertThat(done(fence.open(SECOND))).isFalse();
     assertThat(deeds).containsExactly("lease 900 is over");
   }
 
   @Test
-  void openingThatOutlastedItsLeaseIsTakenBack() {
+  void clientsAreBlockedAgainIfAdmittingThemOutlastedTheLease() {
     server.onAdmit = () -> time.now = SECOND;
     assertThat(done(fence.open(SECOND))).isFalse();
     assertThat(deeds).containsExactly("lease 900", "admit", "shut", "release");
@@ -78,7 +78,7 @@ class ProcessFenceTest {
 
   /** An expired lease closes connections but does not crash the server. */
   @Test
-  void leaseThatNobodyRenewsEndsGentlyBeforeTheGuardStrikes() {
+  void anUnrenewedLeaseBlocksClientsBeforeTheGuardKillsPostgres() {
     done(fence.open(SECOND));
     deeds.clear();
     assertThat(time.alarms).containsExactly(SECOND - 2 * SECOND / 5);
@@ -106,7 +106,7 @@ class ProcessFenceTest {
   }
 
   @Test
-  void renewalThatMeetsALapseUnderWaySparesPostgresqlAndOpensAgain() throws Exception {
+  void aRenewalWhileClientsAreBeingBlockedAdmitsThemAgainWithoutAKill() throws Exception {
     done(fence.open(SECOND));
     assertThat(server.entered.take()).isEqualTo("admit");
     assertThat(guards.getFirst().leases.take()).isEqualTo(900);
@@ -124,7 +124,7 @@ class ProcessFenceTest {
 
   /** After a brief pause of all processes, sessions and PostgreSQL survive if a lease follows. */
   @Test
-  void postgresqlThatTheGuardHasSuspendedIsLeftToIt() {
+  void theFenceLeavesASuspendedPostgresToTheGuard() {
     done(fence.open(SECOND));
     deeds.clear();
     guards.getFirst().suspends = true;
@@ -137,7 +137,7 @@ class ProcessFenceTest {
   }
 
   @Test
-  void lapseThatMeetsAnOpeningUnderWayEndsShut() throws Exception {
+  void aLapseWhileClientsAreBeingAdmittedBlocksThem() throws Exception {
     server.hold();
     CompletionStage<Boolean> opening = fence.open(SECOND);
     assertThat(server.entered.take()).isEqualTo("admit");
@@ -157,7 +157,7 @@ class ProcessFenceTest {
   }
 
   @Test
-  void accessIsOpenWhileEitherWantsIt() {
+  void accessStaysOpenWhileThereIsALeaseOrReadersAreAdmitted() {
     done(fence.readers(true));
     done(fence.open(SECOND));
     deeds.clear();
@@ -171,7 +171,7 @@ class ProcessFenceTest {
 
   /** That server was killed, and the running one is a new server. */
   @Test
-  void leaseThatCouldNotBeEndedIsNoneOnceItIsOver() {
+  void anExpiredLeaseDoesNotKeepAccessOpenAfterAFailedBlock() {
     done(fence.open(SECOND));
     server.sticks = true;
     assertThatThrownBy(() -> done(fence.blockBeforeEnd(SECOND))).hasMessageContaining("it sticks");
@@ -184,7 +184,7 @@ class ProcessFenceTest {
 
   /** S9: a promotion waits for this report, so it must not come too early. */
   @Test
-  void readersAreOutOnlyWhenAccessIsKnownToBeBlocked() throws Exception {
+  void readersCountAsBlockedOnlyWhenAccessIsKnownToBeBlocked() throws Exception {
     done(fence.readers(true));
     server.hold();
     CompletionStage<Void> out = fence.readers(false);
@@ -198,7 +198,7 @@ class ProcessFenceTest {
   }
 
   @Test
-  void readersAreLetInAgainAfterARestartOfPostgresql() {
+  void readersAreAdmittedAgainAfterARestartOfPostgres() {
     server.runs = false;
     done(fence.readers(true));
     deeds.clear();
@@ -221,7 +221,7 @@ class ProcessFenceTest {
   }
 
   @Test
-  void openAccessToAServerThatDoesNotRunIsNotOpen() {
+  void accessIsNotReportedAsOpenWhileTheServerIsDown() {
     server.runs = false;
     assertThat(done(fence.open(SECOND))).isFalse();
   }
@@ -260,7 +260,7 @@ class ProcessFenceTest {
 
   /** Otherwise PostgreSQL would stay down during a pause. */
   @Test
-  void whatTheFenceOrItsGuardKilledIsTold() {
+  void aKillByTheFenceOrItsGuardIsReported() {
     AtomicInteger told = new AtomicInteger();
     fence.onKill(told::incrementAndGet);
     killListener.run();
@@ -312,7 +312,7 @@ class ProcessFenceTest {
   }
 
   @Test
-  void detachingIsLeftToPostgresqlAndSaidSo() {
+  void theProcessFenceBlocksNoUpstreamAndItsDescriptionSaysSo() {
     done(fence.block(List.of("10.0.0.2")));
     assertThat(deeds).isEmpty();
     assertThat(fence.describe().kind()).isEqualTo("process");

@@ -18,7 +18,7 @@ class RulesetTest {
   }
 
   @Test
-  void closedByDefault() {
+  void theRulesetAdmitsNoClientsByDefault() {
     assertThat(rules.table(false))
         .contains("set lease { type inet_service; flags timeout; }")
         .contains("set readers { type inet_service; }");
@@ -26,7 +26,7 @@ class RulesetTest {
 
   /** The delete comes first, so that the whole batch fails once the lease has expired. */
   @Test
-  void extendingDeletesFirst() {
+  void extendingTheLeaseDeletesTheOldElementFirst() {
     assertThat(rules.extend(750))
         .isEqualTo(
             """
@@ -53,14 +53,14 @@ class RulesetTest {
   }
 
   @Test
-  void nobodyNewIsLetInAfterTheLimit() {
+  void theMayOpenSetAdmitsNoConnection() {
     assertThat(rules.table(false))
         .contains("set may_open { type inet_service; flags timeout; }")
         .doesNotContain("@may_open");
   }
 
   @Test
-  void closingTakesOutBoth() {
+  void closingFlushesTheLeaseAndMayOpenSets() {
     assertThat(rules.close())
         .isEqualTo(
             """

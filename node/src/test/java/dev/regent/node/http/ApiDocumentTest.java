@@ -33,7 +33,7 @@ class ApiDocumentTest {
   ApiDocumentTest() throws IOException {}
 
   @Test
-  void everyRouteIsInItAndNothingElse() throws IOException {
+  void theDocumentListsExactlyTheExistingRoutes() throws IOException {
     Set<String> routes = new TreeSet<>();
     HealthPolicy.PATHS.forEach(check -> routes.add("/" + check));
     try (Stream<Path> files = Files.walk(ROUTES)) {
@@ -48,7 +48,7 @@ class ApiDocumentTest {
   }
 
   @Test
-  void aMemberServesIt() throws Exception {
+  void aMemberServesTheDocument() throws Exception {
     try (Pages pages = Pages.open(ApiRoutes.routes())) {
       assertThat(
               new ObjectMapper()
@@ -60,7 +60,7 @@ class ApiDocumentTest {
   }
 
   @Test
-  void theStatusOfWhoAnswersAndOfWhoDoesNot() {
+  void theDocumentDescribesTheStatusOfReachableAndUnreachableMembers() {
     document.describes(
         Statuses.document(Statuses.primary(true), Statuses.standby(Statuses.COPY_OF_S)), "Status");
     document.describes(Statuses.document(), "Status");
@@ -74,7 +74,7 @@ class ApiDocumentTest {
 
   @ParameterizedTest
   @MethodSource("dev.regent.node.http.CommandDocumentTest#orders")
-  void everyOrder(OperatorCommand command) throws IOException {
+  void theDocumentDescribesEveryCommand(OperatorCommand command) throws IOException {
     document.describes(new ObjectMapper().readTree(CommandDocument.write(command)), "Order");
   }
 }

@@ -37,7 +37,7 @@ class AuthorizationTest {
   }
 
   @Test
-  void anOrderNeedsTheTokenAndAConnectionThatNobodyListensTo() throws Exception {
+  void aCommandNeedsTheTokenAndALocalOrEncryptedConnection() throws Exception {
     for (HttpMethod order : ORDERS) {
       assertThat(ask(Reading.OPEN, order, here, SHOWN)).isEqualTo(200);
       assertThat(ask(Reading.OPEN, order, encrypted, SHOWN)).isEqualTo(200);
@@ -50,7 +50,7 @@ class AuthorizationTest {
   }
 
   @Test
-  void readingIsForEverybodyUnlessItNeedsTheTokenToo() throws Exception {
+  void readingNeedsTheTokenOnlyIfThatIsConfigured() throws Exception {
     assertThat(ask(Reading.OPEN, HttpMethods.GET, plain, "")).isEqualTo(200);
     assertThat(ask(Reading.TOKEN, HttpMethods.GET, plain, SHOWN)).isEqualTo(403);
     assertThat(ask(Reading.TOKEN, HttpMethods.GET, encrypted, "")).isEqualTo(401);

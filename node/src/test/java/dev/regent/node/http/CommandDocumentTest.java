@@ -49,12 +49,12 @@ class CommandDocumentTest {
 
   @ParameterizedTest
   @MethodSource("orders")
-  void whatIsWrittenIsReadAsTheSameOrder(OperatorCommand command) {
+  void everyCommandSurvivesARoundTrip(OperatorCommand command) {
     assertThat(CommandDocument.read(CommandDocument.write(command))).isEqualTo(command);
   }
 
   @Test
-  void whatIsLeftOutIsAsInTheConfiguration() {
+  void omittedFieldsHaveTheDefaultsOfTheConfiguration() {
     Member member =
         new Member(
             new MemberId("b"), Member.Role.ARBITER, "h", 7355, 7356, 5432, 7626, 0, false, false);
@@ -65,14 +65,14 @@ class CommandDocumentTest {
   }
 
   @Test
-  void whoIsToGoIsNamed() {
+  void aRemoveCommandMustNameAMember() {
     assertThat(CommandDocument.read("{\"order\": \"remove\", \"member\": \"d\"}"))
         .isEqualTo(new OperatorCommand.Remove(new MemberId("d")));
     declined("{\"order\": \"remove\"}", "\"member\" is missing");
   }
 
   @Test
-  void whatIsWrongIsSaid() {
+  void anInvalidCommandIsRejectedWithTheReason() {
     declined("{\"order\": \"add\"}", "the new member");
     declined("{\"order\": \"add\", \"member\": {\"name\": \"d\", \"role\": \"data\"}}", "host");
     declined(

@@ -30,13 +30,13 @@ class CommandRoutesTest {
   }
 
   @Test
-  void wordsComeInTheirOrder() throws Exception {
+  void argumentsArePassedInOrder() throws Exception {
     assertThat(pages.get("/regent/command?word=url&word=--hosts&word=a%20b&terminal=yes").body())
         .isEqualTo("false [url, --hosts, a b] true");
   }
 
   @Test
-  void whoPostsGivesAnOrder() throws Exception {
+  void aPostRequestMayChangeTheCluster() throws Exception {
     assertThat(
             pages
                 .send(
@@ -46,7 +46,7 @@ class CommandRoutesTest {
   }
 
   @Test
-  void whatIsNotForTheNodeIsUnavailable() throws Exception {
+  void aCommandThatTheNodeDoesNotRunReturns503() throws Exception {
     assertThat(pages.get("/regent/command").statusCode()).isEqualTo(503);
   }
 }

@@ -46,14 +46,14 @@ class CrossSiteProtectionTest {
   }
 
   @Test
-  void membersPagesReadOneAnother() throws Exception {
+  void aMembersWebUiMayReadOtherMembers() throws Exception {
     assertThat(allowed("http://127.0.0.2:7626")).contains("http://127.0.0.2:7626");
     assertThat(allowed("http://localhost:7626")).contains("http://localhost:7626");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"https://shop.example", "http://127.0.0.2:8000", "null"})
-  void noOtherSiteReadsThem(String origin) throws Exception {
+  void otherOriginsAreNotAllowed(String origin) throws Exception {
     assertThat(allowed(origin)).isEmpty();
   }
 
@@ -71,7 +71,7 @@ class CrossSiteProtectionTest {
    * site.
    */
   @Test
-  void aSiteThatPointsItsNameHereIsNoMember() throws Exception {
+  void aBrowserRequestWithAForeignHostNameIsDetected() throws Exception {
     assertThat(isMistaken("shop.example:7626", true)).isTrue();
     assertThat(isMistaken("shop.example", true)).isTrue();
     for (String own :

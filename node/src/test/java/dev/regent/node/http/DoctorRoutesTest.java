@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class DoctorRoutesTest {
   @Test
-  void tellsWhatItFoundOnThisMember() throws Exception {
+  void theRouteReturnsThisMembersFindings() throws Exception {
     Report blank =
         new Report("pg-1", 0, "17.9", Map.of("regent.timing.lease", "3f"), Map.of(), List.of());
     Examination examination =

@@ -41,7 +41,7 @@ class HistoryRoutesTest {
   }
 
   @Test
-  void whatHappenedAndWhatHappens() throws Exception {
+  void theHistoryIsServedAsJsonAndAsAnEventStream() throws Exception {
     history.add(new Change(Change.Kind.ACCESS, "clients are let in", Map.of("open", true)));
     try (Pages pages = Pages.open(new HistoryRoutes(history).routes())) {
       JsonNode all = new ObjectMapper().readTree(pages.get("/regent/history").body());
@@ -65,7 +65,7 @@ class HistoryRoutesTest {
   }
 
   @Test
-  void onlySomeFollowAtATime() throws Exception {
+  void theNumberOfEventStreamsIsLimited() throws Exception {
     history.add(new Change(Change.Kind.ACCESS, "clients are let in", Map.of("open", true)));
     try (Pages pages = Pages.open(new HistoryRoutes(history).routes())) {
       List<Socket> followers = new ArrayList<>();

@@ -52,7 +52,7 @@ class LiveRoutesTest {
   }
 
   @Test
-  void allViewersSeeTheSameAndNobodyIsAskedWithoutOne() throws Exception {
+  void viewersShareOnePollThatStopsWhenTheLastOneLeaves() throws Exception {
     assertThat(asked).hasValue(0);
     try (BufferedReader one = view();
         BufferedReader other = view()) {

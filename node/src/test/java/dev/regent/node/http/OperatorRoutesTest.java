@@ -53,7 +53,7 @@ class OperatorRoutesTest {
   }
 
   @Test
-  void anAcceptedOrder() throws Exception {
+  void anAcceptedCommandReturns200() throws Exception {
     HttpResponse<String> response =
         give("Bearer open-sesame", "{\"order\": \"switch-over\", \"to\": \"s\"}");
 
@@ -65,7 +65,7 @@ class OperatorRoutesTest {
   }
 
   @Test
-  void aDeclinedOrder() throws Exception {
+  void aRejectedCommandReturns409WithTheReason() throws Exception {
     answer = CompletableFuture.completedFuture(new Answer.Declined("s is gone", true));
 
     HttpResponse<String> response = give("Bearer open-sesame", "{\"order\": \"switch-over\"}");
@@ -75,7 +75,7 @@ class OperatorRoutesTest {
   }
 
   @Test
-  void eachOrderIsRecordedOnceHoweverOftenItIsRepeated() throws Exception {
+  void aRepeatedCommandIsRecordedOnceInTheHistory() throws Exception {
     for (String order : List.of("pause", "pause", "resume", "pause")) {
       give("Bearer open-sesame", "{\"order\": \"%s\"}".formatted(order));
     }
@@ -90,7 +90,7 @@ class OperatorRoutesTest {
   }
 
   @Test
-  void nobodyWithoutTheTokenGivesOrders() throws Exception {
+  void aCommandWithoutTheTokenReturns401() throws Exception {
     for (String shown : List.of("", "Bearer ", "Bearer open", "open-sesame")) {
       assertThat(give(shown, "{\"order\": \"switch-over\"}").statusCode()).isEqualTo(401);
     }
@@ -99,7 +99,7 @@ class OperatorRoutesTest {
   }
 
   @Test
-  void whatIsNotUnderstoodIsNotDone() throws Exception {
+  void aMalformedCommandReturns400AndIsNotRun() throws Exception {
     for (String text :
         List.of("", "{}", "nonsense", "{\"order\": \"switch-over\", \"to\": \"S!\"}")) {
       assertThat(give("Bearer open-sesame", text).statusCode()).as(text).isEqualTo(400);

@@ -15,7 +15,7 @@ class OperatorTokenTest {
   @TempDir private Path folder;
 
   @Test
-  void aLinkOfTheFilesOwnerWillDo() throws IOException {
+  void aSymbolicLinkOfTheFilesOwnerIsFollowed() throws IOException {
     Path file = Files.writeString(folder.resolve("token"), "sesame\n");
     Path link = Files.createSymbolicLink(folder.resolve("link"), file);
     assertThat(OperatorToken.read(link).header()).isEqualTo("Bearer sesame");
@@ -26,7 +26,7 @@ class OperatorTokenTest {
    * port.
    */
   @Test
-  void rootReadsNothingByALinkOfTheNodesUser() throws IOException {
+  void rootDoesNotFollowASymbolicLinkOfAnotherUser() throws IOException {
     assumeTrue(Files.getAttribute(folder, "unix:uid").equals(0), "only root can make such a link");
     Path file = Files.writeString(folder.resolve("shadow"), "secret");
     Path link = Files.createSymbolicLink(folder.resolve("operator.token"), file);

@@ -20,7 +20,7 @@ class ReloadSummaryTest {
   }
 
   @Test
-  void whatDiffersAndWhoSaidNothing() {
+  void theSummaryNamesDifferingSettingsAndMembersThatDidNotAnswer() {
     Map<MemberId, Answer> answers =
         Map.of(
             P, read(Map.of("postgres.settings.work_mem", "7MB", "replication.strict", "false")),
@@ -43,7 +43,7 @@ class ReloadSummaryTest {
 
   /** An arbiter has no database, and so nothing in common with the others. */
   @Test
-  void anArbiterDoesNotDiffer() {
+  void settingsThatAnArbiterLacksAreNotDifferences() {
     Map<MemberId, Answer> answers =
         Map.of(P, read(Map.of("replication.strict", "false")), A, read(Map.of()));
 

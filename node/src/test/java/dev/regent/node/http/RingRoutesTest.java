@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class RingRoutesTest {
 
   @Test
-  void thePortOutlivesTheRing() throws Exception {
+  void gossipRoutesReturn503WhileGossipIsDown() throws Exception {
     RingRoutes ring = new RingRoutes();
     try (Pages pages = Pages.open(ring.routes())) {
       assertThat(pages.get("/cluster/members").statusCode()).isEqualTo(503);

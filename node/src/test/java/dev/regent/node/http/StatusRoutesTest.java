@@ -40,7 +40,7 @@ class StatusRoutesTest {
   }
 
   @Test
-  void statusIsTheDocument() throws Exception {
+  void theStatusRouteReturnsTheStatusDocument() throws Exception {
     HttpResponse<String> response = get("/regent/status");
 
     assertThat(response.statusCode()).isEqualTo(200);
@@ -51,14 +51,14 @@ class StatusRoutesTest {
   }
 
   @Test
-  void statusThatCannotBeToldIsUnavailable() throws Exception {
+  void aFailedStatusQueryReturns503() throws Exception {
     answers = CompletableFuture.failedFuture(new IllegalStateException("no coordinator"));
 
     assertThat(get("/regent/status").statusCode()).isEqualTo(503);
   }
 
   @Test
-  void aSourceThatNeverAnswersDoesNotHangThePage() throws Exception {
+  void aStatusQueryThatHangsReturns503() throws Exception {
     answers = new CompletableFuture<>();
 
     assertThat(get("/regent/status").statusCode()).isEqualTo(503);

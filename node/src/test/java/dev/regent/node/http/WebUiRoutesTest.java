@@ -32,7 +32,7 @@ class WebUiRoutesTest {
   }
 
   @Test
-  void aBrowserGetsThePageAndAllOfItsFiles() throws Exception {
+  void aBrowserGetsTheWebUiAndAllOfItsFiles() throws Exception {
     HttpResponse<String> page =
         pages.send("/", request -> request.header("Accept", "text/html,*/*;q=0.8"));
 

@@ -62,7 +62,7 @@ class DefaultMemoryTest {
   }
 
   @Test
-  void aStatementOrAnOutputThatIsLargerThanTheMemoryEndsNothing() throws Exception {
+  void aStatementOrOutputLargerThanTheHeapDoesNotCrashTheNode() throws Exception {
     Path server = Files.writeString(folder.resolve("postgres"), SERVER);
     Files.setPosixFilePermissions(server, PosixFilePermissions.fromString("rwxr-xr-x"));
     MemberJvm ended = MemberJvm.run(Member.class, List.of(), folder.toString());

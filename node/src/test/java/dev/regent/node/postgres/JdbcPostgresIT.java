@@ -75,7 +75,7 @@ class JdbcPostgresIT {
   }
 
   @Test
-  void standbyConfirmsIsDetachedAndHoldsWhatItConfirmed() throws Exception {
+  void aDetachedStandbyHasEveryCommitThatItConfirmed() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       Copy copy = two.copy();
@@ -157,7 +157,7 @@ class JdbcPostgresIT {
    * Otherwise a healthy standby would be dropped from the in-sync set whenever writing stops there.
    */
   @Test
-  void atRestAStandbyConfirmsTheFlushedWalThoughItEndsWithinARecord() throws Exception {
+  void anIdleStandbyConfirmsFlushedWalThatEndsWithinARecord() throws Exception {
     try (TestMember one = TestMember.remoteApplying("one", folder).asFirstPrimary();
         TestMember two = TestMember.remoteApplying("two", folder).asStandbyOf(one)) {
       String name = two.copy().applicationName();
@@ -181,7 +181,7 @@ class JdbcPostgresIT {
   }
 
   @Test
-  void stopTellsTheVeryEndThatACaughtUpStandbyReceived() throws Exception {
+  void aStopReturnsTheFinalLsnThatACaughtUpStandbyReceived() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       for (int round = 0; round < 5; round++) {

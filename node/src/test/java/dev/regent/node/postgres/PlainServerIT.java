@@ -56,7 +56,7 @@ class PlainServerIT {
   private record Fact(List<String> names, String value) {}
 
   @Test
-  void thePageListsEveryDifference(@TempDir Path folder) throws Exception {
+  void theManualListsEveryDifferenceFromPlainPostgres(@TempDir Path folder) throws Exception {
     try (TestMember one = TestMember.member("one", folder, Map.of()).asFirstPrimary()) {
       one.ask("maintenance", one.postgres.runMaintenance());
       Set<Fact> plain = factsOfPlainServer(one.settings.binaries(), folder);

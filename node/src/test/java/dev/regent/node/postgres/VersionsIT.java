@@ -27,7 +27,7 @@ class VersionsIT {
 
   @ParameterizedTest(name = "PostgreSQL {0}")
   @MethodSource("known")
-  void isCreatedClonedSwitchedOverFailsOverAndComesBack(int major) throws Exception {
+  void everyMajorVersionSupportsCloneSwitchoverFailoverAndRejoin(int major) throws Exception {
     try (TestMember one = TestMember.ofVersion(major, "one", folder).asFirstPrimary();
         TestMember two = TestMember.ofVersion(major, "two", folder).asStandbyOf(one)) {
       one.app("create table t as select 1 as n");
@@ -53,7 +53,7 @@ class VersionsIT {
   }
 
   @Test
-  void runsWithItsOwnVersionWhereAnotherIsConfigured() throws Exception {
+  void aDatabaseRunsWithItsOwnVersionEvenIfAnotherIsConfigured() throws Exception {
     try (TestMember one = TestMember.ofVersion(17, "one", folder).asFirstPrimary()) {
       one.ask("stop", one.postgres.stop());
       one.postgres = one.with(Binaries.of(18));

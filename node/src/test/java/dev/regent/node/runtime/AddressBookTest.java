@@ -104,7 +104,7 @@ class AddressBookTest {
     "db, false",
     "host:1, false"
   })
-  void addressesAreToldFromNames(String host, boolean isAddress) {
+  void addressesAreDistinguishedFromHostNames(String host, boolean isAddress) {
     assertThat(AddressBook.isAddress(host)).isEqualTo(isAddress);
   }
 

@@ -11,7 +11,7 @@ class AwakeClockTest {
   private final AwakeClock clock = new AwakeClock(START);
 
   @Test
-  void whileTheProcessRunsItIsTheRealTime() {
+  void theClockFollowsRealTimeWhileTheProcessRuns() {
     for (long now = 0; now < 2000; now += 200) {
       clock.tick(after(now));
       assertThat(clock.at(after(now + 150))).isEqualTo(after(now + 150));
@@ -20,7 +20,7 @@ class AwakeClockTest {
 
   /** The first caller detects the pause, before any tick. */
   @Test
-  void aStandstillCountsAsAShortRest() {
+  void aLongPauseAdvancesTheClockOnlySlightly() {
     clock.tick(after(100));
 
     assertThat(clock.at(after(60_000))).isEqualTo(after(700));

@@ -64,7 +64,7 @@ class EarlyTimersTest {
   }
 
   @Test
-  void aTaskRunsByItselfWhereNothingElseDoes() throws Exception {
+  void aTaskWithoutOthersRunsAfterItsFullDelay() throws Exception {
     long now = System.nanoTime();
     CompletableFuture<Long> done = new CompletableFuture<>();
     timers.schedule(TimeUnit.MILLISECONDS.toNanos(200), () -> done.complete(System.nanoTime()));

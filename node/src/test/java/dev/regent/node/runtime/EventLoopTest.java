@@ -58,7 +58,7 @@ class EventLoopTest {
   }
 
   @Test
-  void timersComeInTheirOrderAndEndWhenTheyAreCancelled() throws Exception {
+  void timersFireInOrderUntilTheyAreCancelled() throws Exception {
     Cancellable never =
         system.scheduler().scheduleOnce(LONG, () -> heard.add("never"), system.executionContext());
     Cancellable ticks = every(MOMENT, () -> heard.add("tick"));
@@ -85,7 +85,7 @@ class EventLoopTest {
 
   /** Pekko's own code blocks on actors' answers, which would deadlock on a single thread. */
   @Test
-  void whoAwaitsAnActorOnItsThreadIsStoodInFor() throws Exception {
+  void aThreadThatBlocksOnAnActorIsReplacedTemporarily() throws Exception {
     EventLoop.timers()
         .execute(
             () -> {

@@ -32,7 +32,8 @@ class LastCrashTest {
       """;
 
   @Test
-  void whoWantedTheMemory(@TempDir Path folder) throws IOException {
+  void theCrashReportNamesTheThreadAndMethodThatRanOutOfMemory(@TempDir Path folder)
+      throws IOException {
     Path file = Files.writeString(folder.resolve("crash.log"), OUT_OF_MEMORY);
     assertThat(LastCrash.in(file))
         .isEqualTo(
@@ -61,7 +62,8 @@ class LastCrashTest {
 
   /** The unit does not restart the node after the other statuses, which need an operator's fix. */
   @Test
-  void aNodeWithoutMemoryIsStartedAgainAndSaysWhoHadIt(@TempDir Path folder) throws Exception {
+  void aNodeThatRunsOutOfMemoryExitsForARestartAndRecordsTheCause(@TempDir Path folder)
+      throws Exception {
     Path file = folder.resolve("crash.log");
     MemberJvm ended = MemberJvm.run(Greedy.class, List.of("-XX:ErrorFile=" + file), "greedy");
     assertThat(ended.status()).isNotIn(0, 3, 78);

@@ -26,7 +26,7 @@ class LogQueueTest {
    * is.
    */
   @Test
-  void whoLogsNeverWaits() throws Exception {
+  void loggingNeverBlocksOnAHungOutput() throws Exception {
     CountDownLatch reads = new CountDownLatch(1);
     ByteArrayOutputStream read = new ByteArrayOutputStream();
     PrintStream before = System.out;

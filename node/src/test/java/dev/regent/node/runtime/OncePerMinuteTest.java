@@ -13,7 +13,7 @@ class OncePerMinuteTest {
   private final OncePerMinute<String> said = new OncePerMinute<>();
 
   @Test
-  void eachStrangerIsSaidOnceAMinute() {
+  void eachNameIsDueOnceAMinute() {
     assertThat(said.isDue(D, 0)).isTrue();
     assertThat(said.isDue(D, MINUTE)).isFalse();
     assertThat(said.isDue("e", MINUTE)).isTrue();
@@ -21,7 +21,7 @@ class OncePerMinuteTest {
   }
 
   @Test
-  void namesThatAreMadeUpAreBounded() {
+  void theNumberOfRememberedNamesIsBounded() {
     IntStream.range(0, 1000).forEach(i -> said.isDue("x" + i, 0));
     assertThat(said.isDue(D, 0)).isFalse();
     assertThat(said.isDue(D, MINUTE + 1)).isTrue();

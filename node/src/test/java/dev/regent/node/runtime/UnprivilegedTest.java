@@ -31,7 +31,7 @@ class UnprivilegedTest {
 
   /** Such code would have the node's privileges, including the right to change the firewall. */
   @Test
-  void noProgramHasItsCodeRunInTheNode() throws Exception {
+  void noProgramCanAttachToTheNodesJvm() throws Exception {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     assertThat(MemberJvm.run(Member.class, List.of("-XX:-DisableAttachMechanism"), jcmd).output())
         .contains("JDK " + Runtime.version().feature());

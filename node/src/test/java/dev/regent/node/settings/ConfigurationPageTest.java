@@ -26,7 +26,7 @@ class ConfigurationPageTest {
       Pattern.compile("(?m)^\\| `(regent\\.[^`]+)` \\| `([^`]+)` \\| \\S.*\\|$");
 
   @Test
-  void everyKeyIsOnThePageWithItsDefault() throws IOException {
+  void theManualListsEveryKeyWithItsDefault() throws IOException {
     Map<String, String> page =
         ROW.matcher(Files.readString(PAGE))
             .results()

@@ -38,7 +38,7 @@ class ConfigurationTextTest {
 
   @ParameterizedTest
   @CsvSource({"UTF-16, ''", "UTF-16LE, ''", "UTF-16LE, \uFEFF", "UTF-16BE, ''"})
-  void utf16IsCalledThat(Charset encoding, String mark) throws Exception {
+  void aUtf16FileIsRejectedWithItsEncoding(Charset encoding, String mark) throws Exception {
     Path file = save(mark + MEMBERS, encoding);
     assertThatThrownBy(() -> load(file))
         .isInstanceOf(SettingsException.class)
@@ -47,7 +47,7 @@ class ConfigurationTextTest {
   }
 
   @Test
-  void aMarkAtTheBeginningIsNoPartOfTheText() throws Exception {
+  void aByteOrderMarkIsIgnored() throws Exception {
     Path file = save("\uFEFF" + MEMBERS, StandardCharsets.UTF_8);
     assertThat(load(file).getList("regent.members")).hasSize(3);
   }
@@ -69,7 +69,7 @@ class ConfigurationTextTest {
           regent.management.former-operators = alice, bob                 | write the list in brackets, as ["a", "b"]
           regent.postgres.settings.search_path = “a, b”                   | the line has typographic quotes: use straight double quotes
           """)
-  void whatTheParserStumblesOverIsNamed(String line, String mistake) throws Exception {
+  void aSyntaxErrorIsReportedWithItsLine(String line, String mistake) throws Exception {
     Path file =
         save(MEMBERS + line + "\n# A comment.\nregent.cluster = orders\n", StandardCharsets.UTF_8);
     assertThatThrownBy(() -> load(file)).hasMessage("%s:6: %s".formatted(file, mistake));
@@ -80,7 +80,7 @@ class ConfigurationTextTest {
 
   /** The defaults locate the local node, which knows the other members. */
   @Test
-  void aFileOfWhichNothingCanBeReadIsNoObstacle() throws Exception {
+  void lenientReadingOfAnUnparsableFileUsesTheDefaults() throws Exception {
     Path file = save("regent { members = [ {", StandardCharsets.UTF_8);
     SettingsReader.Lenient legible = SettingsReader.readLeniently(() -> load(file));
     assertThat(legible.mistake()).isPresent();

@@ -16,7 +16,7 @@ class HostLineTest {
         "host all all ::1 ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff trust",
         "host \"my db\" \"Ada\" .example.org ldap ldapserver=ldap.example.org ldapprefix=\"cn=\"",
       })
-  void lines(String line) {
+  void validLinesAreAccepted(String line) {
     assertThat(HostLine.isValid(line)).isTrue();
   }
 
@@ -37,13 +37,13 @@ class HostLineTest {
         "host all\nall all trust",
         "host all \"all all trust",
       })
-  void noLines(String line) {
+  void invalidLinesAreRejected(String line) {
     assertThat(HostLine.isValid(line)).isFalse();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"0.0.0.0/0", "::/0", "10.1.2.3/32", "fd00::1/128"})
-  void networks(String network) {
+  void validNetworksAreAccepted(String network) {
     assertThat(HostLine.isNetwork(network)).isTrue();
   }
 
@@ -61,7 +61,7 @@ class HostLineTest {
         "host/8",
         "1:2/8"
       })
-  void noNetworks(String network) {
+  void invalidNetworksAreRejected(String network) {
     assertThat(HostLine.isNetwork(network)).isFalse();
   }
 }

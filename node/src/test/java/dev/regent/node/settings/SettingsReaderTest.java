@@ -57,7 +57,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void theDefaults() {
+  void omittedSettingsHaveTheirDefaults() {
     NodeSettings settings = read(THREE);
 
     assertThat(settings)
@@ -117,7 +117,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void everySettingIsTakenOver() {
+  void everySettingIsRead() {
     NodeSettings settings =
         read(
             """
@@ -241,7 +241,7 @@ class SettingsReaderTest {
           members = []                          | regent.members = [] (application.conf:7): a list of {name, role, host} is expected, the same on every member
           members = 3                           | regent.members = 3 (application.conf:7): a list [{…}, {…}] is expected
           """)
-  void oneMistakeOneSentence(String setting, String sentence) {
+  void eachMistakeIsReportedInOneSentence(String setting, String sentence) {
     assertThat(complaint(THREE + "regent." + setting)).isEqualTo(sentence);
   }
 
@@ -267,7 +267,7 @@ class SettingsReaderTest {
           {name = a, role = data, host = h, site = b}          | regent: in site b, where the cluster is created, only one member has role = data, so the primary would have no standby: configure at least two; regent: in site b, where the cluster is created, with 1 member(s), one failure leaves no majority: configure at least 3, one of which may be an arbiter
           {name = a, role = data, host = h, ring-port = 7355}  | regent: h:7355 is used twice: as port of a and as ring-port of a
           """)
-  void oneMistakeInAMember(String member, String sentence) {
+  void aMistakeInAMemberIsReportedInOneSentence(String member, String sentence) {
     String config =
         "regent.member = b, regent.members = [\n"
             + member
@@ -281,7 +281,7 @@ class SettingsReaderTest {
     "[fd00:84::11], fd00:84::11",
     "Pg-1.Example.com, Pg-1.Example.com"
   })
-  void hostsThatMembersCanHave(String written, String host) {
+  void everyValidFormOfHostIsAccepted(String written, String host) {
     Member member =
         SettingsReader.configured(
             "{\"name\": \"a\", \"role\": \"data\", \"host\": \"%s\"}".formatted(written));
@@ -308,7 +308,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void twoWithDataAndAThirdAreTheLeast() {
+  void aClusterNeedsTwoDataMembersAndAThirdMember() {
     String data = "regent.member = a, regent.members = [{name = a, role = data, host = a}";
     String arbiters =
         ", {name = x, role = arbiter, host = x}, {name = y, role = arbiter, host = y}";
@@ -337,7 +337,8 @@ class SettingsReaderTest {
     "timing.heartbeat-interval = 330ms, 330, 990, 10000",
     "postgres.probe-deadline = 6s, 250, 900, 12000",
   })
-  void defaultsFollowWhatIsSet(String setting, long heartbeat, long lease, long unresponsive) {
+  void timingDefaultsAreDerivedFromTheValuesThatAreSet(
+      String setting, long heartbeat, long lease, long unresponsive) {
     Timing timing = read(THREE + "regent." + setting).timing();
 
     assertThat(timing.heartbeatInterval()).isEqualTo(Duration.ofMillis(heartbeat));
@@ -346,7 +347,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void aFormerKeyIsReadAsTodays() {
+  void aFormerKeyIsReadUnderItsCurrentName() {
     Config former = config(THREE + "regent.replication.never-alone = true");
 
     assertThat(SettingsReader.read(former).replication().strict()).isTrue();
@@ -362,7 +363,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void settingsOfPostgresqlThatStayRegentsAreLeftOut() {
+  void postgresSettingsThatRegentOwnsAreLeftOut() {
     PostgresSettings postgres =
         read(THREE
                 + "regent.postgres.settings {LC_messages = de_DE.UTF-8, ssl = off, ssl_cert_file = /mine, jit = off}")
@@ -381,7 +382,7 @@ class SettingsReaderTest {
    * itself.
    */
   @Test
-  void onlyWhereNothingMentionsCertificatesMembersDoWithout(@TempDir Path folder) throws Exception {
+  void tlsIsOffOnlyIfNothingMentionsCertificates(@TempDir Path folder) throws Exception {
     Path certificates = folder.resolve("tls");
     String place = "regent.tls.folder = \"%s\"\n".formatted(certificates);
     Config unmentioned =
@@ -407,7 +408,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void withoutAFirewallNobodyPassesAtTheStart() {
+  void withTheProcessFencePostgresStartsWithClientsBlocked() {
     NodeSettings settings = read(THREE + "regent.fence.kind = process");
 
     assertThat(settings.fence())
@@ -416,7 +417,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void allMistakesAreToldInOneLine() {
+  void allMistakesAreReportedInOneLine() {
     assertThat(complaint(THREE + "regent.timing.lease = soon\nregent.fence.knd = nftables"))
         .isEqualTo(
             "regent.timing.lease = \"soon\" (application.conf:7): a duration of at least 1ms is"
@@ -431,7 +432,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void whereClientsOutsideReachAMember() {
+  void thePublishedAddressesOfMembersAreRead() {
     assertThat(SettingsReader.published(config(THREE)))
         .isEqualTo(Map.of(new MemberId("pg-master"), "localhost:15432"));
   }

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 
 class MemberAddressTest {
   @Test
-  void namesTellWhoHasADatabase() {
+  void namesDistinguishDataMembersFromArbiters() {
     assertThat(MemberAddress.of(2, 3))
         .extracting(MemberAddress::name)
         .containsExactly("pg-1", "pg-2", "arbiter", "arbiter-2", "arbiter-3");
   }
 
   @Test
-  void noPortTwice() {
+  void noPortIsAssignedTwice() {
     int[] ports =
         MemberAddress.of(2, 1).stream()
             .flatMapToInt(

@@ -14,7 +14,7 @@ class MemberTest {
   @TempDir Path folder;
 
   @Test
-  void lastWordsTheEndOfTheLog() throws IOException {
+  void theLogTailIsTheLast25Lines() throws IOException {
     Member member = new Member(MemberAddress.of(1, 0).getFirst(), folder, List.of());
     assertThat(member.logTail()).as("it never ran").isEmpty();
 

@@ -22,7 +22,7 @@ class StateFolderTest {
   }
 
   @Test
-  void inUseWhileItsProcessHoldsIt() {
+  void aFolderCannotBeRemovedWhileItIsClaimed() {
     try (StateFolder.Claim first = state.create();
         StateFolder.Claim second = state.create()) {
       assertThat(state.all()).containsExactly(first.folder(), second.folder());
@@ -35,7 +35,7 @@ class StateFolderTest {
   }
 
   @Test
-  void removedWithAllThatIsInItLinksAreNotFollowed() throws IOException {
+  void removalDeletesTheContentsWithoutFollowingLinks() throws IOException {
     Path precious = Files.writeString(temporary.resolve("precious"), "x");
     Path playground = claimed();
     Files.writeString(Files.createDirectories(playground.resolve("a/b")).resolve("c"), "d");
@@ -48,7 +48,7 @@ class StateFolderTest {
   }
 
   @Test
-  void whatIsNotAPlaygroundStaysWhereItIs() throws IOException {
+  void aFolderThatIsNotAPlaygroundIsLeftUntouched() throws IOException {
     Path stranger = Files.createDirectory(state.root().resolve("7"));
     Path elsewhere = Files.createDirectory(temporary.resolve("elsewhere"));
     Files.createFile(elsewhere.resolve("demo.lock"));

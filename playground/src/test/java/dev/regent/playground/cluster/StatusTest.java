@@ -19,7 +19,7 @@ class StatusTest {
           .toList();
 
   @Test
-  void eachMembersOwnStatusAndTheNewestClusterState() {
+  void aMergedStatusHasEachMembersOwnStateAndTheNewestClusterState() {
     Status status = primary(3, true).and(standby(2, true));
 
     assertThat(status.epoch()).isEqualTo(3);
@@ -30,7 +30,7 @@ class StatusTest {
   }
 
   @Test
-  void redundantOnlyWhenClientsAreLetInAndTheStandbyIsInSync() {
+  void aClusterIsRedundantOnlyIfClientsAreAdmittedAndTheStandbyIsInSync() {
     assertThat(Status.NOTHING.redundant(DATA)).isFalse();
     assertThat(primary(3, true).redundant(DATA)).isFalse();
     assertThat(primary(3, false).and(standby(3, true)).redundant(DATA)).isFalse();

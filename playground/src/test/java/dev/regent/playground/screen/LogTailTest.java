@@ -15,7 +15,7 @@ class LogTailTest {
   @TempDir Path folder;
 
   @Test
-  void wholeLinesOnlyEachOnce() throws IOException {
+  void eachCompleteLineIsReturnedOnce() throws IOException {
     Path file = folder.resolve("log");
     LogTail tail = new LogTail(file);
 

@@ -20,7 +20,7 @@ class LogViewTest {
   @TempDir Path folder;
 
   @Test
-  void membersLinesInTheOrderInWhichTheyHappenedWithoutDetail() throws IOException {
+  void membersLinesAreShownChronologicallyWithoutDetails() throws IOException {
     Path first = log("a", "2026-01-01T00:00:02.000Z INFO  pg-1 Coordinator: second");
     Path second =
         log(

@@ -11,7 +11,7 @@ class ScreenTest {
   private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
 
   @Test
-  void afterAnIncidentTimeRunsFromThere() {
+  void timesAreRelativeToTheLastIncident() {
     Screen screen = screen(false);
     screen.incident("struck");
     screen.at(System.currentTimeMillis() + 60_000, "pg-2", "elected", Screen.Tone.QUIET);
@@ -23,7 +23,7 @@ class ScreenTest {
   }
 
   @Test
-  void coloursOnlyWhereTheyAreWanted() {
+  void coloursAreUsedOnlyIfEnabled() {
     screen(false).now("pg-1", "starts", Screen.Tone.BAD);
     assertThat(text()).doesNotContain("\u001b");
     screen(true).now("pg-1", "starts", Screen.Tone.BAD);

@@ -67,7 +67,7 @@ class FormerReleasesTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void whatTheySentIsRead(Path release) throws IOException {
+  void theMessagesOfFormerReleasesAreRead(Path release) throws IOException {
     assertIsRead(release.resolve("requests.jsonl"), Request.class);
     assertIsRead(release.resolve("answers.jsonl"), Answer.class);
   }

@@ -148,7 +148,7 @@ class WireTest {
   }
 
   @Test
-  void theEnvelopesGoByCbor() throws NotSerializableException {
+  void envelopesAreSerializedAsCbor() throws NotSerializableException {
     var serialization = SerializationExtension.get(Adapter.toClassic(actors.system()));
     for (Class<?> envelope : new Class<?>[] {Envelope.class, Reply.class}) {
       assertThat(serialization.serializerFor(envelope))

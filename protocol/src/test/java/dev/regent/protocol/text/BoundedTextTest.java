@@ -24,7 +24,7 @@ class BoundedTextTest {
   }
 
   @Test
-  void shortLinesAreAsTheyWere() throws IOException {
+  void shortLinesAreUnchanged() throws IOException {
     BoundedLines lines = new BoundedLines(in("one\n\nthree €\nlast"));
     assertThat(lines.next()).isEqualTo("one");
     assertThat(lines.next()).isEmpty();
@@ -34,7 +34,7 @@ class BoundedTextTest {
   }
 
   @Test
-  void ofALineLongerThanANodesHeapTheBeginningIsKept() throws IOException {
+  void aLineLongerThanTheHeapIsTruncated() throws IOException {
     byte[] megabyte = "x".repeat(1 << 20).getBytes(StandardCharsets.UTF_8);
     long length = 200L << 20;
     List<InputStream> pieces =
@@ -53,7 +53,7 @@ class BoundedTextTest {
   }
 
   @Test
-  void ofALongOutputTheBeginningAndTheEndAreKept() {
+  void aLongOutputKeepsItsBeginningAndItsEnd() {
     BoundedText text = new BoundedText();
     write(text, "begins ");
     assertThat(text).hasToString("begins ");
@@ -70,13 +70,13 @@ class BoundedTextTest {
   }
 
   @Test
-  void anAnswerIsWholeOrRefused() throws IOException {
+  void inputBeyondTheLimitIsRejectedInsteadOfTruncated() throws IOException {
     assertThat(BoundedText.readAll(in("abc"), 3)).isEqualTo("abc");
     assertThatIOException().isThrownBy(() -> BoundedText.readAll(in("abcd"), 3));
   }
 
   @Test
-  void tenNamesAndACount() {
+  void aLongListShowsTenNamesAndACount() {
     Names names = Names.NONE;
     for (int i = 1; i <= 12; i++) {
       names = names.and("t" + i);

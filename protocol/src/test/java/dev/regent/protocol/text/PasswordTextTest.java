@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class PasswordTextTest {
   @Test
-  void whatAnEditorAddsIsNoPartOfAPassword() {
+  void aByteOrderMarkAndATrailingNewlineAreNotPartOfAPassword() {
     assertThat(PasswordText.of("\uFEFFit's a secret\r\n")).isEqualTo("it's a secret");
     assertThat(PasswordText.withoutMark("\uFEFF secret ")).isEqualTo(" secret ");
   }

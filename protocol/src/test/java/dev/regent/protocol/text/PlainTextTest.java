@@ -28,7 +28,7 @@ class PlainTextTest {
   }
 
   @Test
-  void documentsHavePlainTextsHoweverTheyAreMade() throws Exception {
+  void controlCharactersAreReplacedInEveryJsonDocument() throws Exception {
     assertThat(PlainJson.NODES.objectNode().put("a", "x\ny").path("a").asText()).isEqualTo("x | y");
     assertThat(PlainJson.mapper().readTree("{\"a\":\"x\\u001by\"}").path("a").asText())
         .isEqualTo("x\uFFFDy");

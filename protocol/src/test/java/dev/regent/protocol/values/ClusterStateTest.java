@@ -72,7 +72,7 @@ class ClusterStateTest {
   }
 
   @Test
-  void s4ThePrimarysCopyStaysForTheEpochAndIsNobodyElses() {
+  void s4TheRecordedCopyOfThePrimaryIsNotInheritedByAnotherMember() {
     ClusterState named = ClusterState.founding(A, BOTH).withSystemId("7").withPrimaryCopy(COPY_A);
     assertThat(named.version()).isEqualTo("1.2");
     assertThat(named.withInSync(new InSyncSet(List.of(COPY_B), 1)).primaryCopy()).contains(COPY_A);

@@ -38,7 +38,7 @@ class ValuesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "0", "/0", "0/", "x/0", "0/y", "0/0/0", "0 / 0"})
-  void whatIsNoLsnIsRefused(String text) {
+  void aMalformedLsnIsRefused(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> Lsn.parse(text));
   }
 
@@ -85,7 +85,7 @@ class ValuesTest {
   // Epoch
 
   @Test
-  void epochsCount() {
+  void epochsIncrementAndCompareNumerically() {
     assertThat(Epoch.NONE.next()).isEqualTo(new Epoch(1)).hasToString("1");
     assertThat(new Epoch(2).isAfter(new Epoch(1))).isTrue();
     assertThat(new Epoch(1).isAfter(new Epoch(1))).isFalse();
@@ -98,7 +98,7 @@ class ValuesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "pg-master", "pg-9", "a123456789012345678901234567890123456789"})
-  void aMemberHasAHostsName(String name) {
+  void aValidHostNameIsAValidMemberName(String name) {
     assertThat(new MemberId(name)).hasToString(name);
   }
 
@@ -115,7 +115,7 @@ class ValuesTest {
         "ü",
         "a1234567890123456789012345678901234567890"
       })
-  void whatCouldNotStandInAHostNameOrSlotNameIsRefused(String name) {
+  void aNameThatIsInvalidInAHostNameOrSlotNameIsRefused(String name) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new MemberId(name))
         .withMessageContaining("\"" + name + "\"");
@@ -139,7 +139,7 @@ class ValuesTest {
   // InSyncSet
 
   @Test
-  void aSetIsTheSameInWhateverOrderItWasGiven() {
+  void anInSyncSetIgnoresOrderAndDuplicates() {
     assertThat(new InSyncSet(List.of(COPY_B, COPY_A, COPY_B), 1))
         .isEqualTo(new InSyncSet(List.of(COPY_A, COPY_B), 1))
         .hasToString("1 of [pg-a_00000000000000aa, pg-b_00000000000000bb]");
@@ -148,32 +148,32 @@ class ValuesTest {
 
   @ParameterizedTest
   @CsvSource({"0, 1", "0, -1", "1, 0", "1, 2", "2, 3", "2, 0", "2, -1"})
-  void asManyConfirmAsThereAreAndNobodyOfNobody(int copies, int acks) {
+  void anImpossibleNumberOfConfirmationsIsRefused(int copies, int acks) {
     List<Copy> some = List.of(COPY_A, COPY_B).subList(0, copies);
     assertThatIllegalArgumentException().isThrownBy(() -> new InSyncSet(some, acks));
   }
 
   @ParameterizedTest(name = "{0} copies, {1} wished => {2}")
   @CsvSource({"0, 2, 0", "1, 2, 1", "2, 2, 2", "3, 2, 2", "3, 1, 1", "3, 0, 1", "0, 0, 0"})
-  void aSetGivesAsManyOfTheWishedConfirmationsAsItCan(int copies, int wished, int acks) {
+  void confirmationsAreLimitedToTheSizeOfTheSet(int copies, int wished, int acks) {
     List<Copy> some = List.of(COPY_A, COPY_B, COPY_C).subList(0, copies);
     assertThat(InSyncSet.of(some, wished).acks()).isEqualTo(acks);
   }
 
   @ParameterizedTest(name = "R of {0}, k = {1} => {2} must have detached and reported")
   @CsvSource({"1, 1, 1", "2, 1, 2", "2, 2, 1", "3, 1, 3", "3, 2, 2", "3, 3, 1"})
-  void s4VotersNeeded(int copies, int acks, int needed) {
+  void s4TheVotersNeededFollowFromTheSetsSizeAndConfirmations(int copies, int acks, int needed) {
     List<Copy> some = List.of(COPY_A, COPY_B, COPY_C).subList(0, copies);
     assertThat(new InSyncSet(some, acks).votersNeeded()).isEqualTo(needed);
   }
 
   @Test
-  void s4OfNobodyNoNumberIsEnough() {
+  void s4AnEmptyInSyncSetCanNeverElectAStandby() {
     assertThat(InSyncSet.EMPTY.votersNeeded()).isEqualTo(Integer.MAX_VALUE);
   }
 
   @Test
-  void aSetGrowsAndShrinksAndStaysWhole() {
+  void anInSyncSetStaysValidAsItGrowsAndShrinks() {
     InSyncSet both = InSyncSet.EMPTY.with(COPY_A, 1).with(COPY_B, 2);
     assertThat(both).isEqualTo(new InSyncSet(List.of(COPY_A, COPY_B), 2));
     assertThat(both.without(COPY_B)).isEqualTo(new InSyncSet(List.of(COPY_A), 1));
@@ -186,7 +186,7 @@ class ValuesTest {
   // Voters
 
   @Test
-  void s1OnlyWhoIsInTheListCounts() {
+  void s1OnlyVotersCountTowardAMajority() {
     Voters both = Voters.of(List.of(B, A, B));
     assertThat(both.members()).containsExactly(A, B);
     Voters three = both.with(C);
@@ -207,7 +207,7 @@ class ValuesTest {
   }
 
   @Test
-  void peopleCanReadATermAndAResignation() {
+  void aPromotionAndAResignationHaveReadableTexts() {
     assertThat(new PromotionRecord(new Epoch(2), B, 3, new Lsn(32)))
         .hasToString("epoch 2: pg-b began timeline 3 at 0/20");
     assertThat(

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Fuzzes the writer's parsers. */
 class FuzzTest {
   @TestFactory
-  Stream<DynamicTest> parsers(@TempDir Path folder) throws IOException {
+  Stream<DynamicTest> ledgerAndAddressParsersSurviveFuzzing(@TempDir Path folder)
+      throws IOException {
     Path file = folder.resolve("ledger");
     String ledger =
         """

@@ -57,7 +57,7 @@ class LoadRunTest {
   }
 
   @Test
-  void whoCannotBeginSaysWhatTheServerSaid() throws IOException {
+  void aRunThatCannotBeginPrintsTheServersError() throws IOException {
     servers.set(MASTER, PRIMARY);
     servers.tableRefused = "permission denied for schema public";
     try (LedgerFile ledger = ledger()) {

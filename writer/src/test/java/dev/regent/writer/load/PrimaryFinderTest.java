@@ -80,7 +80,7 @@ class PrimaryFinderTest {
   }
 
   @Test
-  void everyoneWhoAsksIsAnswered() {
+  void everyWaitingWriterIsAnswered() {
     TestProbe<PrimaryFinder.Primary> other = kit.createTestProbe();
     finder.tell(find());
     finder.tell(new PrimaryFinder.Find(other.getRef(), Optional.empty()));
@@ -99,7 +99,7 @@ class PrimaryFinderTest {
   }
 
   @Test
-  void whoLooksForAnotherPrimaryIsNotSentToTheSame() {
+  void aWriterThatSeeksAnotherPrimaryIsNotSentToTheSameOne() {
     servers.set(MASTER, PRIMARY);
     finder.tell(new PrimaryFinder.Find(writer.getRef(), Optional.of(MASTER)));
     pass(Duration.ofMillis(100));
@@ -112,7 +112,7 @@ class PrimaryFinderTest {
   }
 
   @Test
-  void noSessionIsLeftOnceNobodyAsks() {
+  void allSessionsAreClosedOnceNoWriterIsWaiting() {
     servers.set(SLAVE, STANDBY);
     finder.tell(find());
     pass(Duration.ofMillis(50));
@@ -129,7 +129,7 @@ class PrimaryFinderTest {
   }
 
   @Test
-  void aLossIsToldOnceForAllWritersOfThatHost() {
+  void aLostPrimaryIsReportedOnceForAllWriters() {
     servers.set(MASTER, PRIMARY);
     finder.tell(find());
     assertThat(found(writer).address()).isEqualTo(MASTER);

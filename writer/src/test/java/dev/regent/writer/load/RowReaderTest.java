@@ -65,7 +65,7 @@ class RowReaderTest {
   }
 
   @Test
-  void aStandbyThatDiesIsLeftForThePrimaryOneReadFailed() {
+  void aReaderMovesToThePrimaryAfterOneFailedReadFromADeadStandby() {
     servers.set(MASTER, PRIMARY);
     servers.set(SLAVE, STANDBY);
     spawn(42);
@@ -99,7 +99,7 @@ class RowReaderTest {
   }
 
   @Test
-  void aLookThatFindsNoStandbyLeavesNoSessionBehindAndIsRepeated() {
+  void aSearchThatFindsNoStandbyLeavesNoSessionBehindAndIsRepeated() {
     servers.set(MASTER, PRIMARY);
     spawn(42);
     served();
@@ -113,7 +113,7 @@ class RowReaderTest {
   }
 
   @Test
-  void whoReadsFromAStandbyDoesNotLook() {
+  void aReaderOnAStandbyDoesNotSearchForAnother() {
     servers.set(MASTER, PRIMARY);
     servers.set(SLAVE, STANDBY);
     spawn(42);
@@ -126,7 +126,7 @@ class RowReaderTest {
   }
 
   @Test
-  void whoIsLetInNowhereGoesOnAsking() {
+  void aReaderThatEveryServerRefusesKeepsTrying() {
     spawn(42);
     assertThat(recorder.expectMessageClass(Recorder.ReaderUnserved.class).reason())
         .isEqualTo("refused");

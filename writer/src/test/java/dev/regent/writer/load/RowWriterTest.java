@@ -81,7 +81,7 @@ class RowWriterTest {
   }
 
   @Test
-  void aServerThatRefusesIsNoReasonToGiveUp() throws IOException {
+  void aWriterAsksForThePrimaryAgainAfterARefusedConnection() throws IOException {
     servers.set(MASTER, REFUSING);
     servers.set(SLAVE, PRIMARY);
     ActorRef<RowWriter.Command> writer = spawn(1);

@@ -37,7 +37,7 @@ class ReadTallyTest {
   }
 
   @Test
-  void aFaultLastsFromTheLastReadOfWhoLostHisServerUntilAllAreServed() {
+  void aFaultLastsFromTheFirstAffectedReadersLastReadUntilAllAreServed() {
     tally.served(1, read(B, true, 0, 100));
     tally.served(2, read(B, true, 0, 110));
     assertThat(failed(1, 150)).isTrue();
@@ -72,7 +72,7 @@ class ReadTallyTest {
   }
 
   @Test
-  void aReaderThatIsLetInNowhereMakesAFaultWithoutAFailedRead() {
+  void aReaderThatEveryServerRefusesCausesAFaultWithoutAFailedRead() {
     assertThat(tally.unserved(1, at(50), nanos(50))).isTrue();
 
     tally.ended(at(250), nanos(250));
@@ -85,7 +85,7 @@ class ReadTallyTest {
   }
 
   @Test
-  void whatComesAfterTheEndCountsNowhere() {
+  void eventsAfterTheEndOfTheRunAreIgnored() {
     tally.served(1, read(B, true, 0, 10));
     tally.ended(at(20), nanos(20));
     Reads before = reads();

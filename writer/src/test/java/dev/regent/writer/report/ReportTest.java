@@ -100,7 +100,7 @@ class ReportTest {
   }
 
   @Test
-  void exitCodesTellCleanFromLossFromDoubt() {
+  void exitCodesDistinguishACleanRunALossAndAnUnknownResult() {
     assertThat(report(Optional.of(CLEAN)).exitCode()).isEqualTo(0);
     assertThat(report(Optional.of(LOSS)).exitCode()).isEqualTo(1);
     assertThat(report(Optional.of(new LedgerResult(0, 1, 0, 0, List.of()))).exitCode())

@@ -20,7 +20,7 @@ class PauseCommandTest {
    * first.
    */
   @Test
-  void anOrderWhoseTakerIsNotElectedIsGivenAgain(@TempDir Path folder) throws Exception {
+  void resumeIsRepeatedUntilTheClusterIsNoLongerPaused(@TempDir Path folder) throws Exception {
     AtomicInteger orders = new AtomicInteger();
     try (FakeMember member = FakeMember.start()) {
       member.answers(

@@ -89,7 +89,7 @@ class PromoteCommandTest {
   }
 
   @Test
-  void itIsDoneWhenClientsPass() throws Exception {
+  void promoteSucceedsWhenThePrimaryAcceptsClients() throws Exception {
     TypedCommand run = promoting("", "\"primary\", \"ready\": true", "--off", "s,a");
     assertThat(run)
         .isEqualTo(
@@ -99,7 +99,7 @@ class PromoteCommandTest {
   }
 
   @Test
-  void strictItIsDoneWithClientsBlockedAndSaysSo() throws Exception {
+  void inStrictModePromoteSucceedsAndReportsThatClientsAreBlocked() throws Exception {
     TypedCommand run =
         promoting(
             "regent.replication.strict = true", "\"primary\", \"ready\": false", "--off", "s,a");
@@ -109,7 +109,7 @@ class PromoteCommandTest {
   }
 
   @Test
-  void whoIsSaidToBeOffMustBeWhoeverDoesNotAnswer() throws Exception {
+  void theMembersConfirmedAsOffMustBeThoseThatDoNotAnswer() throws Exception {
     TypedCommand run = promoting("", "\"primary\"", "--off", "s");
     assertThat(run.status()).isEqualTo(1);
     assertThat(run.err()).contains("confirmed as off: s; not answering: a, s");

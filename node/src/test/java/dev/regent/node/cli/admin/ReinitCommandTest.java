@@ -60,14 +60,14 @@ class ReinitCommandTest {
   }
 
   @Test
-  void forPrograms() throws IOException {
+  void theJsonOutputMatchesTheApiDocument() throws IOException {
     member.after = List.of(row("standby", "following p", "s_2"));
     TypedCommand run = member.types(folder, "reinit", "s", "--yes", "--json");
     ApiDocument.read().describes(new ObjectMapper().readTree(run.out()), "regent-reinit");
   }
 
   @Test
-  void aCloneThatFailedIsNoSuccess() {
+  void reinitFailsIfTheMemberKeepsItsOldCopy() {
     member.after = List.of(row("none", "cloning", "s_1"), OLD);
     TypedCommand run = member.types(folder, "reinit", "s", "--yes", "--json");
     assertThat(run)
@@ -79,7 +79,7 @@ class ReinitCommandTest {
   }
 
   @Test
-  void endsWhenTheMemberHasTakenOver() {
+  void reinitStopsWaitingWhenTheMemberBecomesThePrimary() {
     member.after = List.of(row("primary", "accepts clients", "s_2"));
     assertThat(member.types(folder, "reinit", "s", "--yes", "--timeout", "5").out())
         .endsWith("s has a new copy, and is the primary\n");
@@ -90,7 +90,7 @@ class ReinitCommandTest {
   }
 
   @Test
-  void whatIsDeclinedAndWhoIsNoMember() {
+  void aRejectionAndAnUnknownMemberAreReported() {
     member.answer = "{\"accepted\": false, \"reason\": \"nobody but s could take over from p\"}";
     assertThat(member.types(folder, "reinit", "s", "--yes"))
         .isEqualTo(new TypedCommand(1, "", "regent: nobody but s could take over from p\n"));
@@ -100,7 +100,7 @@ class ReinitCommandTest {
 
   @Test
   @ResourceLock("System.in")
-  void nobodyCanConfirmItNothingIsOrdered() {
+  void noCommandIsSentWithoutAConfirmation() {
     InputStream terminal = System.in;
     System.setIn(InputStream.nullInputStream());
     try {

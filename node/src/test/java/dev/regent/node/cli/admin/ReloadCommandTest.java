@@ -31,7 +31,7 @@ class ReloadCommandTest {
   }
 
   @Test
-  void membersThatSayTheSameShareALine(@TempDir Path folder) throws Exception {
+  void membersWithTheSameResultShareALine(@TempDir Path folder) throws Exception {
     assertThat(
             reload(
                 folder,

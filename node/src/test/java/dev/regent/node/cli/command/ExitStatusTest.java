@@ -21,7 +21,7 @@ class ExitStatusTest {
   private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\| \\w[^|]* \\| [^|]*\\|$");
 
   @Test
-  void eachIsInTheTableForOperators() throws IOException, IllegalAccessException {
+  void theManualListsEveryExitStatus() throws IOException, IllegalAccessException {
     Set<Integer> ours = new TreeSet<>();
     for (Field field : ExitStatus.class.getDeclaredFields()) {
       if (field.getType() == int.class) {

@@ -21,12 +21,12 @@ class StartTimeTest {
     "2026-12-24T03:00Z,    2026-12-24T03:00:00Z",
     "2026-12-24T03:00+05:30, 2026-12-23T21:30:00Z"
   })
-  void timesOfThisMachineUnlessTheyHaveAnOffset(String text, Instant expected) {
+  void aTimeWithoutAnOffsetIsLocalTime(String text, Instant expected) {
     assertThat(StartTime.parse(text, NOW)).isEqualTo(expected);
   }
 
   @Test
-  void whatIsNoTimeOrIsOver() {
+  void anInvalidOrPastTimeIsRejected() {
     assertThatThrownBy(() -> StartTime.parse("soon", NOW))
         .hasMessageContaining("is not a valid time");
     assertThatThrownBy(() -> StartTime.parse("2026-12-20T11:59", NOW))

@@ -41,7 +41,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void whatSeveralFindIsSaidOnceAndWhoeverIsSilentIsNamed() {
+  void aSharedFindingIsPrintedOnceAndAnUnreachableMemberIsNamed() {
     answers(FOUND);
 
     TypedCommand doctor = doctor(NOBODYS);
@@ -55,7 +55,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void whereAllAnswerAndFindNothingItSucceeds() {
+  void theDoctorSucceedsIfAllMembersAnswerWithoutFindings() {
     answers();
 
     TypedCommand doctor = doctor(other.port());
@@ -90,7 +90,7 @@ class DoctorCommandTest {
    * The member may have been removed, or may belong to a Compose profile that was never started.
    */
   @Test
-  void whoeverIsOnlyInTheConfigurationIsNotAsked() {
+  void aMemberThatIsOnlyInTheConfigurationIsNotAsked() {
     answers();
     own.answers(
         "/regent/status",

@@ -37,7 +37,7 @@ class HistoryClientTest {
   }
 
   @Test
-  void oneTimeLineOfAllMembersAndWhoeverIsAway() throws Exception {
+  void theHistoriesOfAllMembersAreMergedAndUnreachableMembersAreNamed() throws Exception {
     History one = history("pg-1");
     History two = history("pg-2");
     try (Pages first = Pages.open(new HistoryRoutes(one).routes());
@@ -95,7 +95,7 @@ class HistoryClientTest {
   }
 
   @Test
-  void aFailoverOpensIntoItsStages() throws Exception {
+  void anExpandedFailoverShowsItsStagesAndVotes() throws Exception {
     History history = history("pg-2");
     BlockingQueue<String> added = new LinkedBlockingQueue<>();
     history.followNew(entry -> added.add(entry.json()));

@@ -40,22 +40,22 @@ class StatusCommandTest {
   }
 
   @Test
-  void whoWasAddedIsAskedWhereThisMemberKnowsIt() {
+  void anAddedMemberIsAskedAtItsRecordedAddress() {
     assertThat(status("d").out()).contains("the other");
   }
 
   @Test
-  void whatIsRecordedHoldsOverTheConfiguration() {
+  void theRecordedAddressOverridesTheConfiguredOne() {
     assertThat(status("s").out()).contains("the other");
   }
 
   @Test
-  void thisVeryMemberIsAskedOverTheLoopback() {
+  void theLocalMemberIsAskedOverLoopback() {
     assertThat(status("p").out()).contains("127.0.0.9");
   }
 
   @Test
-  void whoseAddressNobodyTellsIsNotAsked() {
+  void aMemberWithoutAKnownAddressIsRejected() {
     assertThat(status("e").status()).isEqualTo(2);
     assertThat(status("e").err()).startsWith("--member e: the members are p, s, a, d");
   }

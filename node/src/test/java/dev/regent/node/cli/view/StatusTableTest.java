@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class StatusTableTest {
 
   @Test
-  void readersOfChangesAreListedWithWhatBecomesOfThem() {
+  void logicalSlotsAreListedWithTheirStateAfterAFailover() {
     MemberStatus primary =
         MemberStatusBuilder.from(Statuses.primary(true))
             .slots(
@@ -67,7 +67,7 @@ class StatusTableTest {
   }
 
   @Test
-  void everybodyAnswers() {
+  void theTableOfAHealthyClusterShowsEveryMember() {
     String table =
         new StatusTable(
                 Statuses.status(
@@ -109,7 +109,7 @@ class StatusTableTest {
   }
 
   @Test
-  void anotherSiteHasItsLag() {
+  void aRemoteSiteIsShownWithItsLag() {
     ClusterStatus one =
         Statuses.status(Statuses.primary(true), Statuses.standby(COPY_OF_S), Statuses.arbiter());
     List<MemberRow> members =
@@ -126,7 +126,7 @@ class StatusTableTest {
   }
 
   @Test
-  void nobodyButALoneStandbyAnswers() {
+  void unreachableMembersAreShownWithNoAnswer() {
     String table =
         new StatusTable(Statuses.status(Statuses.standby("00000000000000cc")), false).render();
 
@@ -139,7 +139,7 @@ class StatusTableTest {
   }
 
   @Test
-  void whatAnOperatorMustSeeToHasALineOfItsOwn() {
+  void aFindingIsPrintedOnItsOwnLineWithItsRemedy() {
     MemberStatus troubled =
         Statuses.arbiter()
             .withFindings(
@@ -150,7 +150,7 @@ class StatusTableTest {
   }
 
   @Test
-  void ofTwoThatKnowOfABackupTheNewestCounts() {
+  void theNewestBackupOfAnyMemberIsShown() {
     MemberStatus former =
         MemberStatusBuilder.from(Statuses.standby(COPY_OF_S))
             .lastBackup("2026-12-13T15:04:05Z")
@@ -161,7 +161,7 @@ class StatusTableTest {
   }
 
   @Test
-  void noPrimaryWasElectedYet() {
+  void theTableSaysIfNoPrimaryWasElectedYet() {
     assertThat(new StatusTable(Statuses.status(), false).render())
         .contains("no primary has been elected yet");
   }

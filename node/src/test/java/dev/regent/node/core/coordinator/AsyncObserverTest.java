@@ -21,7 +21,7 @@ class AsyncObserverTest {
       new AsyncObserver((before, event, after, now) -> seen.add(now), tasks::add, lateTasks::add);
 
   @Test
-  void decisionsAreToldLaterAndInOrder() {
+  void decisionsAreDeliveredAsynchronouslyAndInOrder() {
     decide(1, 2, 3);
     assertThat(seen).isEmpty();
     assertThat(tasks).hasSize(1);
@@ -35,7 +35,7 @@ class AsyncObserverTest {
   }
 
   @Test
-  void whatWasToldAlreadyIsNotToldAgain() {
+  void aDecisionIsDeliveredOnlyOnce() {
     decide(1, 2);
     observer.tell();
     tasks.remove().run();
@@ -44,7 +44,7 @@ class AsyncObserverTest {
   }
 
   @Test
-  void whatChangesNothingCanWait() {
+  void aDecisionThatChangesNothingIsDeliveredLater() {
     observer.decided(STATE, new Event.Ticked(), STATE, 1);
     observer.decided(STATE, new Event.Ticked(), STATE, 2);
     assertThat(tasks).isEmpty();

@@ -98,7 +98,7 @@ class HeartbeatTest {
   }
 
   @Test
-  void everyIntervalAllWitnessesAreToldAnew() {
+  void everyWitnessGetsAHeartbeatInEveryInterval() {
     Envelope first = begin(4);
     assertThat(first.request()).isEqualTo(new Request.Heartbeat(EPOCH, 4, 1, LEASE.toNanos()));
     stage.passes(INTERVAL);
@@ -110,7 +110,7 @@ class HeartbeatTest {
   }
 
   @Test
-  void anArbiterIsSparedEachSecondHeartbeatWhileAllAnswer() {
+  void anArbiterGetsOnlyEverySecondHeartbeatWhileAllAnswer() {
     acknowledgeAll(
         begin(1), MessagingFixture.MASTER, MessagingFixture.SLAVE, MessagingFixture.ARBITER);
     stage.passes(INTERVAL);
@@ -160,7 +160,7 @@ class HeartbeatTest {
   }
 
   @Test
-  void anAcknowledgementOfAnotherEpochCountsForNothing() {
+  void anAcknowledgementOfAnotherEpochIsIgnored() {
     Envelope envelope = begin(1);
     for (MemberId witness :
         new MemberId[] {
@@ -179,7 +179,7 @@ class HeartbeatTest {
   }
 
   @Test
-  void s12WhatARefusalTellsIsHandedOn() {
+  void s12ARefusedHeartbeatIsReportedToTheCoordinator() {
     Envelope envelope = begin(1);
     stage.answer(envelope, MessagingFixture.ARBITER, refused());
     coordinator.expectMessage(
@@ -191,7 +191,7 @@ class HeartbeatTest {
   }
 
   @Test
-  void s14AfterTheEndThereIsNoHeartbeatAndNoLease() {
+  void s14AfterHeartbeatsAreStoppedNoneIsSentAndNoLeaseIsExtended() {
     Envelope envelope = begin(1);
     heartbeat.tell(new Heartbeat.End());
     acknowledge(envelope, MessagingFixture.MASTER, 1);
@@ -202,7 +202,7 @@ class HeartbeatTest {
   }
 
   @Test
-  void aNewRevisionIsToldAtOnce() {
+  void aNewRevisionTriggersAHeartbeatAtOnce() {
     begin(1);
     assertThat(begin(2).request()).isEqualTo(new Request.Heartbeat(EPOCH, 2, 2, LEASE.toNanos()));
     stage.passes(INTERVAL);
@@ -211,7 +211,7 @@ class HeartbeatTest {
   }
 
   @Test
-  void sequencesGoOnAcrossEpochs() {
+  void sequenceNumbersContinueWhenHeartbeatsRestart() {
     begin(1);
     heartbeat.tell(new Heartbeat.End());
     assertThat(begin(1).request())

@@ -33,7 +33,7 @@ class DiskIT {
   }
 
   @Test
-  void s2OnAFullDiskTheOldRecordStaysUntilThereIsRoom() throws Exception {
+  void s2OnAFullDiskTheOldRecordStaysUntilSpaceIsFree() throws Exception {
     String mount = "mount -t tmpfs -o size=64k none \"$1\" && shift && ";
     List<String> unshare = List.of("unshare", "--map-root-user", "--mount", "sh", "-c");
     assumeTrue(
@@ -45,7 +45,7 @@ class DiskIT {
   }
 
   @Test
-  void s2AFileSizeLimitIsAsGoodAsAFullDisk() throws Exception {
+  void s2AFileSizeLimitIsHandledLikeAFullDisk() throws Exception {
     assumeTrue(
         run(List.of(), List.of("prlimit", "--version")).status == 0,
         "SKIPPED: this needs prlimit (util-linux)");
@@ -58,7 +58,7 @@ class DiskIT {
   }
 
   @Test
-  void s2NobodyStartsWithoutARecordFromOneThatHeMayNotRead() throws Exception {
+  void s2AnUnreadableRecordPreventsTheStart() throws Exception {
     write();
     permit(record, "---------");
     assertThat(run(unprivileged(), trial("verify")).output)
@@ -68,7 +68,7 @@ class DiskIT {
   }
 
   @Test
-  void s2NobodyStartsWithoutARecordFromAFolderThatHeMayNotSearch() throws Exception {
+  void s2AFolderWithoutSearchPermissionPreventsTheStart() throws Exception {
     write();
     permit(folder, "rw-------");
     assertThat(run(unprivileged(), trial("verify")).output)

@@ -67,7 +67,7 @@ class PowerCutTest {
   }
 
   @Test
-  void s2WhatWasSpokenIsOnDiskHoweverMuchIsForgotten() {
+  void s2EveryAcknowledgedRecordSurvivesAPowerCut() {
     explore(disk -> disk, new TreeMap<>(), 2);
     LOG.info("{} courses, {} remains of the record", courses, remains);
     assertThat(courses).isGreaterThan(10_000);
@@ -75,7 +75,7 @@ class PowerCutTest {
 
   @ParameterizedTest
   @EnumSource
-  void s2EachPrecautionIsNeeded(Omission omission) {
+  void s2OmittingAnyDurabilityStepIsDetected(Omission omission) {
     assertThatThrownBy(
             () -> explore(disk -> new CarelessDisk(disk, RECORD, omission), new TreeMap<>(), 1))
         .isInstanceOf(AssertionError.class);

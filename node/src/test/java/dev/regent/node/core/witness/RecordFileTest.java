@@ -20,12 +20,12 @@ class RecordFileTest {
   }
 
   @Test
-  void nothingIsReadWhereNothingWasWritten() {
+  void aMissingRecordIsReadAsEmpty() {
     assertThat(new RecordFile(new LocalDisk(), folder.resolve("new/witness")).read()).isEmpty();
   }
 
   @Test
-  void s2WhatWasWrittenIsReadByTheNextProcess() {
+  void s2AWrittenRecordIsReadByTheNextProcess() {
     new RecordFile(new LocalDisk(), folder).write(Records.empty());
     assertThat(new RecordFile(new LocalDisk(), folder).read().map(it -> it.record()))
         .contains(Records.empty());
@@ -48,7 +48,7 @@ class RecordFileTest {
   }
 
   @Test
-  void s2AShorterRecordReplacesALongerOneWhole() throws IOException {
+  void s2ALongerLeftoverTemporaryFileDoesNotCorruptTheRecord() throws IOException {
     RecordFile file = new RecordFile(new LocalDisk(), folder);
     Files.writeString(folder.resolve("record.json.tmp"), "x".repeat(100_000));
     file.write(Records.empty());
@@ -56,7 +56,7 @@ class RecordFileTest {
   }
 
   @Test
-  void s2ADamagedRecordIsNeitherReplacedNorTakenForNone() throws IOException {
+  void s2ADamagedRecordIsNeitherReplacedNorTreatedAsMissing() throws IOException {
     Files.writeString(record(), "{\"format\" : 2");
     assertThatThrownBy(() -> new RecordFile(new LocalDisk(), folder).read())
         .isInstanceOf(IllegalStateException.class)
@@ -67,7 +67,7 @@ class RecordFileTest {
   }
 
   @Test
-  void s2WhatIsNoFileIsNotTakenForNone() throws IOException {
+  void s2ADirectoryInPlaceOfTheRecordIsNotTreatedAsMissing() throws IOException {
     Files.createDirectory(record());
     assertThatThrownBy(() -> new RecordFile(new LocalDisk(), folder).read())
         .isInstanceOf(IllegalStateException.class)
@@ -75,7 +75,7 @@ class RecordFileTest {
   }
 
   @Test
-  void whatCouldNotBeWrittenIsNotLeftToFillTheDisk() throws IOException {
+  void aFailedWriteLeavesNoTemporaryFile() throws IOException {
     RecordFile file = new RecordFile(new LocalDisk(), folder);
     Files.createFile(Files.createDirectory(record()).resolve("in the way"));
     assertThatThrownBy(() -> file.write(Records.full())).isInstanceOf(UncheckedIOException.class);
@@ -83,7 +83,7 @@ class RecordFileTest {
   }
 
   @Test
-  void s2WhatCannotBeWrittenIsNotSpokenOf() throws IOException {
+  void s2AFailedWriteThrows() throws IOException {
     Path notAFolder = Files.createFile(folder.resolve("file"));
     assertThatThrownBy(() -> new RecordFile(new LocalDisk(), notAFolder).write(Records.empty()))
         .isInstanceOf(UncheckedIOException.class)

@@ -42,7 +42,7 @@ class RecordFormatTest {
   }
 
   @Test
-  void whatIsWrittenIsRead() throws Exception {
+  void aRecordSurvivesARoundTrip() throws Exception {
     assertThat(parse(whole())).isEqualTo(Records.full());
     assertThat(parse(RecordFiles.render(Records.empty()))).isEqualTo(Records.empty());
   }
@@ -85,13 +85,13 @@ class RecordFormatTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "{", "no json", "[]", "null", "{\"format\" : \"one\"}", "{\"format\" : 1}"})
-  void s2WhatIsNoRecordIsRefused(String content) {
+  void s2ContentThatIsNotARecordIsRefused(String content) {
     refuses(content.getBytes(StandardCharsets.UTF_8), content);
   }
 
   /** If this test fails, the format has changed and needs a new number. */
   @Test
-  void theFormatIsAsItWas() throws Exception {
+  void theFileFormatIsUnchanged() throws Exception {
     WitnessRecord record =
         Records.full().recording(Records.clusterState().withMemberList(Records.memberList()));
     assertThat(RecordFiles.render(record)).isEqualTo(written());
@@ -99,7 +99,7 @@ class RecordFormatTest {
   }
 
   @Test
-  void s2AVersionThatKnowsNoBookmarkDoesNotKnowTheFormatEither() throws Exception {
+  void s2ARecordWithABookmarkIsWrittenInFormat8() throws Exception {
     RecordFormat.Content content =
         new RecordFormat.Content(
             Records.full(), Optional.of(new Bookmark(new UUID(0, 1), new UUID(0, 2))));
@@ -120,7 +120,7 @@ class RecordFormatTest {
   /** Release 0.1.0 wrote format 5; what it did not record yet is filled in. */
   @ParameterizedTest
   @ValueSource(ints = {4, 5, 6})
-  void recordsOfEarlierReleasesSayTheSame(int format) throws Exception {
+  void recordsOfEarlierReleasesAreReadWithTheSameContent(int format) throws Exception {
     ClusterState state = Records.clusterState().withMemberList(Records.memberList());
     if (format == 4) {
       state = ClusterStateBuilder.from(state).primaryCopy(Optional.empty()).build();

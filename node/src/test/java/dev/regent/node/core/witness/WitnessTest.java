@@ -85,7 +85,7 @@ class WitnessTest {
   }
 
   @Test
-  void s2WhatTheDiskRefusesIsNotSpokenAndIsWhenItTakesIt() throws IOException {
+  void s2AWitnessAcknowledgesNothingUntilItsRecordIsWritten() throws IOException {
     file().write(WitnessRecord.empty(Records.CLUSTER, MessagingFixture.MASTER));
     ActorRef<Witness.Command> witness = witness();
     stopTakingRecords();
@@ -129,7 +129,7 @@ class WitnessTest {
   }
 
   @Test
-  void s2WhatComesDuringAWriteIsAnsweredAfterItInItsOrder() throws IOException {
+  void s2RequestsDuringAWriteAreAnsweredAfterItInOrder() throws IOException {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     ActorRef<Witness.Command> witness = writingUntil(done);
     ask(witness, new Request.Heartbeat(new Epoch(2), 1, 8, 1_000_000_000));
@@ -143,7 +143,7 @@ class WitnessTest {
   }
 
   @Test
-  void s2ASilentWitnessStaysSilentUntilTheDiskTakesWhatItWasTold() throws IOException {
+  void s2AWitnessHasNoRecordUntilTheRecoveredOneIsWritten() throws IOException {
     stopTakingRecords();
     ActorRef<Witness.Command> witness = witness();
     saysThatItHasNoRecord(witness);
@@ -180,7 +180,7 @@ class WitnessTest {
   /** A database that is marked for adoption is not a member's copy yet. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void whatIsToBeAdoptedIsTold(boolean recorded) throws IOException {
+  void anInquiryIsAnsweredWithTheSystemToAdopt(boolean recorded) throws IOException {
     if (recorded) {
       file().write(WitnessRecord.empty(Records.CLUSTER, MessagingFixture.MASTER));
     }
@@ -214,7 +214,7 @@ class WitnessTest {
   }
 
   @Test
-  void s13AnAlienRecordIsRefusedAndLeftAlone() throws IOException {
+  void s13ARecordOfAnotherMemberOrClusterIsRefusedAndLeftUnchanged() throws IOException {
     file().write(Records.full());
     byte[] before = Files.readAllBytes(folder.resolve("record.json"));
     assertThatThrownBy(() -> Witness.verify(identity(Records.CLUSTER, MessagingFixture.MASTER)))

@@ -124,7 +124,7 @@ class HealthRoutesTest {
   }
 
   @Test
-  void aliveAndReadyAreForWhoeverRunsTheNode() throws Exception {
+  void aliveAlwaysSucceedsAndReadyFollowsTheMembersReadiness() throws Exception {
     member = Observations.primary(false);
     assertThat(pages.get("/alive").statusCode()).isEqualTo(200);
     assertThat(pages.get("/startup").statusCode()).as("its former name").isEqualTo(200);

@@ -56,7 +56,7 @@ class HttpPortTest {
   }
 
   @Test
-  void aThousandIdleConnections() throws Exception {
+  void aThousandIdleConnectionsAreClosedAndBlockNoOtherClient() throws Exception {
     List<Socket> idle = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
       idle.add(connect());
@@ -74,7 +74,7 @@ class HttpPortTest {
   }
 
   @Test
-  void aClientThatSendsALetterNowAndThen() throws Exception {
+  void aClientThatSendsTooSlowlyIsDisconnected() throws Exception {
     try (Socket slow = connect()) {
       long begin = System.nanoTime();
       try {
@@ -92,7 +92,7 @@ class HttpPortTest {
   }
 
   @Test
-  void aBodyWithoutAnEnd() throws Exception {
+  void anEndlessRequestBodyIsCutOff() throws Exception {
     for (String header : List.of("Content-Length: 9999999999", "Transfer-Encoding: chunked")) {
       try (Socket large = connect()) {
         byte[] chunk =
@@ -119,7 +119,7 @@ class HttpPortTest {
   }
 
   @Test
-  void randomBytes() throws Exception {
+  void randomBytesDoNotAffectOtherClients() throws Exception {
     Random random = new Random(15);
     for (int i = 0; i < 2000; i++) {
       byte[] noise = new byte[random.nextInt(5000)];

@@ -59,7 +59,7 @@ class AuthorityTest {
 
   /** OpenSSL finds the issuer by this name, and older authorities encode it differently. */
   @Test
-  void aCertificateNamesItsAuthorityAsThatOneNamesItself() throws Exception {
+  void aCertificateHasTheKeyIdentifierOfItsAuthority() throws Exception {
     Authority authority = Authority.create(Instant.now());
     authority.issue(folder, SLAVE, "h", Instant.now());
 

@@ -24,7 +24,7 @@ class CurrentMembersTest {
   }
 
   @Test
-  void beginsAsConfigured() {
+  void theInitialMembersAreTheConfiguredOnes() {
     assertThat(currentMembers.members()).containsExactly(A.name(), B.name(), C.name());
     assertThat(currentMembers.others()).containsExactly(B, C);
     assertThat(currentMembers.otherData()).containsExactly(B);
@@ -33,7 +33,7 @@ class CurrentMembersTest {
   }
 
   @Test
-  void theMembersOfEachSiteAreAmongThemselves() {
+  void membersAreGroupedBySite() {
     currentMembers.setMembers(new MemberList(List.of(A, B, C.in("b"), D.in("b"))));
     assertThat(currentMembers.inMySite().names()).containsExactly(A.name(), B.name());
     assertThat(new CurrentMembers(D.in("b"), currentMembers.memberList()).inMySite().names())
@@ -41,7 +41,7 @@ class CurrentMembersTest {
   }
 
   @Test
-  void whoIsEnrolledIsAMemberAndTheOthersAreNone() {
+  void theRecordedMemberListReplacesTheConfiguredOne() {
     currentMembers.setMembers(new MemberList(List.of(A, C, D)));
     assertThat(currentMembers.others()).containsExactly(C, D);
     assertThat(currentMembers.otherData()).containsExactly(D);
@@ -49,7 +49,7 @@ class CurrentMembersTest {
   }
 
   @Test
-  void whereAFormerMemberWasIsKnownAndWhereAMemberIsIsTheNewest() {
+  void aFormerMemberKeepsItsAddressAndAMovedMemberGetsTheNewOne() {
     Member moved = member("c", Role.ARBITER, "10.0.0.33");
     currentMembers.setMembers(new MemberList(List.of(A, moved, D)));
     assertThat(currentMembers.member(B.name())).contains(B);
@@ -58,7 +58,7 @@ class CurrentMembersTest {
   }
 
   @Test
-  void thisNodeMayBeNoMember() {
+  void theLocalNodeNeedNotBeAMember() {
     currentMembers.setMembers(new MemberList(List.of(B, C, D)));
     assertThat(currentMembers.isMember()).isFalse();
     assertThat(currentMembers.me()).isEqualTo(A.name());

@@ -28,28 +28,28 @@ class GossipViewTest {
           a, Map.of(a, MemberStatus.up(), b, MemberStatus.up(), c, MemberStatus.up()), Set.of());
 
   @Test
-  void nobodyIsLostOfAWholeRing() {
+  void noMemberIsLostWhileAllAreReachable() {
     assertThat(all.lost(Set.of(), ringMembers)).isEmpty();
     assertThat(all.reached(ringMembers)).containsExactlyInAnyOrder(A, B, C);
     assertThat(all.unheard()).isEmpty();
   }
 
   @Test
-  void onlyItsOwnObservationsCount() {
+  void onlyTheLocalNodesObservationsCount() {
     GossipView view = all.with(Set.of(new Missing(b, c), new Missing(c, b)));
     assertThat(view.lost(Set.of(), ringMembers)).isEmpty();
     assertThat(view.reached(ringMembers)).containsExactlyInAnyOrder(A, B, C);
   }
 
   @Test
-  void whoIsMissingIsLostAndThenFound() {
+  void anUnreachableMemberIsLostUntilItIsReachableAgain() {
     GossipView view = all.with(Set.of(new Missing(a, c)));
     assertThat(view.lost(Set.of(), ringMembers)).containsExactly(C);
     assertThat(all.lost(Set.of(C), ringMembers)).isEmpty();
   }
 
   @Test
-  void downingAndRemovalDoNotBringTheLostBack() {
+  void aLostMemberStaysLostAfterItIsDownedAndRemoved() {
     GossipView downed = all.with(Set.of(new Missing(a, c))).with(c, MemberStatus.down());
     assertThat(downed.lost(Set.of(C), ringMembers)).containsExactly(C);
     GossipView removed = downed.with(c, MemberStatus.removed());
@@ -69,7 +69,7 @@ class GossipViewTest {
   }
 
   @Test
-  void whoLeavesInGoodOrderIsNotLost() {
+  void aMemberThatLeavesGracefullyIsNotLost() {
     GossipView leaving = all.with(c, MemberStatus.leaving());
     assertThat(leaving.lost(Set.of(), ringMembers)).isEmpty();
     GossipView exiting = leaving.with(c, MemberStatus.exiting());
@@ -79,7 +79,7 @@ class GossipViewTest {
   }
 
   @Test
-  void whoIsNoMemberAnyMoreIsNotLost() {
+  void aFormerMemberIsNotReportedAsLost() {
     GossipView view = all.with(Set.of(new Missing(a, c)));
     ringMembers.currentMembers().setMembers(ringMembers.currentMembers().memberList().without(C));
     assertThat(view.lost(Set.of(C), ringMembers)).isEmpty();
@@ -91,7 +91,7 @@ class GossipViewTest {
   }
 
   @Test
-  void aStrangersAddressIsNobody() {
+  void anAddressOfANonMemberIsIgnored() {
     UniqueAddress stranger =
         UniqueAddress.apply(new Address("pekko", RingMembers.SYSTEM, "elsewhere", 1), 1L);
     GossipView view = all.with(stranger, MemberStatus.up()).with(Set.of(new Missing(a, stranger)));

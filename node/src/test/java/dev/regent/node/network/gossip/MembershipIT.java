@@ -68,7 +68,7 @@ class MembershipIT {
   }
 
   @Test
-  void threeThatStartAtOnceFormOneRing() {
+  void threeMembersThatStartAtOnceFormOneGossipRing() {
     start(A, B, C);
     assertThat(awaitWhole(A, B, C)).isPositive();
   }
@@ -78,14 +78,14 @@ class MembershipIT {
    * takes the next number.
    */
   @Test
-  void threeMeetThoughAClaimCameToNothing() {
+  void threeMembersFormAGossipRingAfterAnAbandonedClaim() {
     voters.of(B).claim(1, TIMEOUT);
     start(A, B, C);
     assertThat(awaitWhole(A, B, C)).isGreaterThan(1);
   }
 
   @Test
-  void theKilledIsLostAndFoundAgain() {
+  void aKilledMemberIsLostAndRejoinsAfterARestart() {
     formRing(NEVER);
     for (MemberId member : members) {
       assertThat(of(member).history())
@@ -102,7 +102,7 @@ class MembershipIT {
   }
 
   @Test
-  void aSmallerNumberYieldsToAGreater() {
+  void aGossipRingWithALowerNumberJoinsOneWithAHigherNumber() {
     start(A); // The other witnesses allow it, though their nodes are in no ring.
     awaitWhole(1, A);
     voters.silence(A);
@@ -117,7 +117,7 @@ class MembershipIT {
   }
 
   @Test
-  void theDownedStartsOver() {
+  void aDownedMemberRestartsGossipAndRejoins() {
     formRing(NEVER);
     Cluster.get(of(A).system()).manager().tell(new Down(address(C)));
     of(C).await("a new ring system", TIMEOUT, state -> state.systems() == 2);
@@ -127,7 +127,7 @@ class MembershipIT {
 
   @Test
   @Area("members")
-  void theRemovedIsStillLost() {
+  void aKilledMemberStaysLostAfterGossipRemovesIt() {
     formRing(Duration.ofSeconds(2));
     kill(C);
     of(A).await("c lost", TIMEOUT, state -> state.lost().equals(Set.of(C)));
@@ -169,7 +169,7 @@ class MembershipIT {
   }
 
   @Test
-  void whoLeavesIsNotLost() throws Exception {
+  void aMemberThatLeavesGracefullyIsNotLost() throws Exception {
     formRing(NEVER);
     long before = System.nanoTime();
     AskPattern.<Membership.Command, Done>ask(

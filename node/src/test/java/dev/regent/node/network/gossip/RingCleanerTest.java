@@ -62,13 +62,13 @@ class RingCleanerTest {
     "abc, a, ''",
     "ac|d, a, ''",
   })
-  void condemns(String partition, MemberId me, String toDown) {
+  void eachPartitionDownsTheExpectedMembers(String partition, MemberId me, String toDown) {
     assertThat(RingCleaner.toDown(split(partition, me), ringMembers(me)))
         .isEqualTo(members(toDown).map(m -> incarnation(m, 1)).collect(Collectors.toSet()));
   }
 
   @Test
-  void oneCutLinkCondemnsNobody() {
+  void oneBrokenLinkDownsNoMember() {
     Set<Missing> cut =
         Set.of(
             new Missing(incarnation(A, 1), incarnation(B, 1)),
@@ -79,7 +79,7 @@ class RingCleanerTest {
   }
 
   @Test
-  void downsWhoWasUnheardForTheWholeTime() {
+  void aMemberIsDownedAfterBeingUnreachableForTheWholeTimeout() {
     ActorRef<RingCleaner.Command> ringCleaner = spawn();
     ringCleaner.tell(new RingCleaner.ViewChanged(split("abcd|e", A)));
     time.expectNoMessageFor(DOWN_AFTER.minusSeconds(1), ring);
@@ -88,7 +88,7 @@ class RingCleanerTest {
   }
 
   @Test
-  void theTimeBeginsAnewWhenTheMemberWasHeardInBetween() {
+  void theTimeoutRestartsIfTheMemberWasReachableInBetween() {
     ActorRef<RingCleaner.Command> ringCleaner = spawn();
     ringCleaner.tell(new RingCleaner.ViewChanged(split("abcd|e", A)));
     time.expectNoMessageFor(DOWN_AFTER.minusSeconds(1), ring);
@@ -110,7 +110,7 @@ class RingCleanerTest {
   }
 
   @Test
-  void downsNobodyWhenTheMajorityIsGone() {
+  void noMemberIsDownedWithoutAMajority() {
     ActorRef<RingCleaner.Command> ringCleaner = spawn();
     ringCleaner.tell(new RingCleaner.ViewChanged(split("abc|de", A)));
     time.expectNoMessageFor(DOWN_AFTER.minusSeconds(1), ring);

@@ -134,7 +134,8 @@ class RingPolicyTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("rows")
-  void decides(String name, Standing standing, Event event, Transition expected) {
+  void eachStateAndEventLeadsToTheExpectedTransition(
+      String name, Standing standing, Event event, Transition expected) {
     assertThat(policy.decide(standing, event)).isEqualTo(expected);
   }
 
@@ -144,7 +145,8 @@ class RingPolicyTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("renewals")
-  void saysWhyItStartsOver(String name, Standing standing, Event event, Transition expected) {
+  void aRestartOfGossipHasAReason(
+      String name, Standing standing, Event event, Transition expected) {
     Renew renew = (Renew) policy.decide(standing, event).move();
     assertThat(renew.reason()).containsAnyOf("gossip", "ring");
   }

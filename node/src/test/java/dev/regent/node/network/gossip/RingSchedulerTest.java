@@ -12,7 +12,7 @@ class RingSchedulerTest {
   private static final long HEARTBEAT = TimeUnit.SECONDS.toNanos(3);
 
   @Test
-  void membersSeldomLookAtOneAnotherUnlessSomethingChanges() {
+  void reachabilityIsCheckedLessOftenWhileNothingChanges() {
     var scheduler = new RingScheduler(ConfigFactory.empty(), NoLogging.getInstance(), Thread::new);
     long now = System.nanoTime();
     assertThat(scheduler.pause(REAPER, now)).isEqualTo(REAPER);

@@ -33,7 +33,7 @@ class RingSystemTest {
   }
 
   @Test
-  void nobodyIsDownedAndNoSeedIsJoinedByPekkoItself() {
+  void pekkosOwnDowningAndSeedNodesAreDisabled() {
     Config ring = config(Optional.empty(), ConfigFactory.load());
     assertThat(ring.getString("pekko.cluster.downing-provider-class")).isEmpty();
     assertThat(ring.getStringList("pekko.cluster.seed-nodes")).isEmpty();

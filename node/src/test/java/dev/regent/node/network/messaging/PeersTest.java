@@ -20,7 +20,7 @@ class PeersTest {
   private static final MemberId NEW = new MemberId("pg-new");
 
   @Test
-  void whoIsAddedIsWrittenToAndHeard() {
+  void anAddedMemberCanSendAndReceiveMessages() {
     try (MessagingFixture stage = new MessagingFixture()) {
       stage.setMembers(MASTER, SLAVE, ARBITER, NEW);
       assertThat(stage.peers().others()).containsExactly(SLAVE, ARBITER, NEW);
@@ -31,7 +31,7 @@ class PeersTest {
   }
 
   @Test
-  void whoIsRemovedIsAStranger() {
+  void aRemovedMemberCanNeitherSendNorReceiveMessages() {
     try (MessagingFixture stage = new MessagingFixture()) {
       assertThat(stage.peers().isOurs(envelope(stage, SLAVE))).isTrue();
       stage.setMembers(MASTER, ARBITER);
@@ -43,7 +43,7 @@ class PeersTest {
   }
 
   @Test
-  void whoIsNoMemberSpeaksWithItself() {
+  void aNodeThatIsNotAMemberCanStillMessageItself() {
     try (MessagingFixture stage = new MessagingFixture()) {
       stage.setMembers(SLAVE, ARBITER);
       send(stage, MASTER);

@@ -24,7 +24,7 @@ class RequestRouterTest {
   private final AtomicInteger rejected = new AtomicInteger();
 
   @Test
-  void aStrangerIsRefusedAndCounted() {
+  void aRequestFromAnotherClusterIsRefusedAndCounted() {
     try (MessagingFixture stage = new MessagingFixture()) {
       TestProbe<Witness.Command> witness = stage.probe(Witness.Command.class);
       TestProbe<Reply> replies = stage.probe(Reply.class);

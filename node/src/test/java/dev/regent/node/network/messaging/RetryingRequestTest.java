@@ -43,7 +43,7 @@ class RetryingRequestTest {
   }
 
   @Test
-  void whoHasNotAnsweredIsAskedAgainUntilItDoes() {
+  void aRequestIsRepeatedUntilEachMemberHasAnswered() {
     ask(7, ALL, QUESTION);
     Envelope first = stage.envelopes(3);
     assertThat(first.request()).isEqualTo(QUESTION);
@@ -120,7 +120,7 @@ class RetryingRequestTest {
   }
 
   @Test
-  void nobodyIsAskedBeforeThereIsAQuestion() {
+  void nothingIsSentBeforeTheFirstRequest() {
     stage.passes(AGAIN.multipliedBy(5));
     stage.noEnvelopes();
   }

@@ -40,7 +40,7 @@ class FrameReaderTest {
   }
 
   @Test
-  void aFrameWithAShortNameIsPassedOver() {
+  void aFrameWithACompressedRecipientIsSkipped() {
     byte[] compressed = frame(1).bytes();
     // This is the most significant byte of the recipient field.
     compressed[Integer.BYTES + 23] = -1;
@@ -49,7 +49,7 @@ class FrameReaderTest {
   }
 
   @Test
-  void aFloodIsReadNoFurtherUntilItIsPaidFor() {
+  void aFloodOfFramesIsThrottled() {
     channel.freezeTime();
     channel.writeInbound(Unpooled.wrappedBuffer(BEGINNING, frame(200_000).bytes()));
     assertThat(channel.config().isAutoRead()).isTrue();

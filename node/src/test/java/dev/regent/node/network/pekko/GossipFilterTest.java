@@ -37,7 +37,8 @@ class GossipFilterTest {
 
   @ParameterizedTest
   @CsvSource({"10000, true", "10000000, false"})
-  void whatIsPackedMustBeSmall(int length, boolean admitted) throws IOException {
+  void aCompressedMessageIsAdmittedOnlyIfItUnpacksToASmallSize(int length, boolean admitted)
+      throws IOException {
     assertThat(GossipFilter.admits(GOSSIP, "W", packed(length))).isEqualTo(admitted);
     assertThat(GossipFilter.admits(SELECTION, "", toPath(GOSSIP, "W", packed(length))))
         .isEqualTo(admitted);
@@ -45,14 +46,15 @@ class GossipFilterTest {
 
   @ParameterizedTest
   @CsvSource({"'{\"pekko\":{\"a\":1}}', true", "'include \"application.conf\"', false"})
-  void aConfigurationIncludesNothing(String configuration, boolean admitted) {
+  void aJoinRequestWhoseConfigurationHasAnIncludeIsRejected(
+      String configuration, boolean admitted) {
     byte[] join =
         ClusterMessages.InitJoin.newBuilder().setCurrentConfig(configuration).build().toByteArray();
     assertThat(GossipFilter.admits(GOSSIP, "IJ", join)).isEqualTo(admitted);
   }
 
   @Test
-  void nothingButGossipGoesToAPath() {
+  void anActorSelectionMayCarryOnlyGossip() {
     byte[] heartbeat = toPath(GOSSIP, "HB", new byte[0]);
     assertThat(GossipFilter.admits(SELECTION, "", heartbeat)).isTrue();
     assertThat(GossipFilter.admits(SELECTION, "", toPath(SELECTION, "", heartbeat))).isFalse();

@@ -12,13 +12,13 @@ class LivenessDetectorTest {
   private final LivenessDetector detector = new LivenessDetector(Duration.ofMillis(2500));
 
   @Test
-  void whoWasNeverHeardIsNotMissed() {
+  void aMemberThatNeverAnsweredIsNotSuspected() {
     assertThat(detector.isMonitoring()).isFalse();
     assertThat(detector.isAvailable(100 * SECOND)).isTrue();
   }
 
   @Test
-  void anybodyMayMissAnAnswer() {
+  void oneMissedAnswerIsTolerated() {
     detector.answered(SECOND);
     assertThat(detector.isMonitoring()).isTrue();
     assertThat(detector.isAvailable(3 * SECOND)).isTrue();
@@ -26,7 +26,7 @@ class LivenessDetectorTest {
   }
 
   @Test
-  void primaryIsMissedBeforeItsLeaseEnds() {
+  void aSilentPrimaryIsSuspectedBeforeItsLeaseEnds() {
     detector.answered(10 * SECOND);
     detector.heartbeat(SECOND, 10 * SECOND + 100 * MILLI);
     assertThat(detector.isAvailable(10 * SECOND + 800 * MILLI)).isTrue();
@@ -34,7 +34,7 @@ class LivenessDetectorTest {
   }
 
   @Test
-  void whoResignedIsNotMissedAsAPrimary() {
+  void aResignedPrimaryIsNotSuspectedForMissingHeartbeats() {
     detector.answered(10 * SECOND);
     detector.heartbeat(SECOND, 10 * SECOND);
     detector.resigned(10 * SECOND + 100 * MILLI);
@@ -43,7 +43,7 @@ class LivenessDetectorTest {
 
   /** Its resignation may have been lost. */
   @Test
-  void whoAnswersLongAfterItsLastHeartbeatIsNoPrimaryAnyMore() {
+  void aMemberThatAnswersWithoutHeartbeatsIsNoLongerTreatedAsAPrimary() {
     detector.answered(10 * SECOND);
     detector.heartbeat(SECOND, 10 * SECOND);
     detector.answered(10 * SECOND + 800 * MILLI);

@@ -103,7 +103,7 @@ class SharedTransportIT extends ControlSystems {
 
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1", "::1", "LocalHost"})
-  void eachReachesTheOtherWhateverTheirHostIsCalled(String host) throws Exception {
+  void arbiterAndMemberReachEachOtherWithAnyHostName(String host) throws Exception {
     arbiter = MemberBuilder.from(arbiter).host(host).build();
     member = MemberBuilder.from(member).host(host).build();
     ActorSystem<String> shared = startArbiter();
@@ -124,7 +124,7 @@ class SharedTransportIT extends ControlSystems {
   }
 
   @Test
-  void eitherMayEndAndComeBack() throws Exception {
+  void arbiterAndMemberReconnectAfterEitherRestarts() throws Exception {
     ActorSystem<String> shared = startArbiter();
     ActorSystem<String> pekko = startMember();
     reaches(pekko, arbiter);
@@ -142,7 +142,7 @@ class SharedTransportIT extends ControlSystems {
   }
 
   @Test
-  void itsPortIsFreeWhenItHasEndedHoweverBusyTheThreadIs() throws Exception {
+  void thePortIsFreeAfterAShutdownEvenIfTheThreadIsBusy() throws Exception {
     ActorSystem<String> shared = startArbiter();
     AtomicBoolean busy = new AtomicBoolean(true);
     try {
@@ -169,7 +169,7 @@ class SharedTransportIT extends ControlSystems {
   }
 
   @Test
-  void whatAMembersReceptionistSaysIsNotEvenLookedAt() {
+  void aMessageFromAMembersReceptionistIsDroppedWithoutDeserializingIt() {
     Codec codec =
         new Codec(
             extended(startArbiter()),
@@ -181,7 +181,7 @@ class SharedTransportIT extends ControlSystems {
 
   /** A member announces its shutdown on each of its streams, and counts the answers. */
   @Test
-  void eachNoticeOfAnEndIsAnswered() throws Exception {
+  void everyTerminationNoticeIsAcknowledged() throws Exception {
     ActorSystem<String> shared = start(arbiter, Optional.empty(), SHARED);
     ActorSystem<String> pekko = start(member, Optional.empty(), PEKKO);
     reaches(shared, member);
@@ -211,7 +211,7 @@ class SharedTransportIT extends ControlSystems {
 
   /** The member has already negotiated compressed actor names with its former arbiter. */
   @Test
-  void itTakesThePlaceOfAnArbiterWithPekkosTransport() throws Exception {
+  void theSharedTransportReplacesAnArbiterWithPekkosTransport() throws Exception {
     ActorSystem<String> former = start(arbiter, tls(arbiter), PEKKO);
     ActorSystem<String> pekko = startMember();
     for (int i = 0; i < 20; i++) {
@@ -228,7 +228,7 @@ class SharedTransportIT extends ControlSystems {
    * Pekko ignores a handshake that arrives just as it drops the previous system at that address.
    */
   @Test
-  void aMemberIsGreetedAgain() throws Exception {
+  void theHandshakeIsRepeatedOnAnOpenConnection() throws Exception {
     ActorSystem<String> shared = start(arbiter, Optional.empty(), SHARED);
     Codec codec = codec(shared);
     try (ServerSocket port = new ServerSocket(member.port(), 1, InetAddress.getLoopbackAddress())) {
@@ -254,7 +254,7 @@ class SharedTransportIT extends ControlSystems {
   }
 
   @Test
-  void strangersAreNotHeard() throws Exception {
+  void messagesWithoutATrustedCertificateAreNotDelivered() throws Exception {
     startArbiter();
     ActorSystem<String> plain = start(member("plain"), Optional.empty(), SHARED);
     MemberTls others =
@@ -276,7 +276,7 @@ class SharedTransportIT extends ControlSystems {
   }
 
   @Test
-  void strangersThatSayNothingTakeNoMembersConnection() throws Exception {
+  void idleConnectionsDoNotDisplaceAMembersConnection() throws Exception {
     start(arbiter, Optional.empty(), SHARED);
     ActorSystem<String> pekko = start(member, Optional.empty(), PEKKO);
     reaches(pekko, arbiter);
@@ -308,7 +308,7 @@ class SharedTransportIT extends ControlSystems {
         "414b4b4101 02000000 0000",
         "414b4b4101 02000000 0100"
       })
-  void nonsenseEndsItsConnectionAndNoOther(String bytes) throws Exception {
+  void garbageClosesOnlyItsOwnConnection(String bytes) throws Exception {
     start(arbiter, Optional.empty(), SHARED);
     ActorSystem<String> pekko = start(member, Optional.empty(), PEKKO);
     reaches(pekko, arbiter);
@@ -323,7 +323,8 @@ class SharedTransportIT extends ControlSystems {
   /** The LZ4 message would expand to 2 GB. The others use a serializer that no member uses. */
   @ParameterizedTest
   @CsvSource({"33, java.lang.String, 87d96df67ffffff000", "20, '', 6e6f", "17, j, 00"})
-  void whatNoMemberSendsIsDropped(int serializer, String manifest, String bytes) throws Exception {
+  void aMessageOfAnUnexpectedTypeIsDropped(int serializer, String manifest, String bytes)
+      throws Exception {
     ActorSystem<String> shared = start(arbiter, Optional.empty(), SHARED);
     String user = path(arbiter, "user");
     ByteBuffer payload = ByteBuffer.wrap(HexFormat.of().parseHex(bytes));
@@ -342,7 +343,7 @@ class SharedTransportIT extends ControlSystems {
   }
 
   @Test
-  void noMemberEndsAnActorAndOneThatComesLateIsHeard() throws Exception {
+  void aMemberCannotStopAnActorAndALateActorReceivesMessages() throws Exception {
     ActorSystem<String> shared = startArbiter();
     ActorSystem<String> pekko = startMember();
     reaches(pekko, arbiter);
@@ -363,7 +364,7 @@ class SharedTransportIT extends ControlSystems {
   /** This is how a member learns that it was removed from the ring while it was unreachable. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whoIsQuarantinedIsToldSo(boolean byArbiter) throws Exception {
+  void aQuarantinedSystemIsNotified(boolean byArbiter) throws Exception {
     ActorSystem<String> shared = startArbiter();
     ActorSystem<String> pekko = startMember();
     reaches(pekko, arbiter);

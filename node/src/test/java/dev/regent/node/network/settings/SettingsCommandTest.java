@@ -191,7 +191,7 @@ class SettingsCommandTest {
   }
 
   @Test
-  void theLoserOfTwoConcurrentChangesIsTold() {
+  void theLoserOfTwoConcurrentChangesIsNotified() {
     afterCheck = Optional.of(() -> set(TWO, "2MB", 20));
     assertThatThrownBy(() -> set(ONE, "1MB", 10))
         .hasMessageStartingWith("a concurrent change through " + TWO.name());

@@ -35,7 +35,7 @@ class ActorSystemsIT extends ControlSystems {
   @TempDir private Path folder;
 
   @Test
-  void membersHearMembersOnly() throws Exception {
+  void onlyMessagesFromMembersAreDelivered() throws Exception {
     Member called = member("called");
     Member caller = member("caller");
     MemberList all = new MemberList(List.of(called, caller));
@@ -61,7 +61,7 @@ class ActorSystemsIT extends ControlSystems {
 
   @ParameterizedTest
   @ValueSource(strings = {"::1", "LocalHost"})
-  void aMemberIsReachedByWhateverItsHostIsCalled(String host) throws Exception {
+  void aMemberIsReachedWithAnyHostName(String host) throws Exception {
     Member called = MemberBuilder.from(member("called")).host(host).build();
     Member caller = MemberBuilder.from(member("caller")).host(host).build();
     MemberList all = new MemberList(List.of(called, caller));
@@ -73,7 +73,7 @@ class ActorSystemsIT extends ControlSystems {
   }
 
   @Test
-  void strangersThatSayNothingKeepNobodyOut() throws Exception {
+  void idleConnectionsDoNotBlockMembers() throws Exception {
     Member called = member("called");
     Member caller = member("caller");
     MemberList all = new MemberList(List.of(called, caller));
@@ -106,7 +106,7 @@ class ActorSystemsIT extends ControlSystems {
    * not yet exist as missing.
    */
   @Test
-  void anActorThatWasNotThereAtFirstIsHeardForGood() throws Exception {
+  void anActorThatStartsLateReceivesAllLaterMessages() throws Exception {
     Member called = member("called");
     ActorSystem<String> host = start(called, Optional.empty());
     ActorSystem<String> caller = start(member("caller"), Optional.empty());
@@ -125,7 +125,7 @@ class ActorSystemsIT extends ControlSystems {
 
   /** The holder of a member's certificate can send what a member sends, and no more. */
   @Test
-  void noMemberEndsAnActorOfAnother() throws Exception {
+  void aMemberCannotStopAnotherMembersActor() throws Exception {
     Member called = member("called");
     start(called, Optional.empty());
     ActorSystem<String> caller = start(member("caller"), Optional.empty());
@@ -142,7 +142,7 @@ class ActorSystemsIT extends ControlSystems {
   /** Sent in the format of SSL 2 and as an alert, the record does not fit into Pekko's buffer. */
   @ParameterizedTest
   @ValueSource(strings = {"ffff010301", "1503037fff"})
-  void aRecordThatNeverEndsKeepsNobodyOut(String beginning) throws Exception {
+  void anEndlessTlsRecordIsResetAndDoesNotBlockMembers(String beginning) throws Exception {
     Member called = member("called");
     Member caller = member("caller");
     MemberList all = new MemberList(List.of(called, caller));

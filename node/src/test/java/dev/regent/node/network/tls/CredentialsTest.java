@@ -27,7 +27,8 @@ class CredentialsTest {
     "*.example.org, example.org, false",
     "*.example.org, db.1.example.org, false",
   })
-  void isForTheHostsThatItNames(String certified, String host, boolean expected) throws Exception {
+  void aCertificateIsValidOnlyForTheHostsThatItNames(
+      String certified, String host, boolean expected) throws Exception {
     TestCertificates certificates = new TestCertificates(folder);
     certificates.issue(MASTER, certified, Instant.now());
 
@@ -35,7 +36,7 @@ class CredentialsTest {
   }
 
   @Test
-  void inTheirLastMonthTheyAreWarnedOf() throws Exception {
+  void aCertificateCausesAWarningInItsLastMonth() throws Exception {
     TestCertificates certificates = new TestCertificates(folder);
     certificates.issue(MASTER, Instant.now());
     CredentialsFolder read = CredentialsFolder.open(certificates.folder(MASTER));

@@ -50,7 +50,7 @@ class MemberTlsTest {
   }
 
   @Test
-  void membersProveThemselvesToOneAnother() throws Exception {
+  void membersAuthenticateEachOther() throws Exception {
     SSLEngine client = calling(master, SLAVE);
     SSLEngine server = called(slave);
     Handshake.between(client, server);
@@ -60,7 +60,7 @@ class MemberTlsTest {
   }
 
   @Test
-  void whoeverShowsNoCertificateIsRefused() throws Exception {
+  void aClientWithoutACertificateIsRefused() throws Exception {
     X509ExtendedTrustManager authority =
         Credentials.read(certificates.folder(MASTER.name())).authority();
     refuses(client(null, authority), called(master), "certificate");
@@ -93,7 +93,7 @@ class MemberTlsTest {
   }
 
   @Test
-  void whoIsNoMemberIsRefusedUntilItIsAdded() throws Exception {
+  void aNonMemberIsRefusedUntilItIsAdded() throws Exception {
     MemberTls stranger = certificates.member(STRANGER, WITH_STRANGER);
     refuses(
         calling(stranger, MASTER),

@@ -16,7 +16,7 @@ class ExaminationTest {
       Finding.warning(ProblemCode.SETTINGS_REJECTED, "it is wrong", "mend it");
 
   @Test
-  void whatHangsOrFailsIsAFindingAndHidesNoOther() {
+  void aCheckThatHangsOrFailsIsAFindingAndHidesNoOther() {
     CountDownLatch never = new CountDownLatch(1);
     Check hangs =
         () -> {
@@ -38,7 +38,7 @@ class ExaminationTest {
   }
 
   @Test
-  void whyNobodyCanLogInIsToldOnce() {
+  void aLoginFailureIsReportedOnceForAllChecks() {
     Check never =
         () -> {
           throw new AssertionError("asked without a login");
@@ -55,7 +55,7 @@ class ExaminationTest {
   }
 
   @Test
-  void whoeverAsksAtTheSameTimeCostsNothingMore() {
+  void concurrentRequestsShareOneExamination() {
     AtomicInteger runs = new AtomicInteger();
     CountDownLatch both = new CountDownLatch(1);
     Examination examination =

@@ -21,7 +21,7 @@ class SharedSettingsTest {
           """);
 
   @Test
-  void whatIsAMembersOwnIsLeftOut() {
+  void memberSpecificSettingsAreLeftOut() {
     assertThat(SharedSettings.of(WrittenSettings.of(CONFIG), true))
         .containsOnlyKeys(
             "regent.timing.lease",
@@ -32,7 +32,7 @@ class SharedSettingsTest {
   }
 
   @Test
-  void noValueIsShownAndAnotherOneIsSeen() {
+  void valuesAreSharedAsHashesThatRevealADifference() {
     Map<String, String> settings = SharedSettings.of(WrittenSettings.of(CONFIG), true);
     Config changed = ConfigFactory.parseString("regent.timing.lease = 2s").withFallback(CONFIG);
 

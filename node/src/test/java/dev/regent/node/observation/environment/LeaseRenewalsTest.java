@@ -107,7 +107,7 @@ class LeaseRenewalsTest {
   }
 
   @Test
-  void soDoesAPrimaryWhoseGuardHasKilledPostgres() {
+  void aPrimaryWhoseGuardKilledPostgresRecordsOneFailover() {
     TestNode node = leasedPrimary();
     decide(node.later(Duration.ofSeconds(3)), EXITED, SUCCESSOR);
 

@@ -39,7 +39,7 @@ class HistoryTest {
   }
 
   @Test
-  void itOutlivesTheNodeAndGoesOnFromThere() throws Exception {
+  void theHistorySurvivesARestartAndATornLastLine() throws Exception {
     history.add(change("one"));
     history.add(change("two"));
     saved();
@@ -57,7 +57,7 @@ class HistoryTest {
   }
 
   @Test
-  void itIsBoundedInMemoryAndOnTheDisk() throws Exception {
+  void theHistoryIsBoundedInMemoryAndOnDisk() throws Exception {
     for (int i = 1; i <= 1700; i++) {
       history.add(change("change " + i));
       if (i % 500 == 0) {
@@ -71,7 +71,7 @@ class HistoryTest {
   }
 
   @Test
-  void aFollowerMissesNothingAndMayLeave() throws Exception {
+  void aFollowerMissesNoEntryAndCanUnsubscribe() throws Exception {
     history.add(change("one"));
     history.add(change("two"));
     BlockingQueue<Long> seen = new LinkedBlockingQueue<>();
@@ -84,7 +84,7 @@ class HistoryTest {
   }
 
   @Test
-  void withoutADiskItIsInMemory() throws Exception {
+  void theHistoryStaysInMemoryIfItsFolderIsMissing() throws Exception {
     history = new History(ME, folder.resolve("missing"));
     history.add(change("one"));
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class LastHourTest {
 
   @Test
-  void whatIsOlderIsForgotten() {
+  void pointsOlderThanAnHourAreDropped() {
     LastHour hour = new LastHour();
     for (int minute = 0; minute < 90; minute++) {
       hour.add(Statuses.status(Statuses.primary(true)), Duration.ofMinutes(minute).toMillis());

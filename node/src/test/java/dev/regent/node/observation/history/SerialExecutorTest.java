@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class SerialExecutorTest {
   @Test
-  void tasksWaitInTheirOrderBehindOneThatHangsAndFailsAndTooManyAreSkipped() throws Exception {
+  void tasksQueueInOrderBehindAHungOneAndExcessTasksAreSkipped() throws Exception {
     List<String> done = new CopyOnWriteArrayList<>();
     SerialExecutor background = new SerialExecutor(2, () -> done.add("skipped"));
     CompletableFuture<Void> begun = new CompletableFuture<>();
@@ -31,7 +31,7 @@ class SerialExecutorTest {
   }
 
   @Test
-  void goesOnAfterAnError() throws Exception {
+  void theExecutorContinuesAfterAnError() throws Exception {
     SerialExecutor background = new SerialExecutor(2, () -> {});
     background.execute(
         () -> {

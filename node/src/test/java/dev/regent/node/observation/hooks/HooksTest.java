@@ -59,7 +59,7 @@ class HooksTest {
   }
 
   @Test
-  void oneThatHangsIsKilledAndDelaysNobody() throws Exception {
+  void aHookThatHangsIsKilledAndDelaysNoOtherEntry() throws Exception {
     follow("failover", "sleep 1000", Duration.ofMillis(200));
     history.add(FAILOVER);
     history.add(new Change(Change.Kind.ACCESS, "clients are let in", Map.of()));
@@ -70,7 +70,7 @@ class HooksTest {
   }
 
   @Test
-  void anAddressGetsItPosted() throws Exception {
+  void aUrlHookGetsTheChangeInAPostRequest() throws Exception {
     BlockingQueue<String> posted = new LinkedBlockingQueue<>();
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -96,7 +96,7 @@ class HooksTest {
   }
 
   @Test
-  void anAnswerThatNeverEndsIsGivenUp() throws Exception {
+  void anEndlessResponseTimesOut() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofPlatform().daemon().start(() -> answerWithoutEnd(server));
       follow(
@@ -122,7 +122,7 @@ class HooksTest {
   }
 
   @Test
-  void aSlowOneDoesNotDelayThoseForOtherKinds() throws Exception {
+  void aSlowHookDoesNotDelayHooksOfOtherKinds() throws Exception {
     Hooks.follow(
         history,
         new NodeSettings.Hooks(

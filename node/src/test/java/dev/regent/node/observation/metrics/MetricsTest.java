@@ -31,7 +31,7 @@ class MetricsTest {
   private final Tally tally = new Tally();
 
   @Test
-  void aPrimaryInNumbers() throws Exception {
+  void aPrimaryExportsItsMetrics() throws Exception {
     tally.count(
         new Event.LeaseExtended(new Epoch(2), new Moment(1_000_000_000L), new Moment(0)),
         2_000_000L);
@@ -90,7 +90,7 @@ class MetricsTest {
   }
 
   @Test
-  void manyScrapesAreOneQuestion() {
+  void concurrentScrapesShareOneQuery() {
     AtomicInteger questions = new AtomicInteger();
     Metrics metrics =
         new Metrics(
@@ -124,7 +124,7 @@ class MetricsTest {
   }
 
   @Test
-  void aCertificateExpires() {
+  void theCertificatesExpiryTimeIsExported() {
     Metrics metrics =
         new Metrics(Observations::arbiter, CompletableFuture::new, tally)
             .withCertificate(() -> Instant.ofEpochSecond(2_000_000_000));

@@ -65,7 +65,7 @@ class DiagnosisTest {
     "s,   1, s a,   p,       'safe, each waits for s',           'failover is not possible: only p votes, because fewer than three members were left; start t'",
     "'',  0, a,     p s a,   'stored only on p: no standby is in sync', 'failover is not possible: no standby is in sync (s: no answer; t: no answer); start s, t'"
   })
-  void tellsWhoTakesOver(
+  void theSummaryNamesTheStandbyThatWouldTakeOver(
       String inSync, int acks, String running, String voters, String commits, String successor) {
     List<MemberRow> rows = new ArrayList<>(List.of(primary("p")));
     for (String member : List.of("s", "t", "a")) {
@@ -103,7 +103,7 @@ class DiagnosisTest {
 
   /** A member that is merely disconnected must not lead an operator to create a second primary. */
   @Test
-  void whoeverSeesNoMajorityDoesNotKnow() {
+  void aMemberWithoutAMajorityReportsThePrimaryAsUnknown() {
     ClusterStatus status =
         three("a", silent(primary("p"), 30), silent(standby("s"), 30), arbiter("a"));
 
@@ -188,7 +188,7 @@ class DiagnosisTest {
 
   /** This advice would be wrong for most restarts, and dangerous for some. */
   @Test
-  void nothingIsProposedBeforeItHasLasted() {
+  void aForcedPromotionIsProposedOnlyAfterAMinuteOfSilence() {
     MemberRow alone =
         MemberRowBuilder.from(standby("s", "has no primary to follow")).ready(false).build();
     for (int seconds : List.of(0, 59)) {
@@ -220,7 +220,7 @@ class DiagnosisTest {
 
   /** Screen readers would announce a changing number again and again. */
   @Test
-  void sentencesDoNotCount() {
+  void theSummaryDoesNotChangeWithElapsedTimeOrLag() {
     for (ClusterStatus situation : ALL) {
       List<MemberRow> later =
           situation.members().stream()

@@ -26,7 +26,7 @@ class FindingsWatchTest {
   }
 
   @Test
-  void whatLastsIsToldOnceAndItsEnd() {
+  void aLastingFindingIsRecordedOnceAndSoIsItsEnd() {
     for (ClusterStatus status : List.of(WELL, ALONE, WELL, ALONE)) {
       watch.update(status);
     }
@@ -45,7 +45,7 @@ class FindingsWatchTest {
   }
 
   @Test
-  void theFirstMemberThatAnswersTellsIt() {
+  void onlyTheFirstReachableMemberRecordsFindings() {
     ClusterStatus other = ClusterStatusBuilder.from(ALONE).answeredBy("s").build();
     watch.update(other);
     watch.update(other);

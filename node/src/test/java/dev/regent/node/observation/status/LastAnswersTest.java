@@ -39,7 +39,7 @@ class LastAnswersTest {
 
   /** A primary that answers late during a handover must not appear to be serving. */
   @Test
-  void noAnswerFromBeforeAnOrderStandsForALaterOne() {
+  void anAnswerFromBeforeACommandIsNotReusedAfterIt() {
     after(0, PRIMARY, STANDBY, Statuses.arbiter());
     answers.invalidate();
     after(0, PRIMARY, STANDBY); // These answers were requested before the command.
@@ -65,7 +65,7 @@ class LastAnswersTest {
   }
 
   @Test
-  void whoeverGossipHasLostIsSilentSinceThen() {
+  void aMemberIsSilentSinceGossipLostIt() {
     after(0, PRIMARY, STANDBY, Statuses.arbiter());
     now += Duration.ofHours(1).toNanos();
     answers.lost(Set.of(P));
@@ -76,7 +76,7 @@ class LastAnswersTest {
   }
 
   @Test
-  void whoeverAnswersAgainIsNotSilent() {
+  void aMemberThatAnswersAgainIsNoLongerSilent() {
     answers.lost(Set.of(P));
     assertThat(after(1, PRIMARY, STANDBY, Statuses.arbiter()).silence()).isEmpty();
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class StatusDocumentTest {
 
   @Test
-  void theFormerNameOfTheClusterStateHasTheSame() {
+  void theFormerKeyMandateDuplicatesTheClusterState() {
     JsonNode document = Statuses.document(Statuses.primary(true));
 
     assertThat(document.at("/mandate/epoch").asInt()).isEqualTo(2);
@@ -29,7 +29,7 @@ class StatusDocumentTest {
   }
 
   @Test
-  void everybodyAnswers() {
+  void theDocumentOfAHealthyClusterHasTheExpectedContent() {
     ObjectNode document =
         Statuses.document(Statuses.primary(true), Statuses.standby(COPY_OF_S), Statuses.arbiter());
     document.remove("mandate"); // This key duplicates clusterState.
@@ -219,7 +219,7 @@ class StatusDocumentTest {
 
   /** Commands, demo and tests read what members write. */
   @Test
-  void whatIsWrittenIsReadAsTheSame() throws Exception {
+  void theDocumentSurvivesARoundTrip() throws Exception {
     ClusterStatus status = Statuses.status(Statuses.primary(true), Statuses.standby(COPY_OF_S));
 
     assertThat(
@@ -230,7 +230,7 @@ class StatusDocumentTest {
 
   /** The first release had fewer keys, and a server that is not a member may send none. */
   @Test
-  void whatIsMissingIsUnknown() throws Exception {
+  void missingFieldsAreReadAsUnknown() throws Exception {
     ClusterStatus status =
         PlainJson.mapper().readValue("{\"members\": [{\"new\": 1}]}", ClusterStatus.class);
 
@@ -239,7 +239,7 @@ class StatusDocumentTest {
   }
 
   @Test
-  void whoDoesNotAnswerAppearsWithWhatIsRecorded() {
+  void anUnreachableMemberIsShownWithItsRecordedState() {
     JsonNode silent = Statuses.document(Statuses.primary(true)).at("/members/1");
 
     assertThat(silent.get("reachable").booleanValue()).isFalse();
@@ -267,7 +267,7 @@ class StatusDocumentTest {
   }
 
   @Test
-  void whoIsRecordedAppearsAndWhoIsOnItsWayOutIsMarked() {
+  void recordedMembersAreListedAndLeavingOnesAreMarked() {
     CurrentMembers currentMembers = Statuses.currentMembers(Statuses.settings(7626));
     Member arbiter = currentMembers.member(Statuses.A).orElseThrow();
     MemberList memberList =
@@ -307,7 +307,7 @@ class StatusDocumentTest {
   }
 
   @Test
-  void nobodyAnswers() {
+  void allMembersAreListedAsUnreachableIfNoneAnswers() {
     JsonNode document = Statuses.document();
 
     assertThat(document.get("clusterState").isNull()).isTrue();

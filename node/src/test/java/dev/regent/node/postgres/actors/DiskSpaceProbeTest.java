@@ -26,7 +26,7 @@ class DiskSpaceProbeTest {
   }
 
   @Test
-  void itReportsAsLongAsThereIsNoRoomAndWhenThereIsSomeAgain() {
+  void theProbeReportsEveryShortageAndItsEnd() {
     Iterator<CompletableFuture<Optional<String>>> looks =
         List.of(
                 ROOM,

@@ -61,7 +61,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void slotsAreSeenToOnceAPeriod() {
+  void maintenanceRunsOncePerPeriod() {
     next(List.of()).end().complete(null);
     calls.expectNoMessage(Duration.ofMillis(50));
     stage.passes(PERIOD);
@@ -71,7 +71,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void aStandbyThatDoesNotGetInBringsItForward() {
+  void aRequestForEarlierMaintenanceShortensTheWait() {
     next(List.of()).end().complete(null);
     calls.expectNoMessage(Duration.ofMillis(50));
     for (int i = 0; i < 3; i++) {
@@ -83,7 +83,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void othersAreToldAtOnceAndTheirSlotsMadeNext() {
+  void newPeersAreAppliedAtOnceAndMaintenanceFollows() {
     next(List.of()).end().complete(null);
     calls.expectNoMessage(Duration.ofMillis(50));
     serve(SOME);
@@ -93,7 +93,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void theNewestAreToldWhenACallIsUnderWay() {
+  void peersThatChangeDuringACallAreAppliedAfterIt() {
     Call first = next(List.of());
     serve(SOME);
     first.end().complete(null);
@@ -107,7 +107,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void whatFailsIsToldAgainAndTheSlotsAreSeenToAllTheSame() {
+  void aFailedChangeOfPeersIsRetriedAndMaintenanceStillRuns() {
     next(List.of()).end().complete(null);
     calls.expectNoMessage(Duration.ofMillis(50));
     serve(SOME);

@@ -38,7 +38,7 @@ class PromotionRequestsTest {
   }
 
   @Test
-  void aFileOfOursIsOneRequestAndIsTaken() throws IOException {
+  void aTriggerFileIsOneRequestAndIsDeleted() throws IOException {
     Files.createFile(file);
     look(3);
     assertThat(events.getAllReceived()).containsExactly(new Event.PromotionRequested());
@@ -79,7 +79,7 @@ class PromotionRequestsTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatIsNoRequestIsComplainedOfOncePerFile(Trap trap) throws Exception {
+  void anInvalidTriggerFileIsLoggedOncePerFile(Trap trap) throws Exception {
     trap.at(file);
     look(3);
     assertThat(watch.getAllLogEntries())

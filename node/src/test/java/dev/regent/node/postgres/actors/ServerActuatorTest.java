@@ -80,7 +80,7 @@ class ServerActuatorTest {
 
   /** If a stop and a kill are both pending, a late kill could hit the next server. */
   @Test
-  void startsWhenEveryEndThatWasOrderedHasCome() throws Exception {
+  void aStartWaitsForEveryPendingStopAndKill() throws Exception {
     called("onExit");
     called("onComplaint");
     order(new Effect.Stop());
@@ -104,7 +104,7 @@ class ServerActuatorTest {
    * must.
    */
   @Test
-  void tellsOfTheShutDownBeforeTheLastProcessHasEnded() throws Exception {
+  void theShutdownIsReportedBeforeTheLastProcessHasExited() throws Exception {
     called("onExit");
     called("onComplaint");
     order(new Effect.Demote(new Copy(new MemberId("pg-slave"), "0123456789abcdef")));
@@ -122,7 +122,7 @@ class ServerActuatorTest {
   }
 
   @Test
-  void whatIsToEndIsNotStartedThoughAStartWaits() throws Exception {
+  void aStopCancelsAWaitingStart() throws Exception {
     called("onExit");
     called("onComplaint");
     order(new Effect.Kill());

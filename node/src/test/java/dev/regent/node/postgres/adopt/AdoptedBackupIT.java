@@ -64,7 +64,7 @@ class AdoptedBackupIT {
 
   @ParameterizedTest(name = "of the {0}, WAL: {1}")
   @CsvSource({"primary, stream", "primary, none", "standby, stream"})
-  void backupOfAMemberIsAdoptedWhereItStands(String of, String wal) throws Exception {
+  void backupOfAMemberIsAdoptedInPlace(String of, String wal) throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder);
         TestMember three = TestMember.member("three", folder).asStandbyOf(one)) {
@@ -85,7 +85,7 @@ class AdoptedBackupIT {
 
   /** The backup does not say where its timeline began. */
   @Test
-  void s13BackupOfAStandbyWithoutAHistoryIsClonedAnew() throws Exception {
+  void s13BackupOfAStandbyWithoutAHistoryIsReplacedByAClone() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder);
         TestMember three = TestMember.member("three", folder).asStandbyOf(one)) {
@@ -101,7 +101,7 @@ class AdoptedBackupIT {
 
   /** The backup's WAL spans two timelines, and restore tools leave a recovery.signal. */
   @Test
-  void backupFromBeforeTheFoundingIsAdoptedWhereItStands() throws Exception {
+  void backupFromBeforeTheClusterWasFoundedIsAdoptedInPlace() throws Exception {
     try (TestMember one = TestMember.member("one", folder);
         TestMember two = TestMember.member("two", folder)) {
       FormerServer primary = FormerServer.make(one, "wal_keep_size = '128MB'").start();
@@ -121,7 +121,7 @@ class AdoptedBackupIT {
   }
 
   @Test
-  void backupWhoseWalIsGoneIsClonedAnew() throws Exception {
+  void backupWhoseWalIsGoneIsReplacedByAClone() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder)) {
       backUp(one, two, "--wal-method=stream");
@@ -142,7 +142,7 @@ class AdoptedBackupIT {
 
   /** The backup begins in the common history, and ends in WAL that only the old primary has. */
   @Test
-  void s13BackupThatEndsInAnotherPastIsClonedAnew() throws Exception {
+  void s13BackupThatEndsOnADivergedTimelineIsReplacedByAClone() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder);
         TestMember three = TestMember.member("three", folder).asStandbyOf(one)) {

@@ -73,7 +73,7 @@ class AdoptedStandbyIT {
   }
 
   @Test
-  void standbyThatIsBehindIsAdoptedWhereItStands() throws Exception {
+  void standbyThatIsBehindIsAdoptedInPlace() throws Exception {
     try (TestMember one = TestMember.member("one", folder);
         TestMember two = TestMember.member("two", folder)) {
       FormerServer primary = FormerServer.make(one, "wal_keep_size = '128MB'").start();
@@ -98,7 +98,7 @@ class AdoptedStandbyIT {
   }
 
   @Test
-  void standbyThatWasPromotedIsClonedAnew() throws Exception {
+  void standbyThatWasPromotedIsReplacedByAClone() throws Exception {
     try (TestMember one = TestMember.member("one", folder);
         TestMember two = TestMember.member("two", folder)) {
       FormerServer primary = FormerServer.make(one).start();

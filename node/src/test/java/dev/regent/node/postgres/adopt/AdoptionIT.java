@@ -88,7 +88,7 @@ class AdoptionIT {
   }
 
   @Test
-  void primaryKeepsRowsRolesSettingsAndGuests() throws Exception {
+  void adoptedPrimaryKeepsRowsRolesSettingsAndHbaLines() throws Exception {
     try (TestMember one = TestMember.member("one", folder, Map.of())) {
       shop(one);
       assertThat(one.ask("inspect", one.postgres.inspect()))
@@ -193,7 +193,7 @@ class AdoptionIT {
 
   /** This also holds after PostgreSQL has run with Regent's files, if it accepted no writes. */
   @Test
-  void everythingIsUndoneUntilAClientCouldHaveWritten() throws Exception {
+  void anAdoptionCanBeUndoneUntilAClientCouldHaveWritten() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
       FormerServer former = shop(one);
       Map<String, String> before = files(one);

@@ -27,7 +27,7 @@ class AdoptionRequestIT {
 
   /** S13: a running server is stopped only at the operator's request. */
   @Test
-  void aServerThatRunsIsLeftAloneUntilItIsToBeStopped() throws Exception {
+  void aRunningServerIsLeftRunningUntilTheAdoptionStopsIt() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
       FormerServer former = FormerServer.make(one).start();
       assertThatThrownBy(() -> one.ask("look", one.postgres.refuseForeignServer()))
@@ -56,7 +56,7 @@ class AdoptionRequestIT {
 
   /** The check reads only files. It starts nothing and writes nothing. */
   @Test
-  void whatRegentCannotPromiseIsSaidBeforehand() throws Exception {
+  void unloggedTablesAndAsynchronousCommitsAreReportedBeforeTheAdoption() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
       FormerServer former = FormerServer.make(one).start();
       Path space = Files.createDirectory(folder.resolve("space"));
@@ -90,7 +90,7 @@ class AdoptionRequestIT {
   }
 
   @Test
-  void aServerThatWasKilledIsNoDatabaseToAdopt() throws Exception {
+  void aServerThatWasNotShutDownCleanlyCannotBeAdopted() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
       FormerServer former = FormerServer.make(one).start();
       new AdoptionRequest(one.me, one.settings, true).mark();
@@ -116,7 +116,7 @@ class AdoptionRequestIT {
   }
 
   @Test
-  void whatDoesNotFitIsSaidAllAtOnce() throws Exception {
+  void allObstaclesAreReportedAtOnce() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
       assertThat(look(one, true).obstacles()).singleElement().asString().contains("is empty");
       Path space = folder.resolve("space");
@@ -143,7 +143,7 @@ class AdoptionRequestIT {
 
   /** The check uses the binaries and locales that would run the database. */
   @Test
-  void whatThisSystemLacksIsSaidAllAtOnceAndHowItGetsThere() throws Exception {
+  void missingSoftwareAndIneffectiveSettingsAreReportedAtOnce() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
       FormerServer former =
           FormerServer.make(
@@ -199,7 +199,7 @@ class AdoptionRequestIT {
   }
 
   @Test
-  void aBaseBackupIsForAStandbyOnlyAndHasNoServer() throws Exception {
+  void aBaseBackupIsAdoptedOnlyAsAStandbyAndWithoutALockFile() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
       FormerServer former = FormerServer.make(one).start();
       Path data = one.settings.dataDirectory();
@@ -233,7 +233,7 @@ class AdoptionRequestIT {
   }
 
   @Test
-  void regentsOwnIsNotAdopted() throws Exception {
+  void aDirectoryThatAlreadyBelongsToTheClusterIsNotAdopted() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       assertThat(look(one, true).obstacles())
           .singleElement()

@@ -83,7 +83,7 @@ class OriginsIT {
   /** The superuser comes from {@code POSTGRES_USER}, so there is no role postgres. */
   @ParameterizedTest(name = "PostgreSQL {0}")
   @MethodSource("known")
-  void volumeOfAnOfficialImage(int major) throws Exception {
+  void aVolumeOfTheOfficialImageIsAdopted(int major) throws Exception {
     try (TestMember one = TestMember.ofVersion(major, "one", folder)) {
       FormerServer former = FormerServer.make(one, "listen_addresses = '*'", "work_mem = 7MB");
       former.append("pg_hba.conf", "", "host all all all scram-sha-256");
@@ -116,7 +116,7 @@ class OriginsIT {
 
   /** The configuration is in {@code /etc/postgresql}, and includes a directory. */
   @Test
-  void clusterOfDebian() throws Exception {
+  void aDebianClusterIsAdopted() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
       open(FormerServer.make(one)).stop();
       Path data = one.settings.dataDirectory();
@@ -164,7 +164,7 @@ class OriginsIT {
 
   /** Patroni's main configuration file includes the original one, and has recovery settings. */
   @Test
-  void serverThatPatroniRan() throws Exception {
+  void aServerThatPatroniRanIsAdopted() throws Exception {
     try (TestMember one = TestMember.member("one", folder, Map.of())) {
       FormerServer former = open(FormerServer.make(one, "work_mem = 7MB"));
       former.run(
@@ -216,7 +216,7 @@ class OriginsIT {
 
   /** The server was once a standby. The repmgr library and extension are not installed here. */
   @Test
-  void serverThatRepmgrRan() throws Exception {
+  void aServerThatRepmgrRanIsAdopted() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
       FormerServer former = open(FormerServer.make(one, "archive_mode = on"));
       former.run("template1", "create role repmgr superuser login", "create database repmgr");
@@ -245,7 +245,7 @@ class OriginsIT {
 
   /** The backup first recovers to the end of the archive. */
   @Test
-  void restoredBackupOfPgBackRest() throws Exception {
+  void aRestoredPgBackRestBackupIsAdopted() throws Exception {
     Path archive = Files.createDirectory(folder.resolve("archive"));
     try (TestMember old = TestMember.member("old", folder);
         TestMember one = TestMember.member("one", folder)) {

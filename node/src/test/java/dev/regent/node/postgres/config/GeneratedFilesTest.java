@@ -82,14 +82,14 @@ class GeneratedFilesTest {
 
   /** A primary's own subscription may have to wait for a busy publisher. */
   @Test
-  void onlyAStandbyGivesItsPrimaryUpSoon() {
+  void onlyAStreamingStandbyHasAShortWalReceiverTimeout() {
     RuntimeSettings standby = RuntimeSettings.EMPTY.streaming("host='b'", "");
     assertThat(standby.render()).contains("wal_receiver_timeout = '4s'");
     assertThat(standby.detached().render()).doesNotContain("wal_receiver_timeout");
   }
 
   @Test
-  void listNamesCopies() {
+  void synchronousStandbyNamesListsCopies() {
     Copy b = new Copy(new MemberId("b"), "0123456789abcdef");
     Copy c = new Copy(new MemberId("c"), "fedcba9876543210");
     assertThat(SynchronousNames.of(InSyncSet.of(List.of(c, b), 1)))
@@ -141,7 +141,7 @@ class GeneratedFilesTest {
   }
 
   @Test
-  void superuserComesFromHereAndReplicationFromPeersOnly() {
+  void superuserConnectsOnlyLocallyAndReplicationOnlyFromPeers() {
     assertThat(authentication(true))
         .containsExactly(
             "local all regent,postgres peer map=regent",
@@ -168,7 +168,7 @@ class GeneratedFilesTest {
 
   /** S10: the firewall admits the machines of older members without a lease. */
   @Test
-  void clientsOnOlderMembersMachinesAreTurnedAway() {
+  void clientsOnOlderMembersMachinesAreRejected() {
     String text =
         HostAuthentication.render(List.of(peer("10.0.0.2", true), peer("127.0.0.1", true)), false);
     assertThat(text.lines().map(line -> line.replaceAll(" +", " ")))
@@ -251,7 +251,7 @@ class GeneratedFilesTest {
   }
 
   @Test
-  void operatorsSettingsGoLastAndRecoverysLimitsAfterThem() {
+  void operatorsSettingsAreOverriddenOnlyByTheLimitsForRecovery() {
     String text =
         ServerSettings.render(
             ME,
@@ -276,7 +276,7 @@ class GeneratedFilesTest {
   }
 
   @Test
-  void whatAnAdoptedDirectoryHadGoesBeforeRegentsOwnAndBehindTheOperators() {
+  void adoptedSettingsOverrideRegentsDefaultsButNotTheOperatorsSettings() {
     String text =
         ServerSettings.render(
             ME,
@@ -302,7 +302,7 @@ class GeneratedFilesTest {
 
   /** The replication lines that initdb writes were not chosen by the operator. */
   @Test
-  void formerLinesThatLetNobodyInAreNamed() {
+  void formerHbaLinesWithoutEffectAreReported() {
     String former =
         """
         # local all all peer
@@ -331,7 +331,7 @@ class GeneratedFilesTest {
     "host all all all reject, false",
     "local all all trust, false"
   })
-  void formerFileLetsClientsOfOtherMachinesIn(String line, boolean admits) {
+  void formerHbaLinesThatAdmitOtherMachinesAreRecognized(String line, boolean admits) {
     assertThat(HostAuthentication.admitsOtherMachines("# Clients\n" + line + "\n"))
         .isEqualTo(admits);
   }
@@ -431,7 +431,7 @@ class GeneratedFilesTest {
   }
 
   @Test
-  void walLevelBringsWhatCopiesOfSlotsNeed() {
+  void walLevelLogicalEnablesTheSettingsForSlotSynchronization() {
     PostgresSettings logical = settings(Map.of("WAL_level", "logical"));
     ServerSettings.Place place = place(Map.of(), Map.of());
     assertThat(ServerSettings.render(ME, logical, 18, place))
@@ -446,14 +446,14 @@ class GeneratedFilesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"primary_conninfo", "Fsync", "recovery_target_lsn", "restart_after_crash", "a-b"})
-  void operatorCannotSetWhatSafetyRestsOn(String name) {
+  void operatorCannotOverrideSafetyCriticalSettings(String name) {
     assertThatThrownBy(() -> ServerSettings.check(settings(Map.of(name, "x"))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(name.toLowerCase(Locale.ROOT));
   }
 
   @Test
-  void logIsCollectedByPostgresqlOnlyBehindAFirewall() {
+  void loggingCollectorIsRejectedWithTheProcessFence() {
     Map<String, String> collected = Map.of("Logging_Collector", "on");
     ServerSettings.check(settings(collected));
     assertThatThrownBy(() -> ServerSettings.check(settings(collected, false, TLS)))
@@ -462,7 +462,7 @@ class GeneratedFilesTest {
   }
 
   @Test
-  void operatorsLinesOfPgHbaGoBeforeThoseForClientsAndOnlyWithThem(@TempDir Path folder)
+  void operatorsHbaLinesPrecedeThoseForClientsAndApplyOnlyWhileAccessIsOpen(@TempDir Path folder)
       throws IOException {
     PostgresSettings.Clients clients =
         new PostgresSettings.Clients(

@@ -16,7 +16,7 @@ class BackupContentsTest {
         "PG_VERSION", "base/5/16385", "base/5/16385_vm", "base/5/16384_init", "global/1262",
         "regent.conf", "pg_xact/0000", "base/5/PG_VERSION", "pg_wal", "log/postmaster.pid"
       })
-  void hasWhatACloneNeeds(String path) {
+  void aBackupIncludesTheFilesThatACloneNeeds(String path) {
     assertThat(BackupContents.has(path, FOLDER)).isTrue();
   }
 
@@ -36,13 +36,13 @@ class BackupContentsTest {
         "base/5/t3_16390",
         "base/5/t3_16390_vm"
       })
-  void leavesOutWhatIsTheServersOwnOrLostAnyway(String path) {
+  void aBackupOmitsServerSpecificAndTemporaryFiles(String path) {
     assertThat(BackupContents.has(path, FOLDER)).isFalse();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"pg_replslot", "pg_wal", "pg_subtrans", "pg_stat_tmp"})
-  void emptiesFolders(String folder) {
+  void aBackupIncludesTransientFoldersWithoutTheirContent(String folder) {
     assertThat(BackupContents.has(folder, Set.of())).isTrue();
     assertThat(BackupContents.hasContentOf(folder)).isFalse();
     assertThat(BackupContents.hasContentOf("base")).isTrue();

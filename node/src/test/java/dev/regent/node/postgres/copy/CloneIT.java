@@ -45,7 +45,7 @@ class CloneIT {
   @TempDir Path folder;
 
   @Test
-  void noRightLimitOrLockOfAClientsDatabaseKeepsACopyAway() throws Exception {
+  void privilegesLimitsAndLocksOfClientDatabasesDoNotPreventAClone() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder)) {
       try (Session session = one.superuser()) {
@@ -84,7 +84,7 @@ class CloneIT {
 
   /** All readable data is copied, and the damaged table is reported until it has been rewritten. */
   @Test
-  void damagedPageIsToldAndKeepsNoCopyAway() throws Exception {
+  void aDamagedPageIsReportedAndDoesNotPreventAClone() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder)) {
       assumeTrue(Files.exists(one.settings.binaries().resolve(ProgramBaseBackup.PROGRAM)));
@@ -107,7 +107,7 @@ class CloneIT {
   /** The server replays all WAL from the time of the clone before it starts to stream. */
   @Test
   @Area(Area.CORE)
-  void whatIsWrittenAfterACloneIsKeptForIt() throws Exception {
+  void walWrittenAfterACloneIsRetainedUntilTheCloneStreams() throws Exception {
     Map<String, String> sparing = Map.of("wal_keep_size", "0", "max_connections", "20");
     try (TestMember one = TestMember.member("one", folder, sparing).asFirstPrimary();
         TestMember two = TestMember.member("two", folder, sparing)) {
@@ -176,7 +176,7 @@ class CloneIT {
   /** This happens when the standby's WAL disk was replaced. */
   @ParameterizedTest(name = "its log goes to {0}")
   @ValueSource(strings = {"syslog", "csvlog"})
-  void standbyWithoutItsWalIsAtFaultItself(String log) throws Exception {
+  void aStartThatFailsForMissingWalIsBlamedOnTheData(String log) throws Exception {
     Map<String, String> own =
         Map.of("log_destination", log, "logging_collector", log.equals("csvlog") ? "on" : "off");
     try (TestMember one = TestMember.primary("one", folder);
@@ -196,7 +196,7 @@ class CloneIT {
    * PostgreSQL cannot reserve WAL senders, so Regent disconnects clients that exceed their share.
    */
   @Test
-  void clientsWithAllSendersKeepNoCopyAway() throws Exception {
+  void aCloneSucceedsEvenIfClientsUseAllWalSenders() throws Exception {
     List<Connection> readers = new ArrayList<>();
     try (TestMember one =
             TestMember.member("one", folder, Map.of("max_wal_senders", "2")).asFirstPrimary();
@@ -224,7 +224,7 @@ class CloneIT {
   }
 
   @Test
-  void clientsWithAllConnectionsAndSlotsKeepNoCopyAway() throws Exception {
+  void aCloneSucceedsEvenIfClientsUseAllConnectionsAndSlots() throws Exception {
     Map<String, String> small =
         Map.of(
             "max_connections", Integer.toString(CONNECTIONS),

@@ -12,7 +12,7 @@ class CloneProgressTest {
   private static final long MB = 1 << 20;
 
   @Test
-  void timeLeftAsFastAsSoFar() {
+  void theRemainingTimeIsEstimatedFromTheRateSoFar() {
     assertThat(CloneProgress.describe(100 * MB, 500 * MB, Duration.ofSeconds(10)))
         .isEqualTo("100 of 500 MB (20 %), about 40 s left");
     assertThat(CloneProgress.describe(100 * MB, 1000 * MB, Duration.ofSeconds(60)))
@@ -20,7 +20,7 @@ class CloneProgressTest {
   }
 
   @Test
-  void moreThanExpectedOrNothingYet() {
+  void noEstimateIsShownAtTheStartOrBeyondTheExpectedSize() {
     assertThat(CloneProgress.describe(600 * MB, 500 * MB, Duration.ofSeconds(10)))
         .isEqualTo("600 MB");
     assertThat(CloneProgress.describe(0, 500 * MB, Duration.ofSeconds(10))).isEqualTo("0 MB");

@@ -43,7 +43,7 @@ class ContinuedCloneIT {
   @TempDir Path folder;
 
   @Test
-  void whatIsHereIsNotSentAgain() throws Exception {
+  void aResumedCloneDoesNotTransferExistingFilesAgain() throws Exception {
     try (TestMember one = filled();
         TestMember two = TestMember.member("two", folder)) {
       String table = one.appText("select pg_relation_filepath('t')");

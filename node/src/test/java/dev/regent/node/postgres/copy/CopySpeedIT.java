@@ -43,7 +43,7 @@ class CopySpeedIT {
   @TempDir Path folder;
 
   @Test
-  void copiesBesideABaseBackupAlone() throws Exception {
+  void measuresCloneAndRewindAgainstAPlainBaseBackup() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder)) {
       one.app("create table latency (n serial primary key)");

@@ -86,7 +86,7 @@ class RewindIT {
   }
 
   @Test
-  void oldPrimaryWithRowsOfItsOwnEndsEqualToTheNewOne() throws Exception {
+  void aDivergedPrimaryEqualsTheNewPrimaryAfterARewind() throws Exception {
     try (TestMember one = rewindable("one");
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       diverge(one, two);
@@ -186,7 +186,7 @@ class RewindIT {
    * primary again.
    */
   @Test
-  void slotThatIsToSurviveAndThatTheNewPrimaryLacksIsKept() throws Exception {
+  void aRewindKeepsAFailoverSlotThatTheNewPrimaryLacks() throws Exception {
     Map<String, String> own = Map.of("wal_level", "logical");
     try (TestMember one =
             rewindable(TestMember.ofVersion(17, "one", folder, own).asFirstPrimary());
@@ -228,7 +228,7 @@ class RewindIT {
    * (S5).
    */
   @Test
-  void rewindThatIsMadeUnderLoadStartsStreamingFromNobody() throws Exception {
+  void aCopyRewoundUnderLoadStartsWithoutAnUpstream() throws Exception {
     try (TestMember one = rewindable("one");
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       diverge(one, two);
@@ -253,7 +253,7 @@ class RewindIT {
 
   /** Recovery must reach the primary's insert position, which may not have been flushed. */
   @Test
-  void rewindOfWhatThePrimaryHasNotFlushedStartsStreamingFromNobody() throws Exception {
+  void aCopyRewoundWhileThePrimaryHasUnflushedWalStartsWithoutAnUpstream() throws Exception {
     try (TestMember one = rewindable("one");
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       diverge(one, two);
@@ -285,7 +285,7 @@ class RewindIT {
   }
 
   @Test
-  void lackOfARightIsSaidAndTheDirectoryIsNotTouched() throws Exception {
+  void missingPrivilegesAreReportedAndTheDirectoryIsNotTouched() throws Exception {
     try (TestMember one = rewindable("one");
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       diverge(one, two);
@@ -303,7 +303,7 @@ class RewindIT {
 
   /** PostgreSQL has many messages for missing WAL, and all of them count as a failure. */
   @Test
-  void whatFailsOnceItHasBegunIsNeverStartedAndIsClonedThen() throws Exception {
+  void aCopyWhoseRewindFailedMidwayIsSetAsideAndReplacedByAClone() throws Exception {
     try (TestMember one = rewindable("one");
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       diverge(one, two);
@@ -326,7 +326,7 @@ class RewindIT {
   }
 
   @Test
-  void withoutTheProgramNothingIsTouched() throws Exception {
+  void withoutPgRewindNothingIsTouched() throws Exception {
     try (TestMember one = TestMember.bareMember("one", folder).asFirstPrimary();
         TestMember two = TestMember.bareMember("two", folder)) {
       one.ask("kill", one.postgres.kill());

@@ -116,7 +116,7 @@ class SqlBaseBackupIT {
 
   /** The session that holds the slot is idle during the whole copy. */
   @Test
-  void operatorsTimeoutForIdleSessionsIsNotForTheCopys() throws Exception {
+  void idleSessionTimeoutDoesNotApplyToTheSessionOfAClone() throws Exception {
     try (TestMember one = TestMember.bareMember("one", folder).asFirstPrimary();
         Session superuser = one.superuser()) {
       Path generated = one.settings.dataDirectory().resolve("regent.conf");
@@ -133,7 +133,7 @@ class SqlBaseBackupIT {
 
   /** The limit protects the clients of the source. */
   @Test
-  void noMoreIsSentInASecondThanTheLimit() throws Exception {
+  void aCloneRespectsTheRateLimit() throws Exception {
     try (TestMember one = TestMember.bareMember("one", folder).asFirstPrimary();
         TestMember two = TestMember.bareMember("two", folder)) {
       PostgresSettings limited = PostgresSettingsBuilder.from(two.settings).cloneLimit(10).build();

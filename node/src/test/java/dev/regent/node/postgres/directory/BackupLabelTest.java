@@ -31,7 +31,7 @@ class BackupLabelTest {
   }
 
   @Test
-  void somethingElseIsNoLabel() {
+  void aMalformedLabelIsRejected() {
     assertThatThrownBy(() -> BackupLabel.parse("START WAL"))
         .hasMessage("backup_label has no START WAL LOCATION");
   }

@@ -46,7 +46,7 @@ class ControlFileTest {
     "18, 7710932296308166822, 0/2000080",
     "19, 7722161790238029090, 0/0175D128",
   })
-  void tellsWhatTheServerTold(int majorVersion, String systemId, String checkpoint)
+  void theParsedValuesMatchThoseOfTheServer(int majorVersion, String systemId, String checkpoint)
       throws IOException {
     assertThat(ControlFile.parse(recorded(majorVersion)))
         .contains(
@@ -76,7 +76,7 @@ class ControlFileTest {
   }
 
   @Test
-  void tornOneIsNotTaken() throws IOException {
+  void aTornControlFileIsNotAccepted() throws IOException {
     byte[] torn = recorded(18);
     torn[200] ^= 1;
     assertThat(ControlFile.parse(torn)).isEmpty();
@@ -85,7 +85,7 @@ class ControlFileTest {
   }
 
   @Test
-  void damagedForGoodAndMissingAreToldApart() throws IOException {
+  void aDamagedAndAMissingControlFileHaveDifferentErrors() throws IOException {
     assertThatThrownBy(() -> ControlFile.of(folder))
         .isInstanceOf(PostgresException.class)
         .hasMessageContaining("cannot read");

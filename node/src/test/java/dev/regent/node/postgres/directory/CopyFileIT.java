@@ -28,7 +28,7 @@ class CopyFileIT {
   @TempDir Path folder;
 
   @Test
-  void underRemoteWriteItIsBoundToABootFromItsFirstStreamingToItsPromotion() throws Exception {
+  void withRemoteWriteACopyIsBoundToTheBootIdFromStreamingUntilPromotion() throws Exception {
     try (TestMember one = TestMember.remoteWriting("one", folder).asFirstPrimary();
         TestMember two = TestMember.remoteWriting("two", folder).asStandbyOf(one)) {
       Copy copy = two.copy();
@@ -58,7 +58,7 @@ class CopyFileIT {
    * when it connects.
    */
   @Test
-  void aStandbyThatStreamsNotesItBeforeCommitsRelyOnItAndAsksWhenItStartsAnew() throws Exception {
+  void aStandbyRecordsTheBootIdBeforeCommitsRelyOnItsMemory() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       assertThat(boot(two)).isEqualTo(ANY);

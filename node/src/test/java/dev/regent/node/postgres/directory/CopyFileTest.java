@@ -33,7 +33,7 @@ class CopyFileTest {
   }
 
   @Test
-  void whatIsOnTheDiskIsTheSameCopyAfterAnyBoot() throws IOException {
+  void aCopyThatConfirmsFromDiskKeepsItsIdAcrossReboots() throws IOException {
     startsAndFollows(FROM_DISK, "first");
     startsAndFollows(FROM_DISK, "second");
     assertThat(file.read()).contains(COPY);
@@ -41,7 +41,7 @@ class CopyFileTest {
 
   /** S4: what a standby confirmed from its kernel's memory is lost when the machine goes down. */
   @Test
-  void underRemoteWriteAnotherBootMakesAnotherCopy() throws IOException {
+  void withRemoteWriteARebootChangesTheCopyId() throws IOException {
     startsAndFollows(FROM_MEMORY, "first");
     startsAndFollows(FROM_MEMORY, "first");
     assertThat(file.read()).contains(COPY);
@@ -55,7 +55,7 @@ class CopyFileTest {
   }
 
   @Test
-  void aChangeOfTheLevelTogetherWithABootHidesNothing() throws IOException {
+  void aRebootChangesTheCopyIdEvenIfTheCommitLevelChangesToo() throws IOException {
     startsAndFollows(FROM_MEMORY, "first");
     startsAndFollows(FROM_DISK, "second");
     assertThat(file.read()).isPresent().isNotEqualTo(Optional.of(COPY));
@@ -63,7 +63,7 @@ class CopyFileTest {
 
   /** S4: an old primary that starts in recovery, even after reboots, has all its commits. */
   @Test
-  void onceItsPromotionIsCompleteItIsTheSameCopyUntilItFollows() throws IOException {
+  void aPromotedCopyKeepsItsIdAcrossRebootsUntilItFollowsAgain() throws IOException {
     startsAndFollows(FROM_MEMORY, "first");
     file.recordPrimary();
     file.settle("second");
@@ -77,7 +77,7 @@ class CopyFileTest {
 
   /** S4: the end of its WAL may be lost, and the cluster state names no other copy. */
   @Test
-  void aBootBetweenTheElectionAndThePromotionMakesAnotherCopy() throws IOException {
+  void aRebootBetweenTheElectionAndThePromotionChangesTheCopyId() throws IOException {
     startsAndFollows(FROM_MEMORY, "first");
     file.settle("second");
     file.recordPrimary();
@@ -85,7 +85,7 @@ class CopyFileTest {
   }
 
   @Test
-  void whoNeverFollowedIsTheSameCopyAfterAnyBoot() throws IOException {
+  void aCopyThatNeverFollowedKeepsItsIdAcrossReboots() throws IOException {
     file.settle("first");
     file.settle("second");
     file.recordPrimary();
@@ -94,7 +94,7 @@ class CopyFileTest {
   }
 
   @Test
-  void aFileOfBeforeHasNoBootAndAForeignDirectoryNoCopy() throws IOException {
+  void aFileWithoutABootIdKeepsItsCopyIdAndAMissingFileGetsNone() throws IOException {
     Files.writeString(directory.resolve("regent.copy"), COPY.id() + "\n");
     file.settle("first");
     assertThat(file.read()).contains(COPY);
@@ -106,7 +106,7 @@ class CopyFileTest {
   }
 
   @Test
-  void theBootIsTheMachines() throws IOException {
+  void theBootIdIsStableAndNotBlank() throws IOException {
     assertThat(CopyFile.boot()).isEqualTo(CopyFile.boot()).isNotBlank();
   }
 }

@@ -45,7 +45,8 @@ class DataFolderTest {
     "rewind=broken clone=new clone.complete, new",
     "data=new rewind=broken, new",
   })
-  void isRestored(String left, String content) throws IOException {
+  void anInterruptedReplacementOfTheDataDirectoryIsRecovered(String left, String content)
+      throws IOException {
     for (String each : left.split(" ", -1)) {
       List<String> parts = List.of(each.split("=", -1));
       Path path =
@@ -85,7 +86,7 @@ class DataFolderTest {
 
   @ParameterizedTest(name = "with a backup_label: {0} => another copy: {0}")
   @CsvSource({"true", "false"})
-  void baseBackupIsAnotherCopyThanItsSource(boolean backup) throws IOException {
+  void aBaseBackupGetsANewCopyId(boolean backup) throws IOException {
     Files.createDirectories(folder.data);
     Copy source = CopyFile.fresh(new MemberId("me"));
     folder.copyFile().write(source);
@@ -97,7 +98,7 @@ class DataFolderTest {
   }
 
   @Test
-  void whatNobodyMadeRegentsYetStaysSo() throws IOException {
+  void aBaseBackupWithoutACopyIdGetsNone() throws IOException {
     Files.createDirectories(folder.data);
     Files.createFile(folder.data.resolve(BackupLabel.FILE));
     folder.renewRestored();
@@ -115,7 +116,7 @@ class DataFolderTest {
   }
 
   @Test
-  void whatARewindThatBrokeOffLeftIsKeptUntilACloneIsAdopted() throws Exception {
+  void aDirectoryFromAnInterruptedRewindIsKeptUntilACloneIsAdopted() throws Exception {
     Files.createDirectories(folder.data);
     folder.side.moveAsideForRewind();
     folder.side.restore();
@@ -127,7 +128,7 @@ class DataFolderTest {
 
   /** An operator may have put the recorded copy there, as the status advised. */
   @Test
-  void whatElseStandsBesideTheDataStays() throws Exception {
+  void unrelatedDirectoriesBesideTheDataAreLeftUntouched() throws Exception {
     List<String> others = List.of("data.clone", "data.initdb", "data.old", "data.rewind");
     for (String other : others) {
       Files.createDirectories(parent.resolve(other).resolve("base"));

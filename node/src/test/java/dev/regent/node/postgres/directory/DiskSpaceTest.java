@@ -12,14 +12,14 @@ class DiskSpaceTest {
   @TempDir Path folder;
 
   @Test
-  void lessThanASegmentOfWalIsNoRoom() {
+  void lessFreeSpaceThanOneWalSegmentIsAShortage() {
     assertThat(DiskSpace.shortage(folder, 16 << 20)).isEmpty();
     assertThat(DiskSpace.shortage(folder, (16 << 20) - 1))
         .contains("disk almost full: 15 MB are free in " + folder);
   }
 
   @Test
-  void whereThereIsNoDataYetItsParentIsLookedAt() throws IOException {
+  void theParentIsCheckedWhileTheDataDirectoryDoesNotExist() throws IOException {
     DiskSpace diskSpace = new DiskSpace(folder.resolve("data"));
     assertThat(diskSpace.shortage()).isEmpty();
     Files.createDirectories(folder.resolve("data/pg_wal"));

@@ -39,7 +39,7 @@ class ProbesIT {
   @TempDir Path folder;
 
   @Test
-  void whatLivesIsToldFromWhatIsStopped() throws Exception {
+  void theProbeTellsALiveServerFromASuspendedOne() throws Exception {
     Map<String, String> own = Map.of("max_connections", "30", "update_process_title", "off");
     try (TestMember one = TestMember.member("one", folder, own).asFirstPrimary();
         Session operator = one.superuser()) {

@@ -18,7 +18,7 @@ class InspectionTest {
   @TempDir Path parent;
 
   @Test
-  void alienIsWhatHasNoVersion() throws Exception {
+  void aNonEmptyDirectoryWithoutPgVersionIsForeign() throws Exception {
     Path data = Files.createDirectories(parent.resolve("data"));
     Inspection inspection =
         new Inspection(
@@ -37,7 +37,7 @@ class InspectionTest {
         "regent.damaged",
         "regent.adopted/settings"
       })
-  void whatALaterVersionLeftIsRefusedAndKept(String file) throws Exception {
+  void aFileOfALaterVersionIsRefusedAndKept(String file) throws Exception {
     Path data = Files.createDirectories(parent.resolve("data"));
     Files.createDirectories(data.resolve("regent.adopted"));
     Inspection inspection =

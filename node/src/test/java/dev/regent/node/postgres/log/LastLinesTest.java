@@ -13,7 +13,7 @@ class LastLinesTest {
   }
 
   @Test
-  void errorsWithTheirHints() {
+  void theReasonConsistsOfTheErrorsAndTheirHints() {
     assertThat(
             reasonOf(
                 "[7] LOG:  starting PostgreSQL 17.11",
@@ -45,7 +45,7 @@ class LastLinesTest {
   }
 
   @Test
-  void everythingWhereNoErrorIsNamed() {
+  void allLinesAreTheReasonIfNoneIsAnError() {
     assertThat(reasonOf("postgres: cannot open shared object file")).contains("shared object");
   }
 }

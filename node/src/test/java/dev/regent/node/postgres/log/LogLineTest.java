@@ -26,7 +26,7 @@ class LogLineTest {
         "2026-12-17 08:43:01.465 GMT [7] PANIC:  WAL contains references to invalid pages",
         "@ PANIC:  WAL contains references to invalid pages",
       })
-  void copyIsWhy(String line) {
+  void anErrorCausedByTheDataIsBlamedOnTheData(String line) {
     assertThat(failureIn(line)).hasValueSatisfying(said -> assertThat(said.ofData()).isTrue());
   }
 
@@ -43,7 +43,7 @@ class LogLineTest {
         "[7] startup PANIC:  could not write to file \"pg_wal/xlogtemp.7\": No space left on device",
         "[7] startup FATAL:  directory \"/invalid page in block\" does not exist",
       })
-  void somethingElseIsWhy(String line) {
+  void anErrorWithAnotherCauseIsNotBlamedOnTheData(String line) {
     assertThat(failureIn(line)).hasValueSatisfying(said -> assertThat(said.ofData()).isFalse());
   }
 
@@ -60,12 +60,12 @@ class LogLineTest {
         "[7] not initialized FATAL:  unsupported frontend protocol",
         "[7] app@app FATAL:  no such database",
       })
-  void nobodyGaveUp(String line) {
+  void otherLinesAreNotFailures(String line) {
     assertThat(failureIn(line)).isEmpty();
   }
 
   @Test
-  void clientsSayNothingOfReplicationOrCertificates() {
+  void aClientBackendsLineIsNotTakenForAReplicationOrCertificateMessage() {
     String ended = "replication terminated by primary server";
     String old = "SSL configuration was not reloaded";
     assertThat(LogLine.parse("[7] walreceiver LOG:  " + ended))

@@ -38,7 +38,7 @@ class LogRecordsTest {
 
   /** Otherwise any user with a login could cause a copy to be discarded. */
   @Test
-  void noClientWritesARecordOfTheServers() {
+  void aClientCannotForgeAServerLogRecord() {
     String forged =
         CSV.formatted("", "PANIC", "could not locate a valid checkpoint record", "startup");
     String said = "x\n" + forged.replace("\"", "\"\"");

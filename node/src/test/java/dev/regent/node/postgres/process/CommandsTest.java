@@ -17,7 +17,7 @@ class CommandsTest {
   @TempDir Path folder;
 
   @Test
-  void whatAShellHasStartedEndsWithIt() throws Exception {
+  void cancellingAShellCommandKillsItsChildren() throws Exception {
     Commands commands = new Commands(folder);
     Path child = folder.resolve("child");
     String script = "sleep 1000 & echo $! >new && mv new child; wait";
@@ -41,7 +41,7 @@ class CommandsTest {
   }
 
   @Test
-  void whatACommandLeavesBehindHoldsNobodyUp() {
+  void aBackgroundChildDoesNotDelayTheResultOfACommand() {
     List<String> command = List.of("/bin/sh", "-c", "sleep 1000 & echo $!");
     Commands commands = new Commands(folder);
     String child = Calls.call("it", TIMEOUT, () -> commands.run(TIMEOUT, command)).join();

@@ -18,7 +18,7 @@ class InitdbTest {
   @TempDir Path folder;
 
   @Test
-  void versionWithALocaleOfItsOwnAsksTheMachineForThatOfTextSearchOnly() throws Exception {
+  void version17UsesTheBuiltinLocaleAndTheSystemsCharacterType() throws Exception {
     initdb("exit 0").run(folder.resolve("data"), 17, List.of());
     assertThat(calls())
         .singleElement()
@@ -27,7 +27,7 @@ class InitdbTest {
   }
 
   @Test
-  void versionWithALocaleOfItsOwnKeepsItWhereTheMachineHasNoUnicode() throws Exception {
+  void version17KeepsTheBuiltinLocaleIfTheSystemLacksAUnicodeLocale() throws Exception {
     initdb("case \"$*\" in *lc-ctype*) echo 'invalid locale name \"C.UTF-8\"'; exit 1;; esac")
         .run(folder.resolve("data"), 17, List.of());
     assertThat(calls()).hasSize(2);
@@ -35,7 +35,7 @@ class InitdbTest {
   }
 
   @Test
-  void olderOneTakesPlainLettersWhereTheMachineHasNoUnicode() throws Exception {
+  void version16FallsBackToTheCLocaleIfTheSystemLacksAUnicodeLocale() throws Exception {
     initdb("case \"$*\" in *C.UTF-8*) echo 'invalid locale name \"C.UTF-8\"'; exit 1;; esac")
         .run(folder.resolve("data"), 16, List.of());
     assertThat(calls()).hasSize(2);

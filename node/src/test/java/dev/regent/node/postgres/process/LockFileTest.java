@@ -9,14 +9,14 @@ class LockFileTest {
   private static final LockFile NONE = new LockFile(List.of());
 
   @Test
-  void speaksForTheServerThatWroteIt() {
+  void theLockFileGivesTheStatusOnlyOfTheServerThatWroteIt() {
     assertThat(of("17", "1700000000").status(17, NONE)).isEqualTo("ready");
     assertThat(of("17", "1700000000").status(18, NONE)).isEmpty();
     assertThat(NONE.status(17, NONE)).isEmpty();
   }
 
   @Test
-  void speaksNotForTheNextServerEvenIfThatHasTheSameProcessId() {
+  void aStaleLockFileIsIgnoredEvenIfTheProcessIdIsReused() {
     LockFile former = of("17", "1700000000");
 
     assertThat(former.status(17, former)).isEmpty();

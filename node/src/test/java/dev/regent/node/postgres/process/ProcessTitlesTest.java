@@ -45,7 +45,7 @@ class ProcessTitlesTest {
           BUILT_IN          | autovacuum worker app
           BUILT_IN          | logical replication launcher
           """)
-  void kindDependsOnNoName(Kind kind, String process) {
+  void theProcessKindDoesNotDependOnTheClusterName(Kind kind, String process) {
     for (String name : CLUSTER_NAMES) {
       String title = "postgres: " + name + process;
       ProcessTitles titles =

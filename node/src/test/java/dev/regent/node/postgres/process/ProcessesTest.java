@@ -70,7 +70,7 @@ class ProcessesTest {
 
   /** A package upgrade may replace the guard's code on disk before the guard has to kill. */
   @Test
-  void whoHasRehearsedNeedsNoMoreOfItsCode() throws Exception {
+  void afterARehearsalSignallingLoadsNoMoreClasses() throws Exception {
     Disk disk = new Disk();
     Class<?> processes = disk.loadClass(Processes.class.getName());
     Class<?> shell = disk.loadClass(SignalShell.class.getName());

@@ -14,7 +14,7 @@ class SharedMemoryTest {
   }
 
   @Test
-  void whatAServerFreesWhenItEnds() {
+  void theSizeCountsTheSharedMemoryThatAServerFreesOnExit() {
     assertThat(SharedMemory.of(maps(), false)).isEqualTo(256 + 8);
     assertThat(SharedMemory.of(maps(), true)).isEqualTo(256);
   }

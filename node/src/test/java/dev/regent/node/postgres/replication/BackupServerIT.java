@@ -67,7 +67,7 @@ class BackupServerIT {
   }
 
   @Test
-  void onlyAnExplicitLineAdmitsIt() throws Exception {
+  void onlyAnExplicitLineAdmitsABackupServer() throws Exception {
     configure("host all all all scram-sha-256");
     assertThatThrownBy(() -> connect("barman")).hasMessageContaining("pg_hba.conf");
 
@@ -106,7 +106,7 @@ class BackupServerIT {
 
   /** PostgreSQL itself chooses synchronous standbys by their application name alone. */
   @Test
-  void itNeverCountsAsAStandbyEvenUnderAMembersName() throws Exception {
+  void aBackupServerNeverCountsAsAStandbyEvenUnderAMembersName() throws Exception {
     Copy two = new Copy(new MemberId("two"), "0123456789abcdef");
     configure(BARMAN);
     one.ask("wait", one.postgres.setSyncStandbys(InSyncSet.of(List.of(two), 1)));

@@ -129,7 +129,7 @@ class LogicalSlotsIT {
 
   /** Members of an older release have no database for members. */
   @Test
-  void aPrimaryThatTellsNoSlotsIsFollowedAllTheSame() throws Exception {
+  void aStandbyKeepsStreamingIfSlotSynchronizationFails() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two")) {
       two.ask("clone", two.postgres.cloneFrom(one.upstream()));

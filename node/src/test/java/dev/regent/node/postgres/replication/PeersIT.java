@@ -26,7 +26,7 @@ class PeersIT {
   @TempDir Path folder;
 
   @Test
-  void whoIsRemovedStreamsNoMoreAndWhoIsAddedDoes() throws Exception {
+  void aRemovedMemberStopsStreamingAndAnAddedOneStreams() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       one.ask("slots", one.postgres.runMaintenance());
@@ -65,7 +65,7 @@ class PeersIT {
   }
 
   @Test
-  void theNextStartKnowsWhatAServerThatDoesNotRunWasTold() throws Exception {
+  void peersThatChangeWhileTheServerIsStoppedApplyAtTheNextStart() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       one.ask("stop", one.postgres.stop());
       one.ask("peers", one.postgres.peers(List.of(THREE)));

@@ -36,7 +36,7 @@ class SlotsIT {
 
   @Test
   @Area(Area.CORE)
-  void promotedStandbyHasTheWalThatAThirdNeedsWhoWasAway() throws Exception {
+  void aPromotedStandbyHasTheWalThatAnAbsentStandbyNeeds() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one);
         TestMember three = member("three").asStandbyOf(one)) {
@@ -97,7 +97,7 @@ class SlotsIT {
 
   /** A forced promotion skips many timelines, and the network link may be slow. */
   @Test
-  void standbyHasNotToAskForTimelinesThatWereLeftOut() throws Exception {
+  void aStandbyKnowsSkippedTimelinesBeforeItStreams() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one);
         TestMember three = member("three").asStandbyOf(one)) {
@@ -112,7 +112,7 @@ class SlotsIT {
   }
 
   @Test
-  void standbyKeepsNothingForThePrimaryThatItNeedsNotItself() throws Exception {
+  void aStandbysSlotForThePrimaryAdvancesToItsOwnRedoLsn() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one)) {
       one.app("create table t (n int)");
@@ -128,7 +128,7 @@ class SlotsIT {
   }
 
   @Test
-  void slotThatFellBehindItsCapIsMadeAnewAndOneOfNobodyIsDropped() throws Exception {
+  void aLostSlotIsRecreatedAndASlotOfNoMemberIsDropped() throws Exception {
     try (TestMember one = member("one").asFirstPrimary()) {
       one.app("create table t (n int)");
       runMaintenance(one);

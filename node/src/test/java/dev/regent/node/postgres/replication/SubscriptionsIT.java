@@ -84,7 +84,7 @@ class SubscriptionsIT {
 
   /** S10: no firewall can block a subscription's worker. */
   @Test
-  void aPrimaryWithoutALeaseTakesInNothing() throws Exception {
+  void aPrimaryWithoutALeaseAppliesNoSubscribedChanges() throws Exception {
     try (Pair pair = Pair.start(folder)) {
       TestMember one = pair.one;
       pair.subscribe("copy_data = true");

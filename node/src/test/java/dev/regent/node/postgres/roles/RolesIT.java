@@ -107,7 +107,7 @@ class RolesIT {
 
   /** Such a role gets the same error as a client that finds no free connection. */
   @Test
-  void noSuperuserAtItsLimitLocksNobodyOut() throws Exception {
+  void theNodeLogsInAfterItsRoleLosesSuperuserAndAllConnections() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Statement boss = administrator(one)) {
       one.ask("keep", one.postgres.runMaintenance());
@@ -122,7 +122,7 @@ class RolesIT {
   }
 
   @Test
-  void membersRolesArePutRight() throws Exception {
+  void maintenanceRepairsTheReplicationRole() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Statement boss = administrator(one)) {
       for (String act :
@@ -142,7 +142,7 @@ class RolesIT {
 
   /** A database of an older release has none of these privileges. */
   @Test
-  void membersHaveTheirRightsWhateverIsTaken() throws Exception {
+  void maintenanceRestoresRevokedPrivilegesOfMembers() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Statement boss = administrator(one)) {
       for (String act :

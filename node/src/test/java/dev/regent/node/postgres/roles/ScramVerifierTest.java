@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ScramVerifierTest {
   /** The example of RFC 7677: password "pencil". */
   @Test
-  void verifierIsAsPostgresqlWouldMakeIt() {
+  void verifierEqualsTheOneThatPostgresComputes() {
     byte[] salt = Base64.getDecoder().decode("W22ZaJ0SNY7soEsUEjb6gQ==");
     assertThat(ScramVerifier.of("pencil", salt, 4096))
         .isEqualTo(
@@ -31,7 +31,7 @@ class ScramVerifierTest {
     "\u2168, IX",
     "a\tb, a\tb", // SASLprep rejects this character, so the password is used unchanged.
   })
-  void passwordIsWhatClientsMakeOfIt(String written, String sent) {
+  void aPasswordIsNormalizedAsClientsNormalizeIt(String written, String sent) {
     assertThat(ScramVerifier.fits(ScramVerifier.of(written), sent)).isTrue();
   }
 }

@@ -40,7 +40,7 @@ class DemotionIT {
 
   /** Each of these could otherwise delay a fast shutdown indefinitely. */
   @Test
-  void successorWaitsForNoDecoderNoSilentClientAndNoArchive() throws Exception {
+  void aHandoverWaitsForNeitherLogicalDecodingNorSilentClientsNorTheArchive() throws Exception {
     Path archive = Files.createDirectories(folder.resolve("archive"));
     Path open = folder.resolve("open");
     String command = "until [ -e %s ]; do sleep 0.05; done; cp %%p %s/%%f".formatted(open, archive);
@@ -77,7 +77,7 @@ class DemotionIT {
    * segments.
    */
   @Test
-  void largeSegmentsMakeNoCrashOfAPlannedStop() throws Exception {
+  void largeWalSegmentsDoNotTurnAPlannedStopIntoAKill() throws Exception {
     // The archiver keeps the server running until the end of the WAL has been reported.
     Path open = folder.resolve("open");
     String command = "until [ -e %s ]; do sleep 0.05; done".formatted(open);
@@ -100,7 +100,7 @@ class DemotionIT {
 
   /** These sessions would delay the shutdown, while clients are waiting. */
   @Test
-  void ownSessionsEndWithTheLastCheckpointAndAreBackWhereNoStopFollows() throws Exception {
+  void theNodesSessionsCloseAtTheLastCheckpointAndReopenIfNoStopFollows() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.superuser()) {
       one.ask("probe", one.postgres.probe());
@@ -130,7 +130,7 @@ class DemotionIT {
 
   /** To other processes, this looks like a query that cannot be interrupted. */
   @Test
-  void sessionThatDoesNotEndHoldsNobodyForLong() throws Exception {
+  void aHungSessionDoesNotDelayADemotionForLong() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one);
         Session busy = one.superuser()) {

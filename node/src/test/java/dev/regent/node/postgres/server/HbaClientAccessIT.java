@@ -60,7 +60,7 @@ class HbaClientAccessIT {
   }
 
   @Test
-  void startIsShutWhateverWasBefore() throws Exception {
+  void clientsAreBlockedAfterEveryStart() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
       one.ask("admit", one.postgres.admit(true));
       one.ask("kill", one.postgres.kill());
@@ -73,7 +73,7 @@ class HbaClientAccessIT {
   }
 
   @Test
-  void shuttingEndsEverySessionOfAClient() throws Exception {
+  void blockingTerminatesEveryClientSession() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
       one.ask("admit", one.postgres.admit(true));
       try (Connection idle = one.app();
@@ -91,7 +91,7 @@ class HbaClientAccessIT {
 
   /** A backend that was forked before the reload would authenticate with the old file. */
   @Test
-  void shuttingEndsWhoHasYetToAuthenticate() throws Exception {
+  void blockingTerminatesConnectionsThatHaveNotAuthenticatedYet() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
       one.ask("admit", one.postgres.admit(true));
       try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), one.settings.port());
@@ -109,7 +109,7 @@ class HbaClientAccessIT {
 
   /** S9: a logical replication client would receive commits that no standby has confirmed. */
   @Test
-  void shuttingEndsWhoDecodesWal() throws Exception {
+  void blockingTerminatesLogicalDecodingSessions() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
       try (Session session = one.superuser()) {
         session.run("create role decoder login replication password 'decoder'");
@@ -127,7 +127,7 @@ class HbaClientAccessIT {
 
   /** It ignores the SIGTERM that ends a client, and must not be killed for that. */
   @Test
-  void processThatNeverHasASessionIsLeftInPeace() throws Exception {
+  void blockingLeavesABackgroundWorkerWithoutASessionRunning() throws Exception {
     try (TestMember one = TestMember.shutPrimaryWithAWorker("one", folder)) {
       await(() -> !workers(one).isEmpty());
       List<ProcessHandle> workers = workers(one);
@@ -168,7 +168,7 @@ class HbaClientAccessIT {
 
   /** S14: it is still a planned stop, and reports the end of its WAL. */
   @Test
-  void stopThatCannotWriteTheAccessFileIsAStop() throws Exception {
+  void aStopSucceedsEvenIfPgHbaConfCannotBeWritten() throws Exception {
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
       one.ask("admit", one.postgres.admit(true));
       Path inTheWay = one.settings.dataDirectory().resolve("pg_hba.conf.tmp");
@@ -181,7 +181,7 @@ class HbaClientAccessIT {
 
   /** A busy session keeps serving its client after the postmaster has died. */
   @Test
-  void serverThatEndedIsShutOnlyWhenItsSessionsAreGone() throws Exception {
+  void aCrashedServerCountsAsBlockedOnlyWhenItsSessionsAreGone() throws Exception {
     CompletableFuture<Void> query;
     try (TestMember one = TestMember.shutPrimary("one", folder)) {
       one.ask("admit", one.postgres.admit(true));

@@ -96,7 +96,7 @@ class NoLoginIT {
 
   /** During a long VACUUM FULL, a lost standby must not block commits. */
   @Test
-  void primaryChangesWhomCommitsWaitForThoughItsCatalogsAreLocked() throws Exception {
+  void primaryChangesItsSyncStandbysEvenIfItsCatalogsAreLocked() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one);
         Connection client = one.app();
@@ -206,7 +206,7 @@ class NoLoginIT {
   }
 
   @Test
-  void anotherDatabaseIsAsGood() throws Exception {
+  void theNodeWorksEvenIfThePostgresDatabaseRejectsConnections() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one);
         Connection session = one.session("app", "postgres", "superuser:it's \\secret");

@@ -25,7 +25,7 @@ class ProgressTest {
   }
 
   @Test
-  void whoWorksMayTakeAsLongAsItLikes() throws Exception {
+  void aBusyProcessNeverTimesOut() throws Exception {
     Progress progress = watched("bash -c 'while :; do :; done'");
     long end = System.nanoTime() + 2 * TIMEOUT.toNanos();
     while (System.nanoTime() - end < 0) {
@@ -35,7 +35,7 @@ class ProgressTest {
   }
 
   @Test
-  void whoStandsStillIsGivenUp() throws Exception {
+  void aProcessWithoutProgressTimesOut() throws Exception {
     Progress progress = watched("sleep 600");
     assertThatThrownBy(
             () -> {

@@ -45,7 +45,7 @@ class ReconfigurationIT {
   }
 
   @Test
-  void whatCanChangeIsInForceInOpenSessionsAndTheRestIsNamed() throws Exception {
+  void reloadableSettingsReachOpenSessionsAndTheOthersAreReportedAsPending() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Connection session = one.app()) {
       assertThat(shown(session, "synchronous_commit")).isEqualTo("on");
@@ -180,7 +180,7 @@ class ReconfigurationIT {
   }
 
   @Test
-  void whatIsTakenOutAgainNeedsNoRestartAndBlocksNothing() throws Exception {
+  void revertingAPendingSettingNeedsNoRestartAndBlocksNoReload() throws Exception {
     Map<String, String> libraries =
         Map.of("Shared_Preload_Libraries", "auto_explain", "max_connections", "30");
     try (TestMember one = TestMember.member("one", folder, libraries).asFirstPrimary();

@@ -35,7 +35,7 @@ class ServerLifeIT {
   @TempDir Path folder;
 
   @Test
-  void orphanOfAnEarlierLifeIsEndedBeforeAnythingElse() throws Exception {
+  void anOrphanedServerOfAnEarlierNodeIsKilledFirst() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       CountDownLatch ended = new CountDownLatch(1);
       one.postgres.onExit(ended::countDown);
@@ -108,7 +108,7 @@ class ServerLifeIT {
 
   /** Otherwise the started server would run during a rewind. */
   @Test
-  void startThatIsOvertakenByAnEndLeavesNothingRunning() throws Exception {
+  void aKillDuringAStartLeavesNothingRunning() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       one.ask("kill", one.postgres.kill());
       int overtaken = 0;
@@ -147,7 +147,7 @@ class ServerLifeIT {
   }
 
   @Test
-  void stoppedServerIsSeenAndKilledWhole() throws Exception {
+  void aSuspendedServerIsDetectedAndKilledCompletely() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       long pid =
           Long.parseLong(

@@ -17,7 +17,7 @@ class TriggerFileTest {
   @TempDir private Path folder = Path.of("");
 
   @Test
-  void whoWatchesForRequestsLeavesThatOfAPromotion() throws IOException {
+  void theNodesOwnTriggerFileIsNotTakenForARequest() throws IOException {
     Path file = folder.resolve("promote_me");
     TriggerFile trigger = new TriggerFile(file);
     TestInbox<Event> events = TestInbox.create();
@@ -35,7 +35,7 @@ class TriggerFileTest {
   }
 
   @Test
-  void oneThatWasTakenForARequestIsNoReasonToWarn() throws IOException {
+  void aTriggerFileThatIsAlreadyGoneCountsAsConsumed() throws IOException {
     Path file = folder.resolve("promote_me");
     TriggerFile trigger = new TriggerFile(file);
     trigger.write("epoch 5");
@@ -44,7 +44,7 @@ class TriggerFileTest {
   }
 
   @Test
-  void whatIsNoFileOfOursIsRefused() throws IOException {
+  void aSymbolicLinkIsRefusedAsATriggerFile() throws IOException {
     Path file = Files.createSymbolicLink(folder.resolve("promote_me"), folder.resolve("other"));
     assertThat(new TriggerFile(file).consume()).isFalse();
   }

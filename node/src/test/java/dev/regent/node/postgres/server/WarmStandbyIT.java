@@ -79,7 +79,7 @@ class WarmStandbyIT {
   }
 
   @Test
-  void letsSessionsInWhenTheTransactionHasEnded() throws Exception {
+  void sessionsAreAcceptedOnceTheTransactionHasEnded() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       one.app("create table t (n int)");

@@ -83,7 +83,7 @@ class TextIndexesIT {
   }
 
   @Test
-  void thoseThatDependOnOtherRulesAreRebuiltAndTheVersionsRefreshed() throws Exception {
+  void indexesWithAChangedCollationAreRebuiltAndTheVersionsRefreshed() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = words(one)) {
       String dependent = session.text(FILES.formatted(DEPENDENT));
@@ -102,7 +102,7 @@ class TextIndexesIT {
 
   /** The changed collation has let in a duplicate, and only the owner knows which row is right. */
   @Test
-  void whatCannotBeRebuiltKeepsItsVersionAndLeavesNothingBehind() throws Exception {
+  void aFailedRebuildKeepsTheCollationVersionAndLeavesNoInvalidIndex() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = words(one)) {
       session.run("create table twice as select 'a' as name from generate_series(1, 2)");

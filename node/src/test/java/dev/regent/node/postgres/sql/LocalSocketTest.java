@@ -44,7 +44,7 @@ class LocalSocketTest {
   }
 
   @Test
-  void carriesBytesBothWaysAndAnEnd() throws IOException {
+  void theSocketCarriesBytesBothWaysAndReportsTheEndOfTheStream() throws IOException {
     socket.getOutputStream().write(new byte[] {1, 2, -1});
     ByteBuffer received = ByteBuffer.allocate(3);
     while (received.hasRemaining()) {
@@ -67,7 +67,7 @@ class LocalSocketTest {
 
   /** The first read's timer must neither abort nor delay the second read. */
   @Test
-  void eachReadHasATimeOfItsOwn() throws IOException {
+  void eachReadHasItsOwnTimeout() throws IOException {
     socket.setSoTimeout(60_000);
     peer.write(ByteBuffer.wrap(new byte[] {1}));
     assertThat(socket.getInputStream().read()).isEqualTo(1);

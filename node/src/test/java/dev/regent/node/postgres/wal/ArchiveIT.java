@@ -62,7 +62,7 @@ class ArchiveIT {
   }
 
   @Test
-  void whatADeadPrimaryDidNotArchiveItsSuccessorDoes() throws Exception {
+  void theSuccessorArchivesTheWalThatADeadPrimaryDidNot() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one)) {
       one.app("create table t (n int)");
@@ -105,7 +105,7 @@ class ArchiveIT {
    * timelines.
    */
   @Test
-  void whoWasAwayForTooLongGetsWhatItLacksAtItsNextStart() throws Exception {
+  void aStandbyThatWasDownTooLongFetchesItsMissingWalAtTheNextStart() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one);
         TestMember three = member("three").asStandbyOf(one)) {

@@ -21,8 +21,7 @@ class ArchiveStatusTest {
    * copied, but is still being received.
    */
   @Test
-  void whatAStandbyReceivedWaitsForTheArchiveAgainButNoSegmentThatIsIncompleteHere()
-      throws IOException {
+  void receivedSegmentsAreQueuedForArchivingUnlessTheyAreIncomplete() throws IOException {
     history(5, "2\t0/2800000\tno recovery target\n");
     history(4, "");
     received("000000020000000000000001", "000000020000000000000002");
@@ -57,7 +56,7 @@ class ArchiveStatusTest {
   }
 
   @Test
-  void historiesThatWentAheadOfArchivedWalDoNotGoAgain() throws IOException {
+  void historyFilesThatPrecedeArchivedWalAreNotQueuedAgain() throws IOException {
     history(3, "2\t0/1800000\tno recovery target\n");
     history(4, "");
     history(5, "2\t0/1800000\tno recovery target\n3\t0/2800000\tno recovery target\n");

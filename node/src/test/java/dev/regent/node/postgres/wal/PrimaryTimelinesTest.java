@@ -20,7 +20,7 @@ class PrimaryTimelinesTest {
           Timelines.startLsns(5, "1\t0/2800000\tno recovery target\n3\t0/5000000\tat a border\n"));
 
   @Test
-  void theOldestTimelineBeganWithAllWal() {
+  void theOldestTimelineBeginsAtLsnZero() {
     assertThat(primaryTimelines.began())
         .isEqualTo(Map.of(1, Lsn.ZERO, 3, Lsn.parse("0/2800000"), 5, Lsn.parse("0/5000000")));
     assertThat(Timelines.startLsns(1, "")).isEqualTo(Map.of(1, Lsn.ZERO));
@@ -37,7 +37,7 @@ class PrimaryTimelinesTest {
     "3, 0/5000001, 0/2800000, false",
     "5, 0/9000000, 0/5000000, true",
   })
-  void aCopyFitsWhoseEndAndPastAreThePrimarys(
+  void aCopyMatchesIfItsPositionAndHistoryAreOnThePrimarysTimelines(
       int timeline, String end, String began, boolean fits) {
     Map<Integer, Lsn> past = began.isEmpty() ? Map.of() : Map.of(timeline, Lsn.parse(began));
     assertThat(primaryTimelines.mismatch(new Position(timeline, Lsn.parse(end)), past).isEmpty())
@@ -52,7 +52,8 @@ class PrimaryTimelinesTest {
     "3 0/5000000, 0/6000000, 5:5-5",
     "5 0/6100000, 0/6000000, ''",
   })
-  void aSegmentInWhichATimelineBeganIsWholeUnderItsNumber(String from, String to, String files) {
+  void theSegmentOfATimelineSwitchIsFetchedFromTheNewTimeline(
+      String from, String to, String files) {
     String[] words = from.split(" ", -1);
     Position start = new Position(Integer.parseInt(words[0]), Lsn.parse(words[1]));
     assertThat(

@@ -62,7 +62,7 @@ class PrimaryWalTest {
     "0x20, 0, 0/2000028, false",
     "0x10, 1, 0/2000028, false"
   })
-  void recordMustBeOfACheckpointAndOfThatStart(
+  void theRecordMustBeACheckpointWithTheBackupsRedoLsn(
       String info, int manager, String redo, boolean expected) throws IOException {
     for (Lsn at : new Lsn[] {Lsn.parse("0/2000060"), Lsn.parse("0/2003FE0")}) {
       write(at, Integer.decode(info), manager, Lsn.parse(redo));
@@ -73,7 +73,7 @@ class PrimaryWalTest {
   }
 
   @Test
-  void whereThereIsNoWalThereIsNoCheckpoint() throws IOException {
+  void noCheckpointIsFoundWithoutWal() throws IOException {
     Lsn start = Lsn.parse("0/2000028");
     assertThat(PrimaryWal.holds(wal, CONTROL, label(Lsn.parse("0/2000060"), start))).isFalse();
   }

@@ -29,7 +29,7 @@ class TimelinesTest {
 
   /** Otherwise the next start would try to follow the newest reserved timeline. */
   @Test
-  void whatWasReservedForAPromotionThatNeverHappenedIsGivenBack() throws IOException {
+  void timelinesReservedForAPromotionThatNeverHappenedAreReleased() throws IOException {
     timelines.reserve(2, 4);
     Files.writeString(wal.resolve("00000005.history"), "1\t0/3000000\tno recovery target\n");
     timelines.reserve(6, 11);
@@ -75,7 +75,7 @@ class TimelinesTest {
   }
 
   @Test
-  void withoutAnyHistoryThereIsNothingToGiveBack() throws IOException {
+  void withoutAHistoryNoTimelineIsReleased() throws IOException {
     timelines.release(new Position(1, Lsn.parse("0/3000000")));
     timelines.reserve(2, 1);
     assertThat(histories()).isEmpty();
@@ -98,7 +98,7 @@ class TimelinesTest {
 
   /** These are the files of a standby on timeline 3 whose primary was promoted by force. */
   @Test
-  void whatAPrimarysHistoryLeavesOutIsReserved() throws IOException {
+  void timelinesThatThePrimarysHistorySkipsAreReserved() throws IOException {
     timelines.reserve(2, 3);
     String history = "1\t0/3000000\tno reason\n3\t0/4000028\tno reason\n5\t0/5000028\tno reason\n";
     assertThat(timelines.lacksBefore(4)).isFalse();
@@ -117,7 +117,7 @@ class TimelinesTest {
   }
 
   @Test
-  void whereTimelinesBeganIsReadFromTheHistoryOfTheNewest() throws IOException {
+  void theStartLsnsAreReadFromTheNewestHistoryFile() throws IOException {
     Files.writeString(
         wal.resolve("00000005.history"),
         "1\t0/3000000\tno recovery target specified\n\n# a remark\n2\t0/4000028\tbefore it\n");

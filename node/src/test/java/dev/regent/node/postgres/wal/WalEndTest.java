@@ -31,7 +31,7 @@ class WalEndTest {
     "0/2001FC0, 114, 0/2002050, goes on behind the next page's header",
     "0/2FFFFC0, 114, 0/3000060, goes on behind the next segment's longer header",
   })
-  void endsWherePostgresqlEndsIt(String start, int length, String end, String why) {
+  void aRecordsEndIsComputedAsPostgresComputesIt(String start, int length, String end, String why) {
     assertThat(WalEnd.of(Lsn.parse(start), length, BLOCK, SEGMENT))
         .as(why)
         .isEqualTo(Lsn.parse(end));

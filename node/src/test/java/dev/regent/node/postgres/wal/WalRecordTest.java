@@ -25,7 +25,8 @@ class WalRecordTest {
     "prepare transaction, 1, 0x10, ff00",
     "an extension's own kind, -128, 0x00, ff00"
   })
-  void aClientMayHaveWritten(String what, int manager, String operation, String data) {
+  void aRecordThatAClientMayHaveWrittenIsNotMaintenance(
+      String what, int manager, String operation, String data) {
     assertThat(record(manager, operation, data).isMaintenance()).isFalse();
   }
 
@@ -40,7 +41,7 @@ class WalRecordTest {
     "end of a table cut off, 2, 0x20, ff10",
     "message of the node, 21, 0x00, ff1f793500000056000007000000000000000000000000000000726567656e7400"
   })
-  void onlyMaintenance(String what, int manager, String operation, String data) {
+  void aMaintenanceRecordIsRecognized(String what, int manager, String operation, String data) {
     assertThat(record(manager, operation, data).isMaintenance()).isTrue();
   }
 

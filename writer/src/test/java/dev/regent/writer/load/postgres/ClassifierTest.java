@@ -15,14 +15,14 @@ import org.postgresql.util.ServerErrorMessage;
 class ClassifierTest {
   @ParameterizedTest
   @ValueSource(strings = {"23505", "23502", "40001"})
-  void aRefusalByTheServerIsFailedAndTheSessionLasts(String state) {
+  void anErrorFromTheServerFailsTheRowAndKeepsTheSession(String state) {
     assertThat(Classifier.ofFailure(fromServer(state)))
         .isInstanceOfSatisfying(
             Outcome.Failed.class, failed -> assertThat(failed.sessionLasts()).isTrue());
   }
 
   @Test
-  void aReadOnlyServerIsFailedAndThePrimaryIsElsewhere() {
+  void aReadOnlyErrorFailsTheRowAndEndsTheSession() {
     assertThat(Classifier.ofFailure(fromServer("25006")))
         .isInstanceOfSatisfying(
             Outcome.Failed.class, failed -> assertThat(failed.sessionLasts()).isFalse());
@@ -61,7 +61,7 @@ class ClassifierTest {
   }
 
   @Test
-  void aWarningMakesACommitUnknownWhereverItHangs() {
+  void aWarningOnTheStatementOrTheConnectionMakesACommitUnknown() {
     SQLWarning cancelled =
         new SQLWarning("canceling wait for synchronous replication due to user request", "01000");
 

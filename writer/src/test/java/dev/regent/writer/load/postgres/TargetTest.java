@@ -29,7 +29,7 @@ class TargetTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "a,", "a:0", "a:65536", "a:x", "a b", "::1", "a:1,a:1", "a/b:1"})
-  void addressesThatAreNoneAreRefused(String text) {
+  void malformedAddressesAreRefused(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> Address.parseAll(text));
   }
 
@@ -51,7 +51,7 @@ class TargetTest {
   }
 
   @Test
-  void whatAUrlLeavesOutStaysAsItWas() {
+  void partsThatAUrlOmitsKeepTheirDefaults() {
     Target target = DEFAULTS.withUrl("jdbc:postgresql://a:1,b:2/");
 
     assertThat(target.user()).isEqualTo("app");

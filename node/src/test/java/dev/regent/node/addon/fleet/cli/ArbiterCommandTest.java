@@ -30,7 +30,7 @@ class ArbiterCommandTest {
   }
 
   @Test
-  void aFolderThatCannotBeUsedIsOneLine() {
+  void anUnusableFolderIsReportedInOneLine() {
     assertThat(refusal()).hasLineCount(1).contains("another process has it");
   }
 

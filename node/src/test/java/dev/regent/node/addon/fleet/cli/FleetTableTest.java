@@ -40,13 +40,13 @@ class FleetTableTest {
   }
 
   @Test
-  void itEndsWithTheRoomThatIsLeft() {
+  void theTableEndsWithTheRemainingCapacity() {
     assertThat(table(100))
         .endsWith("capacity for about 300 more clusters; the limit is open files\n");
   }
 
   @Test
-  void ofManyClustersItSaysThatTheirElectionsWaitForEachOther() {
+  void theTableWarnsThatSimultaneousFailoversOfManyClustersTakeLonger() {
     assertThat(table(1000))
         .endsWith(
             "if all 1000 primaries fail at once, failovers may take 1 s longer than a single one\n");

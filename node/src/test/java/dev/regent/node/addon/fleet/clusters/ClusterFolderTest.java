@@ -50,7 +50,7 @@ class ClusterFolderTest {
   }
 
   @Test
-  void theClustersOwnFileWillDo() throws IOException {
+  void theClustersOwnConfigurationFileIsAccepted() throws IOException {
     ClusterFile acme = with("acme", 8000, "");
 
     assertThat(acme.settings().me().name().name()).isEqualTo("witness");
@@ -62,14 +62,14 @@ class ClusterFolderTest {
   }
 
   @Test
-  void aDataMemberHasItsOwnNode() {
+  void aFileOfADataMemberIsRejected() {
     assertThatThrownBy(() -> with("acme", 8000, "member = pg-1"))
         .isInstanceOf(SettingsException.class)
         .hasMessageContaining("pg-1 is a data member");
   }
 
   @Test
-  void clustersHaveNothingInCommon() throws IOException {
+  void clustersMayShareNeitherPortsNorDirectories() throws IOException {
     ClusterFile acme = with("acme", 8000, "");
 
     assertThat(with("globex", 8010, "").conflictWith(acme)).isEmpty();
@@ -151,7 +151,7 @@ class ClusterFolderTest {
   }
 
   @Test
-  void aBundleThatDoesNotFitChangesNothing() throws IOException {
+  void aConflictingOrInvalidBundleChangesNothing() throws IOException {
     with("globex", 8001, "");
 
     assertThatThrownBy(() -> bundle(files(8000)).unpack(folder, null))
@@ -168,7 +168,7 @@ class ClusterFolderTest {
   }
 
   @Test
-  void whatIsOnItsWayToAnotherArbiterDoesNotBeginHere() throws IOException {
+  void aBundleIsRejectedWhileItsClusterIsBeingMoved() throws IOException {
     with("acme", 8000, "");
     new Departure("id", "there", "root@new").write(folder.departure("acme"));
     Files.move(folder.file("acme"), folder.departed("acme"));

@@ -103,7 +103,7 @@ class MoveTest {
   }
 
   @Test
-  void theRecordMovesAndNothingStays() throws Exception {
+  void aMoveTransfersTheRecordAndLeavesNothingBehind() throws Exception {
     assertThat(move(arrivals(there))).isEmpty();
 
     hasMoved();
@@ -111,7 +111,7 @@ class MoveTest {
   }
 
   @Test
-  void whatDoesNotFitThereStaysAsItIs() throws Exception {
+  void aRejectedMoveChangesNeitherArbiter() throws Exception {
     objection = Optional.of("it is full");
     assertThatThrownBy(() -> move(arrivals(there))).hasMessage("it is full");
 
@@ -187,7 +187,7 @@ class MoveTest {
   }
 
   @Test
-  void interruptedAnywhereItGoesOnAndThereAreNeverTwoArbiters() throws Exception {
+  void anInterruptedMoveResumesAndNeverLeavesTwoArbiters() throws Exception {
     for (int at = 0; at < 4; at++) {
       for (boolean after : new boolean[] {false, true}) {
         Breaking breaking = new Breaking(arrivals(there), at, after);
@@ -216,7 +216,7 @@ class MoveTest {
 
   /** The destination may have moved the cluster again before the first move completed. */
   @Test
-  void whatHasMovedOnDoesNotArriveAgain() throws Exception {
+  void aRepeatedMoveDoesNotRecreateAClusterThatHasLeftTheDestination() throws Exception {
     assertThatThrownBy(() -> move(new Breaking(arrivals(there), 2, true))).hasMessage("broken");
     Files.delete(there.file("acme"));
 
@@ -226,7 +226,7 @@ class MoveTest {
   }
 
   @Test
-  void s2WhatOnlyTheJournalOfACrashedArbiterHasMovesToo() throws Exception {
+  void s2AMoveIncludesTheJournalEntryOfACrashedArbiter() throws Exception {
     Journals.keepInJournal(here.home("acme").resolve("witness"), here.journal());
 
     move(arrivals(there));
@@ -235,7 +235,7 @@ class MoveTest {
   }
 
   @Test
-  void aRecordWithoutItsJournalStaysAndItsClusterIsNotAsked() throws Exception {
+  void aMoveOfARecordWithoutItsJournalFailsBeforeTheClusterIsAsked() throws Exception {
     Journals.keepInJournal(here.home("acme").resolve("witness"), path.resolve("lost"));
 
     assertThatThrownBy(() -> move(arrivals(there)))
@@ -246,7 +246,7 @@ class MoveTest {
   }
 
   @Test
-  void anArbiterThatStillRunsKeepsItsRecord() throws Exception {
+  void aMoveWaitsUntilTheRunningArbiterReleasesTheRecord() throws Exception {
     Path witness = here.home("acme").resolve("witness");
     RecordLock running = RecordLock.take(witness).orElseThrow();
     assertThat(RecordLock.take(witness)).isEmpty();
@@ -270,7 +270,7 @@ class MoveTest {
   }
 
   @Test
-  void anotherMachineIsAskedThroughAPipe() throws Exception {
+  void aMoveToAnotherMachineWorksThroughAPipe() throws Exception {
     PipedWriter questions = new PipedWriter();
     PipedWriter answers = new PipedWriter();
     BufferedReader asked = new BufferedReader(new PipedReader(questions));

@@ -19,7 +19,7 @@ class ElectionWarmUpTest {
   }
 
   @Test
-  void eachElectionIsWonNoneIsPlayedTwiceAndNothingIsLeft() throws IOException {
+  void theWarmUpWinsEachElectionOnceAndLeavesNoFiles() throws IOException {
     ElectionWarmUp practice = new ElectionWarmUp(scratch);
     practice.upTo(5, kit.system());
     practice.upTo(25, kit.system());

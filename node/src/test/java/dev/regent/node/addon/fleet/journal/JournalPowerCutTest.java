@@ -42,14 +42,14 @@ class JournalPowerCutTest {
   private int fromJournal;
 
   @Test
-  void s2WhatWasSpokenIsOnDiskHoweverMuchIsForgotten() {
+  void s2EveryAcknowledgedRecordSurvivesAPowerCut() {
     explore(folder -> true);
     assertThat(fromJournal).isGreaterThan(SEEDS);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"/clusters", "/clusters/.journal", "/clusters/one"})
-  void s2EachFolderHasToBeForced(Path omitted) {
+  void s2OmittingTheFsyncOfAnyFolderIsDetected(Path omitted) {
     assertThatThrownBy(() -> explore(folder -> !folder.equals(omitted)))
         .isInstanceOf(AssertionError.class);
   }

@@ -114,7 +114,7 @@ class JournaledRecordTest {
   }
 
   @Test
-  void s2AfterACrashAnEntryWaitsForItsClusterUnderWhateverName() throws IOException {
+  void s2AJournalEntrySurvivesCrashesAndARenameOfItsCluster() throws IOException {
     done(running("acme").write(NEW));
     startProcess();
     done(running("other").write(NEW));
@@ -137,7 +137,7 @@ class JournaledRecordTest {
   }
 
   @Test
-  void s2ACopyOfAClustersFolderTakesNothingFromIt() throws IOException {
+  void s2ACopyOfAClustersFolderDoesNotAffectTheOriginalRecord() throws IOException {
     done(running("acme").write(NEW));
     later.clear();
     Files.createDirectory(path.resolve("copy"));
@@ -165,7 +165,7 @@ class JournaledRecordTest {
   }
 
   @Test
-  void s2AnEndInOrderLeavesAFileThatEveryVersionReadsAndNothingIsWrittenAfterIt() {
+  void s2AGracefulCloseLeavesAFormat1FileAndRejectsLaterWrites() {
     JournaledRecord record = running("acme");
     var unused = record.write(NEW);
     done(record.close());
@@ -178,7 +178,7 @@ class JournaledRecordTest {
   }
 
   @Test
-  void s2WhoeverHasTheLockCanMakeTheFileWhole() throws IOException {
+  void s2AnotherProcessCanCompleteTheRecordFromTheJournal() throws IOException {
     done(running("acme").write(NEW));
     JournaledRecord.complete(path.resolve("acme"), path.resolve(".journal"));
 
@@ -186,7 +186,7 @@ class JournaledRecordTest {
   }
 
   @Test
-  void s2ADamagedJournalKeepsOutThoseThatNeedIt() throws IOException {
+  void s2ADamagedJournalBlocksOnlyTheClustersThatNeedIt() throws IOException {
     done(running("ended").close());
     done(running("acme").write(NEW));
     Files.writeString(journalFile(), Files.readString(journalFile()).replace(":3}", ":2}"));
@@ -198,7 +198,7 @@ class JournaledRecordTest {
   }
 
   @Test
-  void anArbiterThatEndsBeforeItsWitnessHasBegunLeavesTheFileWhole() throws IOException {
+  void anArbiterThatExitsBeforeItsWitnessStartsCompletesTheFile() throws IOException {
     done(running("acme").write(NEW));
     startProcess();
     done(record("acme").close());
@@ -207,7 +207,7 @@ class JournaledRecordTest {
   }
 
   @Test
-  void aJournalThatSomebodyDeletesComesBackWhole() throws IOException {
+  void aDeletedJournalIsRestored() throws IOException {
     done(running("acme").write(NEW));
     Durable.deleteTree(path.resolve(".journal"));
     journal.restore();
@@ -218,7 +218,7 @@ class JournaledRecordTest {
   }
 
   @Test
-  void anEndInOrderNeedsNoJournal() throws IOException {
+  void aGracefulCloseNeedsNoJournal() throws IOException {
     JournaledRecord record = running("acme");
     done(record.write(NEW));
     Durable.deleteTree(path.resolve(".journal"));
@@ -244,7 +244,7 @@ class JournaledRecordTest {
   }
 
   @Test
-  void s2WhatAFailedWriteHasLeftInTheJournalIsNotTakenBack() throws IOException {
+  void s2AJournalEntryOfAFailedWriteIsKeptOnceItHasBeenRead() throws IOException {
     AtomicInteger lastGood = new AtomicInteger(Integer.MAX_VALUE);
     ForgetfulDisk disk =
         new ForgetfulDisk(step -> step > lastGood.get() ? Fate.FAILS_UNDONE : Fate.GOES_WELL);
@@ -268,7 +268,7 @@ class JournaledRecordTest {
   }
 
   @Test
-  void aJournalThatCannotBeWrittenStopsNobody() throws IOException {
+  void aRecordGoesToItsOwnFileIfTheJournalCannotBeWritten() throws IOException {
     JournaledRecord record = running("acme");
     Files.createDirectories(Path.of(journalFile() + ".tmp/x"));
     done(record.write(NEW));
@@ -288,8 +288,7 @@ class JournaledRecordTest {
   }
 
   @Test
-  void aClusterWhoseOwnFileCannotBeWrittenLosesNothingAndHearsOfItAtItsNextWrite()
-      throws IOException {
+  void aFailedWriteOfAClustersFileLosesNothingAndFailsItsNextWrite() throws IOException {
     JournaledRecord record = running("acme");
     Files.createDirectories(path.resolve("acme/record.json.tmp/x"));
     done(record.write(NEW));

@@ -33,7 +33,7 @@ class ClusterExecutorTest {
 
   /** One cluster's 0.2 s of work delays another cluster by only one turn. */
   @Test
-  void aClusterWithMuchToDoDoesNotHoldUpAnother() throws Exception {
+  void aBusyClusterDoesNotDelayAnother() throws Exception {
     CountDownLatch flood = new CountDownLatch(FLOOD);
     CompletableFuture<Void> queued = new CompletableFuture<>();
     one.execute(queued::join);
@@ -55,7 +55,7 @@ class ClusterExecutorTest {
 
   /** Pekko blocks on answers that later tasks of the same cluster produce. */
   @Test
-  void aTaskThatAnnouncesThatItBlocksIsNotInTheWayOfLaterOnes() throws Exception {
+  void aTaskThatIsMarkedAsBlockingDoesNotDelayLaterTasks() throws Exception {
     CountDownLatch later = new CountDownLatch(1);
     CompletableFuture<Boolean> waited =
         CompletableFuture.supplyAsync(() -> EventLoop.blocking(() -> await(later)), one);

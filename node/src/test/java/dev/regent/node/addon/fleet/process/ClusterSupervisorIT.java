@@ -211,7 +211,7 @@ class ClusterSupervisorIT {
 
   /** The ports of all clusters belong to one actor system, which outlives the clusters. */
   @Test
-  void eachClusterAnswersAtItsOwnHttpPortUntilItGoes() throws Exception {
+  void eachClusterAnswersOnItsOwnHttpPortUntilItIsClosed() throws Exception {
     ClusterFile going = open("going", false);
     ClusterFile staying = open("staying", false);
     await(() -> status(going).contains("\"going\""));
@@ -226,7 +226,7 @@ class ClusterSupervisorIT {
   }
 
   @Test
-  void s2ItLeavesItsRecordWholeBeforeItFreesIt() throws Exception {
+  void s2ClosingAClusterCompletesItsRecordFromTheJournal() throws Exception {
     Path witness = path.resolve("regent/witness");
     Journals.keepInJournal(witness, new ClusterFolder(path).journal());
     open("regent", false);

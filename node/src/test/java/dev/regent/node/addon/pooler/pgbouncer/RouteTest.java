@@ -31,7 +31,7 @@ class RouteTest {
   }
 
   @Test
-  void clientsWaitWhileNobodyAdmitsThemForTenSecondsAtMost() {
+  void clientsWaitTenSecondsAtMostWhileNoMemberAdmitsThem() {
     Route waiting = begun.next(Set.of(), false, NO_HOLD, NOW + Duration.ofSeconds(10).toNanos());
     assertThat(waiting.paused()).isTrue();
     Route late = waiting.next(Set.of(), false, NO_HOLD, NOW + Duration.ofSeconds(11).toNanos());
@@ -41,7 +41,7 @@ class RouteTest {
   }
 
   @Test
-  void anUpgradeTakesAsLongAsItTakesAndThenATakeoverHasTenSeconds() {
+  void clientsWaitThroughAnUpgradeAndThenBrieflyForATakeover() {
     long minute = Duration.ofMinutes(1).toNanos();
     Route upgrading = begun.next(Set.of(), true, NO_HOLD, NOW + minute);
     assertThat(upgrading.paused()).isTrue();

@@ -43,7 +43,7 @@ class KnownMembersTest {
 
   /** The host may not have been added yet, or may be down. */
   @Test
-  void whoHasNeverAnsweredIsAskedFurther() {
+  void anAddressThatHasNeverAnsweredIsStillPolled() {
     KnownMembers known =
         KnownMembers.of(List.of(FIRST, ALIAS)).withReported(List.of(FIRST, SECOND));
     assertThat(known.watched()).containsExactly(FIRST, ALIAS, SECOND);

@@ -41,7 +41,7 @@ class MemberWatchTest {
   }
 
   @Test
-  void thePrimarySaysWhoTheMembersAre() throws InterruptedException {
+  void theMemberListFollowsThePrimarysReport() throws InterruptedException {
     MemberWatch watch =
         MemberWatch.forPooler(
             new DoctorReplies(6432, new PgBouncerVersion(1, 24), Optional::empty));

@@ -16,7 +16,7 @@ class PoolerRoutesTest {
   private final List<String> seen = new CopyOnWriteArrayList<>();
 
   @Test
-  void aPoolerHearsWhetherToPauseAndThePrimaryWhetherItHas() throws Exception {
+  void aPoolerLearnsWhetherToPauseAndReportsWhetherItHas() throws Exception {
     PoolerRoutes routes =
         new PoolerRoutes(
             () -> admits,

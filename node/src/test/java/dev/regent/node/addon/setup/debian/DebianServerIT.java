@@ -43,7 +43,7 @@ class DebianServerIT {
   }
 
   @Test
-  void settingsLockoutsAndSlotsOfARealServer() throws IOException {
+  void settingsLockoutsAndSlotsAreReadFromARealServer() throws IOException {
     run("pg_ctl", "start", "-t", 300, "-D", root.resolve("etc"), "-l", root.resolve("log"));
     try {
       theCopyHasTheSettingsOfTheRunningServer();

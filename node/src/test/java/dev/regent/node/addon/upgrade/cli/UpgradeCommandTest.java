@@ -94,7 +94,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void theStandbyTriesTheSchemaAndNothingIsFound() {
+  void theCheckRehearsesOnTheStandbyAndEstimatesTheDowntime() {
     reports("19.0", "19.0", Optional.of(11_200L));
 
     TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
@@ -114,7 +114,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void whatStopsItComesBeforeWhatIsToBeKnown() {
+  void theCheckPrintsObstaclesBeforeNotes() {
     reports("", "", Optional.empty(), NOTE, OBSTACLE);
 
     TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
@@ -154,7 +154,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void forPrograms() throws IOException {
+  void theJsonOutputMatchesTheApiDocument() throws IOException {
     reports("19.0", "19.0", Optional.of(11_200L), NOTE);
     TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check", "--json");
     ApiDocument.read().describes(new ObjectMapper().readTree(run.out()), "regent-upgrade");
@@ -162,7 +162,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void whoDoesNotCheckItIsNoGoodNews() {
+  void aMemberThatDoesNotStartTheCheckMakesItFail() {
     answer = "{\"accepted\": false, \"reason\": \"s does not answer\"}";
     TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
     assertThat(run.out()).contains("it did not start the upgrade check: s does not answer");
@@ -170,7 +170,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void noneLeadsToAnOlderVersionNorToWhatNobodyKnows() {
+  void anInstalledOrUnknownVersionAndWrongOptionsAreRejected() {
     assertThat(own.types(folder, "upgrade", "--to", "18", "--check"))
         .isEqualTo(new TypedCommand(1, "", "regent: p already runs PostgreSQL 18.7\n"));
     assertThat(own.types(folder, "upgrade", "--to", "99", "--check").status()).isEqualTo(2);
@@ -181,14 +181,14 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void itBeginsOnlyIfNothingWouldStopIt() {
+  void anUpgradeDoesNotStartIfTheCheckFindsAnObstacle() {
     reports("19.0", "19.0", Optional.empty(), OBSTACLE);
     assertThat(own.types(folder, "upgrade", "--to", "19").status()).isEqualTo(1);
     assertThat(orders).hasSize(2).allMatch(order -> order.contains("check-upgrade"));
   }
 
   @Test
-  void allMembersHaveToUnderstandIt() {
+  void anUpgradeDoesNotStartIfAMemberDoesNotAnswer() {
     reports("19.0", "19.0", Optional.empty());
     arbiter.close();
     assertThat(own.types(folder, "upgrade", "--to", "19").out())
@@ -197,7 +197,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void itWaitsUntilTheNewVersionServes() throws IOException {
+  void theCommandWaitsUntilTheNewVersionServes() throws IOException {
     reports("19.0", "19.0", Optional.empty());
     onUpgrade = () -> postgres = "19.0";
 
@@ -216,7 +216,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void whyTheWayBackIsDeclinedAndWhatForcesIt() {
+  void aRejectedRollbackNamesTheReasonAndTheOptionThatForcesIt() {
     formerData = "\"s\"";
     other.answers("/regent/rollback", 200, asked -> "{\"logicalSlots\": []}");
     answer = "{\"accepted\": false, \"reason\": \"3 MB of WAL were written\"}";
@@ -227,7 +227,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void finishedOnceNobodyKeepsTheFormerData() {
+  void finishSucceedsOnceNoMemberKeepsTheFormerData() {
     formerData = "\"s\"";
     onUpgrade = () -> formerData = "";
     assertThat(own.types(folder, "upgrade", "--finish"))

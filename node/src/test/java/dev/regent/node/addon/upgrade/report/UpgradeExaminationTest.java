@@ -18,7 +18,7 @@ class UpgradeExaminationTest {
       Finding.of(ProblemCode.UPGRADE_DISK_SPACE, Tone.BAD, "no room", "", "make room");
 
   @Test
-  void oneAtATimeAndItsResultStays() throws Exception {
+  void onlyOneCheckRunsAtATimeAndItsResultIsKept() throws Exception {
     CountDownLatch busy = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     UpgradeExamination examination =
@@ -56,7 +56,7 @@ class UpgradeExaminationTest {
   }
 
   @Test
-  void aCheckThatFailsIsNoSuccess() {
+  void aCheckThatThrowsIsReportedAsAProblem() {
     UpgradeExamination examination =
         new UpgradeExamination(
             "s",

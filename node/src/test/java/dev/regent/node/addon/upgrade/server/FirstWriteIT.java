@@ -70,8 +70,7 @@ class FirstWriteIT {
 
   @ParameterizedTest
   @CsvSource({"17, 18", "16, 17"})
-  void neitherVacuumNorAnalyzeNorRegentCountsButAllThatAClientWrites(int old, int next)
-      throws Exception {
+  void everyClientWriteCountsButVacuumAnalyzeAndRegentDoNot(int old, int next) throws Exception {
     Map<String, String> own =
         Map.of(
             "autovacuum_naptime", "1s", "max_prepared_transactions", "5", "wal_level", "logical");

@@ -41,7 +41,7 @@ class MajorUpgradeIT {
   }
 
   @Test
-  void whatIsKilledMeanwhileLeavesTheOldCopyAsItWas() throws Exception {
+  void aKillDuringAnUpgradeLeavesTheOldCopyUsable() throws Exception {
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
       one.app("create table t as select 1 as n");
       Copy before = one.copy();
@@ -61,7 +61,7 @@ class MajorUpgradeIT {
 
   @Test
   @Area(Area.CORE)
-  void anUpgradedPrimaryServesItsStandbyClonesItAndCanGoBack() throws Exception {
+  void anUpgradedPrimaryServesAndItsStandbyClonesItAndCanRollBack() throws Exception {
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
       one.app("create table t as select n, md5(n::text) as text from generate_series(1, 1000) n");
       try (TestMember two = TestMember.ofVersion(OLD, "two", folder).asStandbyOf(one)) {
@@ -101,7 +101,7 @@ class MajorUpgradeIT {
   }
 
   @Test
-  void aLogicalSlotGoesOnAndExtensionsAndStatisticsAreBroughtUpToDate() throws Exception {
+  void anUpgradeKeepsLogicalSlotsAndUpdatesExtensionsAndStatistics() throws Exception {
     Map<String, String> logical = Map.of("wal_level", "logical", "autovacuum", "off");
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder, logical).asFirstPrimary()) {
       try (Session session = one.superuser()) {
@@ -145,7 +145,7 @@ class MajorUpgradeIT {
   }
 
   @Test
-  void tablespacesAndTheDiskOfTheWalStayWhereTheyAre() throws Exception {
+  void anUpgradeKeepsTablespacesAndWalOnTheirDisks() throws Exception {
     Path space = Files.createDirectory(folder.resolve("space"));
     Path disk = Files.createDirectory(folder.resolve("disk"));
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {

@@ -21,7 +21,7 @@ class MinorReleasesTest {
     "16.16, 17.5, cannot start PostgreSQL 17.5",
     "17.6, 18.7, ''",
   })
-  void someHaveNoWayBetweenThem(String from, String to, String expected) {
+  void incompatibleMinorReleasesAreReported(String from, String to, String expected) {
     String problem =
         MinorReleases.between(new ServerVersion(from), new ServerVersion(to))
             .map(Finding::problem)

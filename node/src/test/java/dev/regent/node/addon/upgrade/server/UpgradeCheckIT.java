@@ -75,7 +75,7 @@ class UpgradeCheckIT {
   }
 
   @Test
-  void whatWouldStopAnUpgradeIsNamed() throws Exception {
+  void theCheckNamesEveryObstacleToAnUpgrade() throws Exception {
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
       assumeTrue(knowsMarks(), "SKIPPED: the newer version is not new enough");
       one.app("create table t (a regproc)");

@@ -20,7 +20,7 @@ class ArchivingTest {
   }
 
   @Test
-  void onlyWhatFailsNow() {
+  void onlyACurrentArchivingFailureOrBacklogIsReported() {
     assertThat(problems(Wal.archived(true, 0, yesterday, true))).hasSize(1);
     assertThat(problems(Wal.archived(true, 100, yesterday, true))).hasSize(1);
     assertThat(problems(Wal.archived(false, 100, yesterday, true))).hasSize(1);

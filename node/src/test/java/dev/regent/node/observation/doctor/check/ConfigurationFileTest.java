@@ -14,7 +14,7 @@ class ConfigurationFileTest {
   private static final Config RIGHT = Statuses.config(7626);
 
   @Test
-  void whatTheNextStartWouldMeetIsFoundBefore() {
+  void aMistakeThatWouldPreventTheNextStartIsReported() {
     Config wrong = ConfigFactory.parseString("regent.timing.lease = soon").withFallback(RIGHT);
     assertThat(new ConfigurationFile(() -> RIGHT, Optional::empty).findings()).isEmpty();
     assertThat(new ConfigurationFile(() -> wrong, Optional::empty).findings())

@@ -14,13 +14,13 @@ class ConfirmationsTest {
       Statuses.currentMembers(Statuses.settings(7626));
 
   @Test
-  void asManyAsThereAreStandbys() {
+  void requiringMoreConfirmationsThanStandbysIsReported() {
     assertThat(new Confirmations(() -> 1, TWO_DATABASES).findings()).isEmpty();
     assertThat(new Confirmations(() -> 2, TWO_DATABASES).findings()).hasSize(1);
   }
 
   @Test
-  void theOnlyDatabaseInAnotherSiteHasNothingToMend() {
+  void theOnlyDataMemberOfARemoteSiteIsNotReported() {
     NodeSettings settings =
         SettingsReader.read(
             ConfigFactory.parseString(

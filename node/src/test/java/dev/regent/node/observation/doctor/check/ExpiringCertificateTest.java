@@ -16,7 +16,7 @@ class ExpiringCertificateTest {
   @TempDir private Path folder;
 
   @Test
-  void oneThatWasMadeNearlyTenYearsAgo() throws Exception {
+  void aCertificateThatExpiresSoonIsReported() throws Exception {
     assertThat(made(Instant.now()).findings()).isEmpty();
     assertThat(made(Instant.now().minus(TEN_YEARS).plus(Duration.ofDays(9))).findings()).hasSize(1);
   }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ExpiringPasswordsTest {
   @Test
-  void namesRoleAndDay() {
+  void theFindingNamesTheRoleAndTheExpiryDate() {
     List<List<String>> rows = List.of(List.of("batch", "2026-12-25"));
 
     assertThat(new ExpiringPasswords(sql -> CompletableFuture.completedStage(rows)).findings())

@@ -20,7 +20,7 @@ class ExtensionFilesTest {
   }
 
   @Test
-  void whatADatabaseUsesAndThisMemberLacksIsNamed() throws Exception {
+  void anExtensionThatIsUsedButNotInstalledIsReported() throws Exception {
     assertThat(findings("plpgsql"))
         .singleElement()
         .asString()

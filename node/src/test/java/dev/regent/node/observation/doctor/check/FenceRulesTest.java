@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class FenceRulesTest {
   @Test
-  void whatSomebodyDidWithinTheLastHour() {
+  void aChangeOfTheFenceRulesIsReportedForAnHour() {
     assertThat(new FenceRules(Optional::empty).findings()).isEmpty();
     assertThat(new FenceRules(() -> Optional.of(Duration.ofMinutes(59))).findings()).hasSize(1);
     assertThat(new FenceRules(() -> Optional.of(Duration.ofMinutes(61))).findings()).isEmpty();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class HostNamesTest {
   @Test
-  void whomAHookCallsMustBeKnown() {
+  void anUnresolvableHostOfAHookIsReported() {
     Hooks hooks =
         new Hooks(
             Duration.ofSeconds(1),

@@ -14,7 +14,8 @@ class IdleSlotsTest {
     "old, true, 500, 0",
     "regent_pg_slave, false, 500, 0"
   })
-  void aSlotThatKeepsMuchForNobody(String slot, boolean active, int megabytes, int findings) {
+  void anInactiveSlotThatRetainsMuchWalIsReported(
+      String slot, boolean active, int megabytes, int findings) {
     assertThat(new IdleSlots(Wal.keptFor(slot, active, megabytes)).findings()).hasSize(findings);
   }
 }

@@ -25,7 +25,7 @@ class PortsTest {
   private final Member standby = Statuses.settings(7626).member(Statuses.S);
 
   @Test
-  void aPortThatNobodyAnswers() throws IOException {
+  void anUnreachablePortIsReported() throws IOException {
     try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       Member reached = at(primary, open.getLocalPort(), open.getLocalPort());
       assertThat(findings(standby, reached)).isEmpty();

@@ -14,14 +14,14 @@ class RemoteSettingsTest {
   private final CurrentMembers members = Statuses.currentMembers(Statuses.settings(7626));
 
   @Test
-  void inASingleSiteTheyHaveNoEffect() {
+  void remoteSettingsInASingleSiteAreReportedAsIneffective() {
     assertThat(new RemoteSettings(() -> Map.of(DELAY, "1h"), members).findings())
         .extracting("problem")
         .containsExactly(DELAY + " has no effect: it is in the same site as all other members");
   }
 
   @Test
-  void namesAreThoseOfDatabases() {
+  void aSettingThatNamesNoDataMemberIsReported() {
     members.setMembers(
         members.memberList().with(members.memberList().member(Statuses.S).orElseThrow().in("b")));
     assertThat(

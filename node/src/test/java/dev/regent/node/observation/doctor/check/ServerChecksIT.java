@@ -26,7 +26,7 @@ class ServerChecksIT {
   @TempDir Path folder;
 
   @Test
-  void clientsThatTakeWhatIsForMembersAreNoticedBeforeTheLastOne() throws Exception {
+  void exhaustedReplicationSlotsAreReported() throws Exception {
     Map<String, String> few = Map.of("max_replication_slots", "0");
     try (TestMember one = TestMember.member("one", folder, few).asFirstPrimary()) {
       ReplicationLimits check = new ReplicationLimits(one.postgres::ask);
@@ -48,7 +48,7 @@ class ServerChecksIT {
   }
 
   @Test
-  void databasesWhoseTextIsSortedByOtherRulesNowAreNamed() throws Exception {
+  void databasesWithAChangedCollationVersionAreReported() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.superuser()) {
       CollationVersions check = new CollationVersions(one.postgres::ask);
@@ -85,7 +85,7 @@ class ServerChecksIT {
   }
 
   @Test
-  void databasesThatNobodyCanEnterAreNamed() throws Exception {
+  void databasesThatRejectAllConnectionsAreReported() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.superuser()) {
       assertThat(one.ask("caveats", one.postgres.caveats())).isEmpty();
@@ -107,7 +107,7 @@ class ServerChecksIT {
   }
 
   @Test
-  void aLogicalSlotWithoutAReaderIsNoticedLongBeforeItFillsTheDisk() throws Exception {
+  void aLogicalSlotWithoutAConsumerIsReportedLongBeforeItFillsTheDisk() throws Exception {
     Map<String, String> logical = Map.of("wal_level", "logical");
     try (TestMember one = TestMember.member("one", folder, logical).asFirstPrimary();
         Session session = one.superuser()) {
@@ -154,7 +154,7 @@ class ServerChecksIT {
   }
 
   @Test
-  void whatMembersCompareIsWhatTheirDatabasesUse() throws Exception {
+  void membersCompareOnlyTheSoftwareThatTheirDatabasesUse() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.superuser()) {
       session.run("create database words template template0 locale_provider icu icu_locale 'en'");

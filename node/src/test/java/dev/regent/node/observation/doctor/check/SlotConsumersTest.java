@@ -33,13 +33,13 @@ class SlotConsumersTest {
 
   @ParameterizedTest
   @CsvSource({"FAILOVER, 0", "COPY, 0", "LOCAL, 1", "UNSUPPORTED, 1", "LOST, 1", "FORMER, 1"})
-  void aReaderThatCannotGoOnIsNamed(SlotState state, int findings) {
+  void aSlotWhoseConsumerCannotContinueIsReported(SlotState state, int findings) {
     assertThat(findings(state, 2)).hasSize(findings);
     assertThat(findings(state, 2)).allSatisfy(it -> assertThat(it.problem()).endsWith(": s1, s2"));
   }
 
   @Test
-  void aListOfNamesHasAnEnd() {
+  void aLongListOfSlotsIsTruncated() {
     assertThat(findings(SlotState.LOST, 12).getFirst().problem()).endsWith("s9, s10 and 2 more");
   }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class UnsafeCommitsTest {
   @Test
-  void eachCaveatWithItsRemedy() {
+  void eachCaveatIsReportedWithItsRemedy() {
     List<Finding> caveats =
         List.of(Finding.warning(ProblemCode.SETTINGS_REJECTED, "off for role app", "ALTER ROLE …"));
 

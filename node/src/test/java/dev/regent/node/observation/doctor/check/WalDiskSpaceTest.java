@@ -13,7 +13,7 @@ class WalDiskSpaceTest {
   @TempDir private Path wal;
 
   @Test
-  void lessThanMayBeKept() throws Exception {
+  void lessFreeSpaceThanTheWalLimitIsReported() throws Exception {
     assertThat(findings(Long.toString(Long.MAX_VALUE))).hasSize(1);
     assertThat(findings("-5")).isEmpty();
   }

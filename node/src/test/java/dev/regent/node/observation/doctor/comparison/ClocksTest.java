@@ -10,7 +10,7 @@ class ClocksTest {
   /** The second between the request and the response does not count as clock skew. */
   @ParameterizedTest
   @CsvSource({"-1001, 1", "-1000, 0", "500, 0", "2000, 0", "2001, 1"})
-  void aClockThatWasNotBetweenQuestionAndAnswer(long afterQuestion, int findings) {
+  void aClockOutsideTheRequestsRoundTripIsReported(long afterQuestion, int findings) {
     assertThat(new Clocks().findings(List.of(Answers.withClock(Answers.ASKED + afterQuestion))))
         .hasSize(findings);
   }

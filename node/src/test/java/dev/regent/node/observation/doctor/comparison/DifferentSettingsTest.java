@@ -11,14 +11,14 @@ class DifferentSettingsTest {
   private static final Answer ARBITER = Answers.of("arbiter", "", Map.of("lease", "1s"));
 
   @Test
-  void anArbiterNeedsNoneOfPostgres() {
+  void postgresSettingsThatAnArbiterLacksAreNotDifferences() {
     Answer data = Answers.of("pg-1", "17.9", Map.of("lease", "1s", "work_mem", "8MB"));
 
     assertThat(new DifferentSettings().findings(List.of(ARBITER, data))).isEmpty();
   }
 
   @Test
-  void thoseThatDifferInTheSameWayAreOneFinding() {
+  void settingsThatDifferInTheSameWayAreOneFinding() {
     Answer one = Answers.of("pg-1", "17.9", Map.of("lease", "2s", "work_mem", "8MB"));
     Answer other = Answers.of("pg-2", "17.9", Map.of("lease", "1s", "a", "1"));
 

@@ -13,12 +13,12 @@ class PostgresVersionsTest {
   private static final Answer OLDER = Answers.of("pg-2", "17.8", Map.of());
 
   @Test
-  void anArbiterHasNone() {
+  void anArbiterIsLeftOutOfTheVersionComparison() {
     assertThat(new PostgresVersions().findings(List.of(ARBITER, NEWER))).isEmpty();
   }
 
   @Test
-  void minorVersionsCount() {
+  void differentMinorVersionsAreReported() {
     assertThat(new PostgresVersions().findings(List.of(ARBITER, NEWER, OLDER)))
         .extracting(Finding::problem)
         .containsExactly("PostgreSQL's version differs: 17.9 on pg-1, 17.8 on pg-2");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnContainers
 @Area("image")
-final class PageIT {
+final class WebUiIT {
   private static final Duration RIGHT_WITHIN = Duration.ofSeconds(1);
 
   /** The web UI changes a summary line at most this often, and the election has just changed it. */
@@ -33,7 +33,7 @@ final class PageIT {
       }""";
 
   @Test
-  void thePageOfAPrimaryThatDiesShowsWhoTookOver(Cluster cluster) {
+  void theWebUiOfAKilledPrimaryShowsItsSuccessor(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member old = cluster.primary();
     Member next = old.partner();

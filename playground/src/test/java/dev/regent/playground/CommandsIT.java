@@ -19,12 +19,11 @@ import org.slf4j.LoggerFactory;
 @OnPlayground(shared = true)
 @Order(1)
 @Area("administration")
-final class OrdersIT {
-  private static final Logger LOG = LoggerFactory.getLogger(OrdersIT.class);
+final class CommandsIT {
+  private static final Logger LOG = LoggerFactory.getLogger(CommandsIT.class);
 
   @Test
-  void primaryStoppedHandsOverThenSwitchoverThereAndBackNothingLost(TestCluster trial)
-      throws Exception {
+  void aPlannedStopASwitchoverAndASwitchbackLoseNoCommit(TestCluster trial) throws Exception {
     Operator operator = new Operator(trial.cluster(), "arbiter");
     Status first = trial.redundant();
     try (Load load = trial.write()) {
@@ -54,8 +53,7 @@ final class OrdersIT {
   }
 
   @Test
-  void theUrlThatIsPrintedLeadsToThePrimaryEncryptedAndTheServerIsChecked(TestCluster trial)
-      throws Exception {
+  void thePrintedUrlReachesThePrimaryOverVerifiedTls(TestCluster trial) throws Exception {
     trial.redundant();
     String authority =
         trial.cluster().folder().resolve("certificates").resolve("authority.crt").toString();
@@ -71,7 +69,7 @@ final class OrdersIT {
 
   /** A limit must be raised on the standby before it is raised on the primary. */
   @Test
-  void settingsChangeWhileClientsWriteTheRestByARestartNothingLost(TestCluster trial)
+  void settingsChangeUnderLoadByReloadOrRestartWithoutLosingACommit(TestCluster trial)
       throws Exception {
     trial.redundant();
     Operator operator = new Operator(trial.cluster(), "arbiter");
@@ -119,7 +117,7 @@ final class OrdersIT {
 
   /** S4: a standby must first record that it confirms from memory. */
   @Test
-  void commitsRelyOnTheStandbysMemoryOnceItIsBackNothingLost(TestCluster trial) throws Exception {
+  void remoteWriteTakesEffectOnlyOnceTheStandbyIsBack(TestCluster trial) throws Exception {
     Operator operator = new Operator(trial.cluster(), "arbiter");
     Path file = trial.cluster().configuration();
     String before = Files.readString(file);
@@ -159,7 +157,7 @@ final class OrdersIT {
 
   /** The pause is in the cluster state: no restart ends it. */
   @Test
-  void pauseSurvivesARestartOfEveryNodeNobodyIsElectedUntilResumed(TestCluster trial)
+  void aPauseSurvivesARestartOfEveryNodeAndPreventsFailoverUntilResumed(TestCluster trial)
       throws Exception {
     trial.redundant();
     Operator operator = new Operator(trial.cluster(), "arbiter");

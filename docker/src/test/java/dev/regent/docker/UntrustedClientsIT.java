@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** A non-member that reaches the members' ports can neither run a command nor affect a failover. */
 @OnContainers
 @Area("partitions")
-final class StrangersIT {
+final class UntrustedClientsIT {
   private static final Duration FOR = Duration.ofSeconds(Integer.getInteger("regent.noise", 60));
 
   /** The kernel accepts connections to these ports slowly, so more would only wait. */
@@ -24,7 +24,7 @@ final class StrangersIT {
   private static final int MEBI = 1 << 20;
 
   @Test
-  void noiseAtEveryPortDisturbsNobody(Cluster cluster) {
+  void garbageOnEveryPortCausesNoRestartOrFailover(Cluster cluster) {
     Status before = cluster.redundant(CommitLevel.REMOTE_APPLY).status();
     List<Member> members = List.of(Member.PG_MASTER, Member.PG_SLAVE, Member.ARBITER);
     List<Double> started = metrics(cluster, members, "process_start_time_seconds");
@@ -80,7 +80,7 @@ final class StrangersIT {
   }
 
   @Test
-  void theTokenInPlainTextOrdersNothing(Cluster cluster) throws Exception {
+  void aCommandWithTheTokenOverPlainHttpIsRejected(Cluster cluster) throws Exception {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();
     String token =
@@ -98,7 +98,7 @@ final class StrangersIT {
 
   /** A second cluster of the same name, on the same network, at an address of this one. */
   @Test
-  void aNamesakeWithAnotherAuthorityIsNobodysWitness(Cluster cluster) {
+  void aNodeWithAMembersNameButAnotherCertificateAuthorityCannotVote(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();

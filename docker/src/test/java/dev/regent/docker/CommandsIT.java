@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** An operator's commands in a container, under load. */
 @OnContainers
 @Area("administration")
-final class OrdersIT {
+final class CommandsIT {
   /** This is longer than an election would take. */
   private static final Duration LONG = Duration.ofSeconds(5);
 
@@ -24,7 +24,7 @@ final class OrdersIT {
   private static final Duration SCHEDULE_LEAD = Duration.ofSeconds(15);
 
   @Test
-  void switchoverThereAndBackNothingLost(Cluster cluster) throws IOException {
+  void aSwitchoverAndASwitchbackLoseNoCommit(Cluster cluster) throws IOException {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -59,7 +59,7 @@ final class OrdersIT {
    * The pause is in the cluster state: no restart ends it, and the primary goes on serving clients.
    */
   @Test
-  void pauseOutlivesARestartOfEveryMemberAndNobodyIsElectedUntilResumed(Cluster cluster) {
+  void aPauseSurvivesARestartOfEveryMemberAndPreventsFailoverUntilResumed(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -84,7 +84,7 @@ final class OrdersIT {
   }
 
   @Test
-  void pauseEveryPostgresThatEndsIsLeftAsItIsUntilResumed(Cluster cluster) {
+  void aPostgresThatExitsDuringAPauseStaysStoppedUntilResumed(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -131,7 +131,7 @@ final class OrdersIT {
    * A transaction timeout for clients that is shorter than the clone does not abort it.
    */
   @Test
-  void standbyClonedAnewWhileClientsWrite(Cluster cluster) {
+  void reinitClonesTheStandbyAgainWhileClientsWrite(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     ConfigurationFile.add("regent.postgres.settings.transaction_timeout = 1s\n");
     cluster.exec(Member.ARBITER, "regent", "reload");
@@ -160,7 +160,7 @@ final class OrdersIT {
 
   /** All passwords are rotated while clients write. No failover happens, and no stream is lost. */
   @Test
-  void passwordsRenewedUnderLoad(Cluster cluster) {
+  void aPasswordChangeUnderLoadLosesNoCommit(Cluster cluster) {
     Status before = cluster.redundant(CommitLevel.REMOTE_APPLY).status();
     Member primary = cluster.primary();
     // A member that tests a password also has a WAL sender for a moment.
@@ -192,7 +192,7 @@ final class OrdersIT {
 
   /** `docker compose up` runs that service each time. */
   @Test
-  void certificateThatEndsIsRenewedByTheNextUp(Cluster cluster) {
+  void anExpiringCertificateIsRenewedByTheNextComposeUp(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     OneOffContainer containers = cluster.oneOff();
     String[] goodForFiveYears =

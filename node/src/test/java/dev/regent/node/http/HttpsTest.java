@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One port serves plain HTTP, and TLS with or without a client certificate. */
-class EncryptedPagesTest {
+class HttpsTest {
   private static final String SHOWN = "Bearer open-sesame";
 
   @TempDir private static Path folder;
@@ -79,12 +79,12 @@ class EncryptedPagesTest {
   }
 
   @Test
-  void theSamePortInPlainText() throws Exception {
+  void theTlsPortAlsoServesPlainHttp() throws Exception {
     assertThat(pages.get("/").body()).isEqualTo("read");
   }
 
   @Test
-  void theTokenOverTls() throws Exception {
+  void theTokenAuthorizesACommandOverTls() throws Exception {
     SSLContext anybody = trusting(authority);
 
     assertThat(order(anybody, "").statusCode()).isEqualTo(401);
@@ -92,7 +92,7 @@ class EncryptedPagesTest {
   }
 
   @Test
-  void aCertificateInPlaceOfTheToken() throws Exception {
+  void aMembersCertificateAuthorizesACommandWithoutTheToken() throws Exception {
     assertThat(order(tls(authority, "s").context(), "").body())
         .isEqualTo("certificate of s, from 127.0.0.1");
     assertThat(order(tls(authority, "removed").context(), "").statusCode()).isEqualTo(401);
@@ -100,7 +100,7 @@ class EncryptedPagesTest {
 
   /** A browser presents its certificate regardless of which site triggered the request. */
   @Test
-  void aSiteInAnotherTabGivesNoOrders() throws Exception {
+  void aCrossSiteBrowserRequestCannotSendACommand() throws Exception {
     SSLContext browser = tls(authority, "s").context();
     String own = "https://127.0.0.1:" + pages.port();
 
@@ -126,7 +126,7 @@ class EncryptedPagesTest {
           GET,     no-cors,  script, Accept,                         */*
           GET,     navigate, object, Accept,                         text/html
           """)
-  void anotherSiteLearnsNothing(
+  void aCrossSiteRequestCannotReadAResponse(
       String method, String mode, String destination, String header, String value)
       throws Exception {
     HttpRequest.Builder request =
@@ -150,7 +150,7 @@ class EncryptedPagesTest {
   }
 
   @Test
-  void anOperatorsCertificateIsNoMembersEvenWithAMembersName() throws Exception {
+  void anOperatorsCertificateWithAMembersNameIsStillAnOperators() throws Exception {
     Path to = folder.resolve("operator");
     authority.issueOperator(to, new MemberId("s"), Instant.now());
     CredentialsFolder own = CredentialsFolder.open(to);
@@ -162,7 +162,7 @@ class EncryptedPagesTest {
   }
 
   @Test
-  void aCertificateOfAnotherCluster() throws Exception {
+  void aCertificateOfAnotherClusterIsRefused() throws Exception {
     Authority another = Authority.in(folder.resolve("another"), Instant.now());
 
     assertThatExceptionOfType(IOException.class)
