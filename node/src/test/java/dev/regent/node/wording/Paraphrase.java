@@ -146,8 +146,11 @@ record Paraphrase(String expression, String replacement, String rejected, String
               "It runs as user nobody."));
 
   /** Matches any paraphrase. One pass with it is much faster than one pass per pattern. */
-  static final Pattern ANY =
-      words(ALL.stream().map(Paraphrase::expression).collect(Collectors.joining("|")));
+  static final Pattern ANY = anyOf(ALL);
+
+  static Pattern anyOf(List<Paraphrase> phrases) {
+    return words(phrases.stream().map(Paraphrase::expression).collect(Collectors.joining("|")));
+  }
 
   Pattern pattern() {
     return words(expression);

@@ -10,11 +10,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Documentation, messages and comments use the terms that a DBA would search for. */
+/** Documentation, messages, comments and test names use the terms that a DBA would search for. */
 class WordingTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
@@ -49,6 +50,30 @@ class WordingTest {
               List.of("sorting rules of ICU", "sorting rules of the C library"),
           // This is the value of the key "order" in the history's JSON and in hooks.
           "CommandAudit.java", List.of("clone %s anew"));
+
+  /** The directories whose tests are checked by name. */
+  private static final List<String> TEST_TREES =
+      List.of(
+          "protocol/src/test/java",
+          "core/src/test/java",
+          "node/src/test/java",
+          "writer/src/test/java",
+          "playground/src/test/java",
+          "docker/src");
+
+  /** Rules in the node's {@code ArchitectureTest} that have yet to be renamed. Add no others. */
+  private static final Set<String> OLD_RULE_NAMES =
+      Set.of(
+          "onlyMembershipAndTheWiringKnowTheRing",
+          "sensorsAndActuatorsAreStrangers",
+          "nobodyDecidesByTheClockOnTheWall",
+          "whatWatchesDecidesNothing",
+          "nodeAndWriterAreStrangers");
+
+  private static final List<Paraphrase> AVOIDED_IN_NAMES =
+      Stream.concat(Paraphrase.ALL.stream(), TestNames.DIALECT.stream()).toList();
+
+  private static final Pattern ANY_IN_NAMES = Paraphrase.anyOf(AVOIDED_IN_NAMES);
 
   @Test
   void noFileUsesAParaphraseForAStandardTerm() throws IOException {
@@ -111,6 +136,90 @@ class WordingTest {
 
     assertThat(findings("A.java", source)).isEmpty();
     assertThat(findings("page.md", "`Declined` is [a reply](room.md).")).isEmpty();
+  }
+
+  @Test
+  void noTestNameUsesAParaphraseOrLacksASubject() throws IOException {
+    List<String> names = new ArrayList<>();
+    List<String> findings = new ArrayList<>();
+    for (String tree : TEST_TREES) {
+      for (Path file : files(tree, Integer.MAX_VALUE)) {
+        for (String name : TestNames.in(read(file))) {
+          names.add(name);
+          if (!OLD_RULE_NAMES.contains(name)) {
+            nameFindings(name).forEach(it -> findings.add(ROOT.relativize(file) + ": " + it));
+          }
+        }
+      }
+    }
+
+    assertThat(names).hasSizeGreaterThan(2000);
+    assertThat(findings)
+        .withFailMessage("Rename these tests:%n%s", String.join("\n", findings))
+        .isEmpty();
+  }
+
+  @Test
+  void badNamesAreFoundInEveryKindOfTestButNotInHelpers() {
+    // The annotations are completed below, so that the check of this file does not find them.
+    String source =
+        """
+        #Test
+        void aNamesakeIsNobodysWitness() {}
+
+        void whoHelps() {}
+
+        #ParameterizedTest(name = "{0}")
+        #ValueSource(strings = {"void somebody"})
+        void s3AndS10WhoAsksIsClonedAnew(String text) {}
+
+        #TestFactory
+        Stream<DynamicTest> anOrderIsFuzzed() {}
+
+        #ArchTest static final ArchRule onlyGossipKnowsTheRing = rule();
+
+        #Test
+        void s4AStandbyWithLessWalIsNotPromoted() {}
+        """
+            .replace('#', '@');
+
+    assertThat(TestNames.in(source).stream().flatMap(name -> nameFindings(name).stream()))
+        .containsExactly(
+            "aNamesakeIsNobodysWitness: \"nobodys\" -> (name the actor: a member, a client, an operator)",
+            "aNamesakeIsNobodysWitness: \"namesake\" -> non-member; untrusted client; foreign",
+            "s3AndS10WhoAsksIsClonedAnew: \"anew\" -> again; from scratch",
+            "s3AndS10WhoAsksIsClonedAnew: \"who\" -> (begin with the subject: a standby, the primary, a command)",
+            "anOrderIsFuzzed: \"an order\" -> command; request",
+            "onlyGossipKnowsTheRing: \"ring\" -> gossip; gossip ring");
+  }
+
+  @Test
+  void eachPatternForNamesMatchesOnlyItsOwnMeaning() {
+    assertThat(TestNames.DIALECT)
+        .allSatisfy(
+            phrase -> {
+              assertThat(TestNames.sentence(phrase.rejected())).containsPattern(phrase.pattern());
+              assertThat(nameFindings(phrase.accepted())).isEmpty();
+            });
+  }
+
+  private static List<String> nameFindings(String name) {
+    String sentence = TestNames.sentence(name);
+    if (!ANY_IN_NAMES.matcher(sentence).find()) {
+      return List.of();
+    }
+    return AVOIDED_IN_NAMES.stream()
+        .flatMap(
+            phrase ->
+                phrase
+                    .pattern()
+                    .matcher(sentence)
+                    .results()
+                    .map(
+                        match ->
+                            "%s: \"%s\" -> %s"
+                                .formatted(name, match.group(), phrase.replacement())))
+        .toList();
   }
 
   private static Stream<String> findings(Path file) {

@@ -1,4 +1,4 @@
-/** Checks that documentation, messages and comments use standard terms. */
+/** Checks that documentation, messages, comments and test names use standard terms. */
 @NullMarked
 package dev.regent.node.wording;
 
