@@ -62,7 +62,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void slotsAreSeenToOnceAPeriod() {
+  void maintenanceRunsOncePerPeriod() {
     next(List.of()).end().complete(null);
     calls.expectNoMessage(Duration.ofMillis(50));
     stage.passes(PERIOD);
@@ -72,7 +72,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void aStandbyThatDoesNotGetInBringsItForward() {
+  void aRequestForEarlierMaintenanceShortensTheWait() {
     next(List.of()).end().complete(null);
     calls.expectNoMessage(Duration.ofMillis(50));
     for (int i = 0; i < 3; i++) {
@@ -84,7 +84,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void othersAreToldAtOnceAndTheirSlotsMadeNext() {
+  void newPeersAreAppliedAtOnceAndMaintenanceFollows() {
     next(List.of()).end().complete(null);
     calls.expectNoMessage(Duration.ofMillis(50));
     serve(SOME);
@@ -94,7 +94,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void theNewestAreToldWhenACallIsUnderWay() {
+  void peersThatChangeDuringACallAreAppliedAfterIt() {
     Call first = next(List.of());
     serve(SOME);
     first.end().complete(null);
@@ -108,7 +108,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void whatFailsIsToldAgainAndTheSlotsAreSeenToAllTheSame() {
+  void aFailedChangeOfPeersIsRetriedAndMaintenanceStillRuns() {
     next(List.of()).end().complete(null);
     calls.expectNoMessage(Duration.ofMillis(50));
     serve(SOME);

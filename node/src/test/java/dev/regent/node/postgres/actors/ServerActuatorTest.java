@@ -85,7 +85,7 @@ class ServerActuatorTest {
 
   /** If a stop and a kill are both pending, a late kill could hit the next server. */
   @Test
-  void startsWhenEveryEndThatWasOrderedHasCome() throws Exception {
+  void aStartWaitsForEveryPendingStopAndKill() throws Exception {
     called("onExit");
     called("onComplaint");
     order(new Effect.Stop());
@@ -109,7 +109,7 @@ class ServerActuatorTest {
    * must.
    */
   @Test
-  void tellsOfTheShutDownBeforeTheLastProcessHasEnded() throws Exception {
+  void theShutdownIsReportedBeforeTheLastProcessHasExited() throws Exception {
     called("onExit");
     called("onComplaint");
     order(new Effect.Demote(new Copy(new MemberId("pg-slave"), "0123456789abcdef")));
@@ -127,7 +127,7 @@ class ServerActuatorTest {
   }
 
   @Test
-  void whatIsToEndIsNotStartedThoughAStartWaits() throws Exception {
+  void aStopCancelsAWaitingStart() throws Exception {
     called("onExit");
     called("onComplaint");
     order(new Effect.Kill());

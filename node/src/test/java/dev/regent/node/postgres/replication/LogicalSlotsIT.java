@@ -136,7 +136,7 @@ class LogicalSlotsIT {
 
   /** Members of an older release have no database for members. */
   @Test
-  void aPrimaryThatTellsNoSlotsIsFollowedAllTheSame() throws Exception {
+  void aStandbyKeepsStreamingIfSlotSynchronizationFails() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two")) {
       two.ask("clone", two.postgres.directory().cloneFrom(one.upstream()));

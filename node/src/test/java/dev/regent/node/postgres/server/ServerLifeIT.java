@@ -35,7 +35,7 @@ class ServerLifeIT {
   @TempDir Path folder;
 
   @Test
-  void orphanOfAnEarlierLifeIsEndedBeforeAnythingElse() throws Exception {
+  void anOrphanedServerOfAnEarlierNodeIsKilledFirst() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       CountDownLatch ended = new CountDownLatch(1);
       one.postgres.server().onExit(ended::countDown);
@@ -109,7 +109,7 @@ class ServerLifeIT {
 
   /** Otherwise the started server would run during a rewind. */
   @Test
-  void startThatIsOvertakenByAnEndLeavesNothingRunning() throws Exception {
+  void aKillDuringAStartLeavesNothingRunning() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       one.ask("kill", one.postgres.server().kill());
       int overtaken = 0;
@@ -148,7 +148,7 @@ class ServerLifeIT {
   }
 
   @Test
-  void stoppedServerIsSeenAndKilledWhole() throws Exception {
+  void aSuspendedServerIsDetectedAndKilledCompletely() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       long pid =
           Long.parseLong(
