@@ -2,6 +2,7 @@ package dev.regent.node.postgres.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.jobs.Poller;
 import dev.regent.node.network.messaging.MessagingFixture;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.protocol.values.MemberId;
@@ -61,7 +62,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void slotsAreSeenToOnceAPeriod() {
+  void maintenanceRunsOncePerPeriod() {
     next(List.of()).end().complete(null);
     calls.expectNoMessage(Duration.ofMillis(50));
     stage.passes(PERIOD);
@@ -71,7 +72,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void aStandbyThatDoesNotGetInBringsItForward() {
+  void aRequestForEarlierMaintenanceShortensTheWait() {
     next(List.of()).end().complete(null);
     calls.expectNoMessage(Duration.ofMillis(50));
     for (int i = 0; i < 3; i++) {
@@ -83,7 +84,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void othersAreToldAtOnceAndTheirSlotsMadeNext() {
+  void newPeersAreAppliedAtOnceAndMaintenanceFollows() {
     next(List.of()).end().complete(null);
     calls.expectNoMessage(Duration.ofMillis(50));
     serve(SOME);
@@ -93,7 +94,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void theNewestAreToldWhenACallIsUnderWay() {
+  void peersThatChangeDuringACallAreAppliedAfterIt() {
     Call first = next(List.of());
     serve(SOME);
     first.end().complete(null);
@@ -107,7 +108,7 @@ class PeriodicMaintenanceTest {
   }
 
   @Test
-  void whatFailsIsToldAgainAndTheSlotsAreSeenToAllTheSame() {
+  void aFailedChangeOfPeersIsRetriedAndMaintenanceStillRuns() {
     next(List.of()).end().complete(null);
     calls.expectNoMessage(Duration.ofMillis(50));
     serve(SOME);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.node.postgres.api.Postgres;
+import dev.regent.node.postgres.api.Replication;
+import dev.regent.node.postgres.api.Server;
 import dev.regent.node.postgres.api.Upstream;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Lsn;
@@ -50,8 +52,11 @@ class ServerActuatorTest {
     return (Postgres)
         Proxy.newProxyInstance(
             Postgres.class.getClassLoader(),
-            new Class<?>[] {Postgres.class},
+            new Class<?>[] {Postgres.class, Server.class, Replication.class},
             (self, method, arguments) -> {
+              if (method.getDeclaringClass() == Postgres.class) {
+                return self;
+              }
               if (method.getName().equals("confirmed")) {
                 return Position.NONE;
               }
@@ -80,7 +85,7 @@ class ServerActuatorTest {
 
   /** If a stop and a kill are both pending, a late kill could hit the next server. */
   @Test
-  void startsWhenEveryEndThatWasOrderedHasCome() throws Exception {
+  void aStartWaitsForEveryPendingStopAndKill() throws Exception {
     called("onExit");
     called("onComplaint");
     order(new Effect.Stop());
@@ -104,7 +109,7 @@ class ServerActuatorTest {
    * must.
    */
   @Test
-  void tellsOfTheShutDownBeforeTheLastProcessHasEnded() throws Exception {
+  void theShutdownIsReportedBeforeTheLastProcessHasExited() throws Exception {
     called("onExit");
     called("onComplaint");
     order(new Effect.Demote(new Copy(new MemberId("pg-slave"), "0123456789abcdef")));
@@ -122,7 +127,7 @@ class ServerActuatorTest {
   }
 
   @Test
-  void whatIsToEndIsNotStartedThoughAStartWaits() throws Exception {
+  void aStopCancelsAWaitingStart() throws Exception {
     called("onExit");
     called("onComplaint");
     order(new Effect.Kill());

@@ -1,0 +1,103 @@
+package dev.regent.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Page;
+import dev.regent.testing.Area;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests what an operator sees in a browser when the primary, which also serves the web UI, fails.
+ */
+@OnContainers
+@Area("image")
+final class WebUiIT {
+  private static final Duration RIGHT_WITHIN = Duration.ofSeconds(1);
+
+  /** The web UI changes a summary line at most this often, and the election has just changed it. */
+  private static final Duration CALM = Duration.ofSeconds(1);
+
+  /** A script that records the first summary line every half second. */
+  private static final String REMEMBER =
+      """
+      () => {
+        window.said = [];
+        setInterval(() => window.said.push(
+            [Date.now(), document.querySelector('#summary dd').textContent]), 500);
+      }""";
+
+  @Test
+  void theWebUiOfAKilledPrimaryShowsItsSuccessor(Cluster cluster) {
+    cluster.redundant(CommitLevel.REMOTE_APPLY);
+    Member old = cluster.primary();
+    Member next = old.partner();
+    List<String> errors = new ArrayList<>();
+    try (Browser browser = Browser.start(cluster.waiting())) {
+      Page page = browser.open("http://localhost:%d/".formatted(old.managementPort()));
+      page.onPageError(errors::add);
+      RunningWriter run = cluster.write().start();
+      shows(page, "Primary", old + ", accepts clients");
+      shows(page, "Commits", "safe, each waits for " + next);
+      shows(page, "If it fails", next + " takes over in about 1 s; no commit is lost");
+      page.waitForSelector("#links .wal");
+      page.screenshot(new Page.ScreenshotOptions().setPath(Output.file("page", "page.png")));
+
+      page.evaluate(REMEMBER);
+      Instant killed = Instant.now();
+      cluster.kill(old);
+      shows(page, "Primary", next + ", accepts clients");
+      Instant shown = Instant.now();
+      Instant served = cluster.said(next, killed, "accepting client connections");
+      Output.measured(
+          "failover: from the first client to the page that shows it",
+          Duration.between(served, shown),
+          RIGHT_WITHIN.plus(CALM));
+      shows(page, "If it fails", "failover is not possible: no standby is in sync");
+      page.click("#timeline .failover summary");
+      page.waitForSelector("#timeline .failover td");
+
+      run.goesOn();
+      cluster.start(old);
+      cluster.awaitRedundant();
+      shows(page, "If it fails", old + " takes over in about 1 s; no commit is lost");
+      Report report = run.finish().assertNothingLost();
+      assertThat(said(page, report.lastAcknowledgedBy(old), report.firstAcknowledgedBy(next)))
+          .as("while nobody could write")
+          .noneMatch(text -> text.endsWith(", accepts clients"));
+      Optional<Instant> calm = report.firstAcknowledgedBy(next).map(at -> at.plus(CALM));
+      assertThat(said(page, calm, Optional.of(Instant.now())))
+          .as("while clients wrote")
+          .isNotEmpty()
+          .allMatch(text -> text.endsWith(", accepts clients"));
+    }
+    assertThat(errors).isEmpty();
+  }
+
+  /**
+   * Returns the texts of the first summary line between these times, except in the first second.
+   */
+  private static List<String> said(Page page, Optional<Instant> from, Optional<Instant> until) {
+    long begin = from.orElseThrow().plus(RIGHT_WITHIN).toEpochMilli();
+    long end = until.orElseThrow().toEpochMilli();
+    return Stream.of(page.evaluate("window.said"))
+        .flatMap(all -> ((List<?>) all).stream())
+        .map(each -> (List<?>) each)
+        .filter(each -> ((Number) each.get(0)).longValue() > begin)
+        .filter(each -> ((Number) each.get(0)).longValue() < end)
+        .map(each -> String.valueOf(each.get(1)))
+        .toList();
+  }
+
+  private static void shows(Page page, String title, String text) {
+    page.locator("#summary div")
+        .filter(new com.microsoft.playwright.Locator.FilterOptions().setHasText(title))
+        .filter(new com.microsoft.playwright.Locator.FilterOptions().setHasText(text))
+        .waitFor();
+  }
+}

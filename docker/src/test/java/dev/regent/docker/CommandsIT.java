@@ -1,0 +1,207 @@
+package dev.regent.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.testing.Area;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** An operator's commands in a container, under load. */
+@OnContainers
+@Area("administration")
+final class CommandsIT {
+  /** This is longer than an election would take. */
+  private static final Duration LONG = Duration.ofSeconds(5);
+
+  /** The command rejects a time in the past, and a busy machine takes seconds to start it. */
+  private static final Duration SCHEDULE_LEAD = Duration.ofSeconds(15);
+
+  @Test
+  void aSwitchoverAndASwitchbackLoseNoCommit(Cluster cluster) throws IOException {
+    cluster.redundant(CommitLevel.REMOTE_APPLY);
+    Member old = cluster.primary();
+    RunningWriter run = cluster.write().start();
+
+    JsonNode there =
+        new ObjectMapper()
+            .readTree(cluster.exec(Member.ARBITER, "regent", "switchover", "--json").output());
+    cluster.awaitRedundant();
+    run.goesOn();
+    Instant at = Instant.now().plus(SCHEDULE_LEAD).truncatedTo(ChronoUnit.SECONDS);
+    String back =
+        cluster
+            .exec(old, "regent", "switchover", "--to", old.service(), "--at", at.toString())
+            .output();
+    assertThat(Instant.now()).isAfter(at);
+    Status after = cluster.awaitRedundant();
+    run.goesOn();
+
+    Report report = run.finish().assertNothingLost();
+    assertThat(there.path("to").asText()).isEqualTo(old.partner().service());
+    assertThat(back)
+        .startsWith("waiting until " + at)
+        .contains(old + " is now primary (epoch", "clients were blocked for");
+    assertThat(after.primary()).contains(old);
+    Output.measured("switchover: outage", report.outage());
+    Output.measured(
+        "switchover: outage as it says itself",
+        Duration.ofMillis(there.path("outageMillis").asLong()));
+  }
+
+  /**
+   * The pause is in the cluster state: no restart ends it, and the primary goes on serving clients.
+   */
+  @Test
+  void aPauseSurvivesARestartOfEveryMemberAndPreventsFailoverUntilResumed(Cluster cluster) {
+    cluster.redundant(CommitLevel.REMOTE_APPLY);
+    Member old = cluster.primary();
+    RunningWriter run = cluster.write().start();
+
+    cluster.exec(Member.ARBITER, "regent", "pause");
+    cluster.stop(Member.PG_MASTER, Member.PG_SLAVE, Member.ARBITER);
+    cluster.start(Member.PG_MASTER, Member.PG_SLAVE, Member.ARBITER);
+    Status restarted = cluster.awaitRedundant();
+    assertThat(restarted.primary()).contains(old);
+    assertThat(restarted.paused()).as("paused").isTrue();
+    run.goesOn();
+
+    cluster.kill(old);
+    cluster.never("somebody else serves", LONG, now -> now.serves(old.partner()));
+    cluster.exec(Member.ARBITER, "regent", "resume");
+    run.goesOn();
+    cluster.start(old);
+    Status after = cluster.awaitRedundant();
+
+    run.finish().assertNothingLost();
+    assertThat(after.primary()).contains(old.partner());
+  }
+
+  @Test
+  void aPostgresThatExitsDuringAPauseStaysStoppedUntilResumed(Cluster cluster) {
+    cluster.redundant(CommitLevel.REMOTE_APPLY);
+    Member primary = cluster.primary();
+    RunningWriter run = cluster.write().start();
+
+    cluster.exec(Member.ARBITER, "regent", "pause");
+    awaitPaused(cluster, primary.partner()); // The majority may not include the standby.
+    Status before = cluster.status();
+    for (Member each : List.of(primary, primary.partner())) {
+      Instant begin = Instant.now();
+      cluster.signalPostmaster(each, "KILL");
+      cluster.said(each, begin, "PostgreSQL exited and stays down");
+    }
+    cluster.never(
+        "a PostgreSQL is started, or somebody is elected",
+        LONG,
+        now ->
+            now.epoch() > before.epoch()
+                || now.has(primary, "standby")
+                || now.has(primary.partner(), "standby"));
+    cluster.exec(Member.ARBITER, "regent", "resume");
+    run.goesOn();
+    cluster.awaitRedundant();
+
+    run.finish().assertNothingLost();
+  }
+
+  /** Reads the member's metrics, because its status also includes what other members know. */
+  private static void awaitPaused(Cluster cluster, Member member) {
+    cluster
+        .waiting()
+        .until(
+            member + " has recorded the pause",
+            Cluster.TIMEOUT,
+            () ->
+                cluster
+                    .tryExec(member, "curl", "-fs", "http://127.0.0.1:7626/metrics")
+                    .output()
+                    .lines()
+                    .anyMatch(line -> line.startsWith("regent_paused 1")));
+  }
+
+  /**
+   * No member could take over while the only standby is cloned, so the operator must confirm that.
+   * A transaction timeout for clients that is shorter than the clone does not abort it.
+   */
+  @Test
+  void reinitClonesTheStandbyAgainWhileClientsWrite(Cluster cluster) {
+    cluster.redundant(CommitLevel.REMOTE_APPLY);
+    ConfigurationFile.add("regent.postgres.settings.transaction_timeout = 1s\n");
+    cluster.exec(Member.ARBITER, "regent", "reload");
+    Member standby = cluster.primary().partner();
+    RunningWriter run = cluster.write().start();
+
+    String told =
+        cluster
+            .exec(
+                Member.ARBITER,
+                "script",
+                "-qec",
+                "regent reinit %s --yes --force".formatted(standby.service()),
+                "/dev/null")
+            .output();
+    run.goesOn();
+    cluster.awaitRedundant();
+
+    run.finish().assertNothingLost();
+    cluster.reload(CommitLevel.REMOTE_APPLY); // Later tests must not inherit the timeout.
+    assertThat(told).contains(standby + " is being cloned again", standby + " has a new copy");
+    assertThat(told.chars().filter(each -> each == '\n').count())
+        .as("one line that changes, on a terminal: %s", told)
+        .isEqualTo(3);
+  }
+
+  /** All passwords are rotated while clients write. No failover happens, and no stream is lost. */
+  @Test
+  void aPasswordChangeUnderLoadLosesNoCommit(Cluster cluster) {
+    Status before = cluster.redundant(CommitLevel.REMOTE_APPLY).status();
+    Member primary = cluster.primary();
+    // A member that tests a password also has a WAL sender for a moment.
+    String stream =
+        "select string_agg(pid::text, ',') from pg_stat_replication where state = 'streaming'";
+    Instant begin = Instant.now();
+    String streams = cluster.ask(primary, stream);
+    RunningWriter run = cluster.write().start();
+
+    cluster.oneOff().run("secrets", "secrets", "renew").orFail();
+    assertThat(cluster.exec(primary, "regent", "passwords").output())
+        .contains("postgres", "app"); // The node may already have renewed the members' passwords.
+    run.goesOn();
+    String streamsAfter = cluster.ask(primary, stream);
+    // PostgreSQL measures replication timeouts with the wall clock, so a stream also ends when the
+    // test machine is suspended.
+    if (Stream.of(primary, primary.partner())
+        .noneMatch(member -> cluster.logs().hasReplicationTimeout(member, begin))) {
+      assertThat(streamsAfter).isEqualTo(streams);
+    }
+    assertThat(cluster.status().epoch()).isEqualTo(before.epoch());
+
+    cluster.stop(primary); // All new logins use the new passwords.
+    run.goesOn();
+    cluster.start(primary);
+    cluster.awaitRedundant();
+    run.finish().assertNothingLost();
+  }
+
+  /** `docker compose up` runs that service each time. */
+  @Test
+  void anExpiringCertificateIsRenewedByTheNextComposeUp(Cluster cluster) {
+    cluster.redundant(CommitLevel.REMOTE_APPLY);
+    OneOffContainer containers = cluster.oneOff();
+    String[] goodForFiveYears =
+        "openssl x509 -noout -checkend 157680000 -in /certificates/arbiter/member.crt".split(" ");
+    containers
+        .run("certificates", "sh", "-ec", DoctorIT.SHORT_CERTIFICATE, "sh", "arbiter")
+        .orFail();
+    assertThat(containers.run("certificates", goodForFiveYears).status()).isNotZero();
+    containers.run("certificates").orFail();
+    containers.run("certificates", goodForFiveYears).orFail();
+  }
+}
