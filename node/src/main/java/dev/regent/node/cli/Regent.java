@@ -12,6 +12,7 @@ import dev.regent.node.cli.admin.ReloadCommand;
 import dev.regent.node.cli.admin.RemoveCommand;
 import dev.regent.node.cli.admin.RestartCommand;
 import dev.regent.node.cli.admin.SwitchoverCommand;
+import dev.regent.node.cli.command.ErrorOutput;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.config.ConfigCommand;
 import dev.regent.node.cli.explain.ExplainCommand;
@@ -126,7 +127,8 @@ public final class Regent {
         .setExecutionExceptionHandler(
             (failure, command, parsed) -> {
               if (failure instanceof SettingsException wrong) {
-                command.getErr().println("regent: configuration: " + wrong.getMessage());
+                ErrorOutput.printConfigurationError(
+                    command.getErr(), String.valueOf(wrong.getMessage()));
                 if (String.valueOf(wrong.getMessage()).contains(Overlay.ORIGIN)) {
                   command.getErr().println(CLUSTER_SETTING_HINT);
                 }

@@ -2,17 +2,19 @@ package dev.regent.node.cli;
 
 import com.typesafe.config.Config;
 import dev.regent.node.addon.api.AddOn;
+import dev.regent.node.cli.command.ErrorOutput;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.http.CommandRoutes;
+import dev.regent.node.runtime.Threads;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -49,8 +51,7 @@ public final class ShortCommands implements CommandRoutes.Commands {
   /** Limits the number of concurrent commands. A permit is released before the response is sent. */
   private final Semaphore free = new Semaphore(MAX_CONCURRENT);
 
-  private final Executor threads =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("command").factory());
+  private final Executor threads = Threads.cachedPool("command", Duration.ofMinutes(1));
 
   /** Creates the runner. The configuration is read again for each command. */
   public ShortCommands(List<AddOn> addOns, Supplier<Config> configuration) {
@@ -82,6 +83,7 @@ public final class ShortCommands implements CommandRoutes.Commands {
   private Optional<String> execute(List<String> words, boolean terminal) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
+    ErrorOutput errors = new ErrorOutput(err);
     CommandLine line =
         Regent.commandLine(
                 words.getFirst(),
@@ -91,11 +93,11 @@ public final class ShortCommands implements CommandRoutes.Commands {
             // An @file argument would let local users read the node's files.
             .setExpandAtFiles(false)
             .setOut(new PrintWriter(out))
-            .setErr(new PrintWriter(err));
+            .setErr(errors);
     int status = line.execute(complete(words, terminal).toArray(String[]::new));
     // An error in the configuration may quote a file that the caller may not read.
     boolean runInOwnProcess =
-        err.toString().contains("regent: configuration: ")
+        errors.hasConfigurationError()
             || (status == ExitStatus.NOT_DONE && REPEATED.contains(words.getFirst()));
     return runInOwnProcess
         ? Optional.empty()

@@ -38,7 +38,7 @@ public final class DataLocation {
    * the path is an empty disk. A database at the path itself always takes precedence.
    */
   public static Path of(Path configured) {
-    if (!Files.isDirectory(configured) || Files.exists(configured.resolve("PG_VERSION"))) {
+    if (!Files.isDirectory(configured) || VersionFile.existsIn(configured)) {
       return configured;
     }
     try (Stream<Path> entries = Files.list(configured)) {

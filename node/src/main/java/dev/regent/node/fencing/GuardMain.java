@@ -2,6 +2,8 @@ package dev.regent.node.fencing;
 
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.process.SignalShell;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -19,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The main program of the guard process. When the lease ends, the guard suspends all PostgreSQL
@@ -72,7 +73,7 @@ public final class GuardMain {
       channel.lock();
       Processes.rehearse(data, signals);
       BlockingQueue<Optional<GuardLine>> inbox = new LinkedBlockingQueue<>();
-      Thread.ofPlatform().daemon().name("orders").start(() -> read(inbox));
+      Threads.platform("orders", () -> read(inbox));
       new GuardMain(data, signals, inbox, System.out).watch();
     }
   }
@@ -202,7 +203,7 @@ public final class GuardMain {
     } catch (Throwable e) {
       // Logging may fail for lack of memory, and must not prevent the next attempt.
     }
-    LockSupport.parkNanos(PAUSE.toNanos());
+    Deadline.park(PAUSE);
   }
 
   /**

@@ -1,11 +1,13 @@
 package dev.regent.node.fencing;
 
 import dev.regent.node.fencing.GuardLine.Command;
-import dev.regent.protocol.text.BoundedLines;
+import dev.regent.node.runtime.Lines;
+import dev.regent.node.runtime.Program;
+import dev.regent.node.runtime.RunningProgram;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,17 +47,16 @@ public final class GuardProcess implements Guard {
   private static final String IGNORING_TERMINAL_SIGNALS =
       "trap '' HUP INT QUIT TERM TSTP; exec \"$@\"";
 
-  private final Process process;
-  private final OutputStream orders;
+  private final RunningProgram process;
+
   private final AtomicLong numbers = new AtomicLong();
   private final Map<Long, CompletableFuture<GuardLine>> asked = new ConcurrentHashMap<>();
 
   private final Runnable killed;
 
-  private GuardProcess(Process process, Runnable killed) {
+  private GuardProcess(RunningProgram process, Runnable killed) {
     this.process = process;
     this.killed = killed;
-    this.orders = process.getOutputStream();
   }
 
   /**
@@ -66,13 +67,14 @@ public final class GuardProcess implements Guard {
    */
   public static GuardProcess start(Path dataDirectory, Runnable killed)
       throws IOException, InterruptedException {
-    ProcessBuilder builder =
-        new ProcessBuilder(command(dataDirectory.toAbsolutePath().normalize()))
-            .redirectError(ProcessBuilder.Redirect.INHERIT);
-    builder.environment().keySet().retainAll(Set.of("LD_LIBRARY_PATH", "PATH", "TZ"));
-    GuardProcess guard = new GuardProcess(builder.start(), killed);
-    // A virtual thread would permanently occupy its carrier thread while it reads from a pipe.
-    Thread.ofPlatform().daemon().name("guard's answers").start(guard::listen);
+    RunningProgram process =
+        Program.of(command(dataDirectory.toAbsolutePath().normalize()))
+            .environment(all -> all.keySet().retainAll(Set.of("LD_LIBRARY_PATH", "PATH", "TZ")))
+            .output(Redirect.PIPE)
+            .errors(Redirect.INHERIT)
+            .start();
+    GuardProcess guard = new GuardProcess(process, killed);
+    process.read("guard's answers", guard::listen);
     try {
       guard.checkClock(START_TIMEOUT);
       return guard;
@@ -143,20 +145,20 @@ public final class GuardProcess implements Guard {
 
   @Override
   public void killServer() throws IOException, InterruptedException {
-    orders.close();
-    if (!process.waitFor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+    process.closeInput();
+    if (!process.exitsWithin(EXIT_TIMEOUT)) {
       throw new IOException(
           "the guard process has not killed PostgreSQL within " + EXIT_TIMEOUT.toSeconds() + " s");
     }
-    if (process.exitValue() != 0) {
+    if (process.status() != 0) {
       throw new IOException("the guard process exited without killing PostgreSQL");
     }
   }
 
   @Override
   public void stop() throws InterruptedException {
-    process.destroyForcibly();
-    process.waitFor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    process.kill();
+    process.exitsWithin(EXIT_TIMEOUT);
   }
 
   /**
@@ -208,15 +210,12 @@ public final class GuardProcess implements Guard {
   }
 
   private synchronized void tell(GuardLine line) throws IOException {
-    orders.write(line.render().getBytes(StandardCharsets.UTF_8));
-    orders.flush();
+    process.send(line.render());
   }
 
-  private void listen() {
-    try (BoundedLines lines = new BoundedLines(process.getInputStream())) {
-      for (String line = lines.next(); line != null; line = lines.next()) {
-        GuardLine.parse(line).ifPresent(this::onLine);
-      }
+  private void listen(InputStream output) {
+    try {
+      new Lines(line -> GuardLine.parse(line).ifPresent(this::onLine)).read(output);
     } catch (IOException e) {
       LOG.debug("the guard's answers have ended", e);
     } finally {

@@ -1,10 +1,14 @@
 package dev.regent.node.fencing;
 
-import dev.regent.protocol.text.BoundedLines;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Lines;
+import dev.regent.node.runtime.Program;
+import dev.regent.node.runtime.RunningProgram;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.BlockingQueue;
@@ -68,33 +72,25 @@ final class Nft {
   }
 
   /** The process, and its output line by line. An empty item marks the end of the output. */
-  private record Running(Process process, BlockingQueue<Optional<String>> lines) {
+  private record Running(RunningProgram process, BlockingQueue<Optional<String>> lines) {
     static Running start(String program) throws IOException {
       // -n selects numeric output, -t listings without set elements, and -i the interactive mode.
-      ProcessBuilder builder =
-          new ProcessBuilder(program, "-n", "-t", "-i").redirectErrorStream(true);
-      // Otherwise nft would write its history to the home directory.
-      builder.environment().put("HOME", "/nonexistent");
-      Process process = builder.start();
+      RunningProgram process =
+          Program.of(program, "-n", "-t", "-i")
+              // Otherwise nft would write its history to the home directory.
+              .with(Map.of("HOME", "/nonexistent"))
+              .output(Redirect.PIPE)
+              .errorsToOutput()
+              .start();
       Running running = new Running(process, new LinkedBlockingQueue<>(MAX_LINES));
-      // A virtual thread would permanently occupy its carrier thread while it reads from a pipe.
-      Thread.ofPlatform().daemon().name("nft's answers").start(running::listen);
+      process.read("nft's answers", running::listen);
       return running;
     }
 
-    void tell(String lines) throws IOException {
-      OutputStream orders = process.getOutputStream();
-      orders.write(lines.getBytes(StandardCharsets.UTF_8));
-      orders.flush();
-    }
-
-    private void listen() {
-      try (BoundedLines output = new BoundedLines(process.getInputStream())) {
-        for (String line = output.next(); line != null; line = output.next()) {
-          lines.offer(Optional.of(line)); // Lines beyond the limit are dropped.
-        }
-      } catch (IOException e) {
-        // The process has exited.
+    private void listen(InputStream output) throws IOException {
+      try {
+        // Lines beyond the limit are dropped.
+        new Lines(line -> lines.offer(Optional.of(line))).read(output);
       } finally {
         lines.offer(Optional.empty());
       }
@@ -110,7 +106,7 @@ final class Nft {
   private Outcome apply(String batch, Running current) throws InterruptedException {
     // nft takes one line as one batch.
     try {
-      current.tell(batch.replace('\n', ';') + "\n" + MARK + "\n");
+      current.process().send(batch.replace('\n', ';') + "\n" + MARK + "\n");
     } catch (IOException e) {
       // The process has exited; its last output says why.
     }
@@ -119,7 +115,7 @@ final class Nft {
 
   private Running running() throws IOException, InterruptedException {
     Running current = running;
-    boolean works = current != null && current.process().isAlive();
+    boolean works = current != null && current.process().isRunning();
     if (current != null && works && (++calls <= MAX_CALLS || !successorAnswers())) {
       return current;
     }
@@ -143,10 +139,10 @@ final class Nft {
    */
   private boolean successorAnswers() {
     Running next = successor;
-    if (next == null || !next.process().isAlive()) {
+    if (next == null || !next.process().isRunning()) {
       try {
         next = Running.start(program);
-        next.tell(MARK + "\n");
+        next.process().send(MARK + "\n");
         successor = next;
       } catch (IOException e) {
         return false;
@@ -158,11 +154,12 @@ final class Nft {
   }
 
   private Outcome answer(Running current) throws InterruptedException {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
+    Deadline deadline = Deadline.after(TIMEOUT);
     StringJoiner output = new StringJoiner("\n");
     boolean done = true;
     while (true) {
-      Optional<String> line = current.lines().poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+      Optional<String> line =
+          current.lines().poll(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
       if (line == null) {
         end();
         return new Outcome(
@@ -191,7 +188,8 @@ final class Nft {
     Running current = running;
     running = null;
     if (current != null) {
-      current.process().destroyForcibly().waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      current.process().kill();
+      current.process().exitsWithin(TIMEOUT);
     }
   }
 }

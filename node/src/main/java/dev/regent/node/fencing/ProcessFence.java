@@ -1,6 +1,7 @@
 package dev.regent.node.fencing;
 
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -94,7 +95,7 @@ public final class ProcessFence implements Fence {
   @Override
   public void renewed(long untilNanos) {
     if (shutting) {
-      Thread.ofVirtual().name("fence: a longer lease").start(() -> extendLease(untilNanos));
+      Threads.virtual("fence: a longer lease", () -> extendLease(untilNanos));
     }
   }
 

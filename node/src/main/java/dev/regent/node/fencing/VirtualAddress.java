@@ -1,15 +1,18 @@
 package dev.regent.node.fencing;
 
 import dev.regent.node.runtime.AddressBook;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.OwnAddress;
+import dev.regent.node.runtime.Program;
+import dev.regent.node.runtime.RunningProgram;
+import dev.regent.node.runtime.Threads;
+import dev.regent.protocol.text.BoundedText;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,9 +47,7 @@ public final class VirtualAddress {
 
   private final String address;
   private final String own;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("virtual address").factory());
+  private final ScheduledExecutorService thread = Threads.scheduler("virtual address");
   private final AtomicBoolean due = new AtomicBoolean();
   private volatile boolean wanted;
   private volatile long leaseEnd = System.nanoTime();
@@ -58,7 +59,7 @@ public final class VirtualAddress {
   /** The network interface. It is kept, so that renewals and the removal do not depend on DNS. */
   private String device = "";
 
-  private @Nullable Process renewing;
+  private @Nullable RunningProgram renewing;
   private String lastError = "";
 
   private interface Step {
@@ -171,7 +172,7 @@ public final class VirtualAddress {
   }
 
   private void endAnnouncement() throws IOException, InterruptedException {
-    Thread.sleep(SEND_TIME);
+    Deadline.pause(SEND_TIME);
     send("neigh del %1$s dev %2$s\naddr del %1$s/31 dev %2$s\n".formatted(address, device));
   }
 
@@ -225,44 +226,30 @@ public final class VirtualAddress {
    * That process also keeps a removal from overtaking a renewal.
    */
   private void send(String batch) throws IOException {
-    Process current = renewing;
-    if (current == null || !current.isAlive()) {
-      current = start();
+    RunningProgram current = renewing;
+    if (current == null || !current.isRunning()) {
+      current = program().start();
       renewing = current;
     }
     try {
-      write(current.getOutputStream(), batch);
+      current.send(batch);
     } catch (IOException e) {
-      current.destroyForcibly();
+      current.kill();
       throw e;
     }
   }
 
   private static String run(String batch) throws IOException, InterruptedException {
-    Process process = start(ProcessBuilder.Redirect.PIPE);
-    try (OutputStream orders = process.getOutputStream()) {
-      write(orders, batch);
-    }
-    if (!process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-      process.destroyForcibly();
+    BoundedText output = new BoundedText();
+    Program ip =
+        program().input(batch.getBytes(StandardCharsets.UTF_8)).output(in -> in.transferTo(output));
+    if (ip.run(TIMEOUT).isEmpty()) {
       throw new IOException(PROGRAM + " does not answer");
     }
-    return new String(process.getInputStream().readNBytes(1000), StandardCharsets.UTF_8);
+    return output.toString();
   }
 
-  private static void write(OutputStream orders, String batch) throws IOException {
-    orders.write(batch.getBytes(StandardCharsets.UTF_8));
-    orders.flush();
-  }
-
-  private static Process start() throws IOException {
-    return start(ProcessBuilder.Redirect.DISCARD);
-  }
-
-  private static Process start(ProcessBuilder.Redirect output) throws IOException {
-    return new ProcessBuilder(PROGRAM, "-force", "-batch", "-")
-        .redirectErrorStream(true)
-        .redirectOutput(output)
-        .start();
+  private static Program program() {
+    return Program.of(PROGRAM, "-force", "-batch", "-").errorsToOutput();
   }
 }

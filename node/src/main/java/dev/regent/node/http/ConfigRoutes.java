@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.node.network.settings.SettingsCommand;
 import dev.regent.node.network.settings.SettingsReport;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.cluster.SettingKeys;
 import dev.regent.protocol.text.PlainText;
 import java.util.Optional;
@@ -92,8 +93,7 @@ public final class ConfigRoutes {
           StatusCodes.CONFLICT, "other regent config commands are running: try again", true);
     }
     CompletableFuture<Route> response =
-        CompletableFuture.supplyAsync(
-            () -> respond(action), work -> Thread.ofPlatform().daemon().name("config").start(work));
+        CompletableFuture.supplyAsync(() -> respond(action), Threads.platformPerTask("config"));
     // Each step of the command has its own deadline.
     return withoutRequestTimeout(() -> onSuccess(response, route -> route));
   }

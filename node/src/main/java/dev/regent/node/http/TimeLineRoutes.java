@@ -6,6 +6,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.node.runtime.Threads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -55,8 +56,7 @@ public final class TimeLineRoutes {
   private synchronized CompletableFuture<TimeLine> read() {
     if (reading.isDone()) {
       reading =
-          CompletableFuture.supplyAsync(
-              reader, task -> Thread.ofVirtual().name("history of all members").start(task));
+          CompletableFuture.supplyAsync(reader, Threads.virtualPerTask("history of all members"));
     }
     return reading;
   }

@@ -15,9 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +36,10 @@ public final class AddressBook {
   private static final Pattern ADDRESS =
       Pattern.compile("((25[0-5]|(2[0-4]|1?\\d)?\\d)(\\.(?!$)|$)){4}|[\\[\\p{XDigit}]*:.*");
   private static final AddressBook OF_PROCESS =
-      new AddressBook(AddressBook::askSystem, lookupThreads(), System::nanoTime);
+      new AddressBook(
+          AddressBook::askSystem,
+          Threads.boundedPool("name lookup", THREADS, Duration.ofSeconds(1)),
+          System::nanoTime);
 
   /** The operating system's resolver, once {@link AddressBookResolver} has received it. */
   static volatile @Nullable InetAddressResolver system;
@@ -172,18 +172,5 @@ public final class AddressBook {
     return resolver == null
         ? List.of(InetAddress.getAllByName(name))
         : resolver.lookupByName(name, LookupPolicy.of(IPV4 | IPV6 | IPV4_FIRST)).toList();
-  }
-
-  private static Executor lookupThreads() {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().daemon().name("name lookup").factory());
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
   }
 }

@@ -2,9 +2,7 @@ package dev.regent.node.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -18,20 +16,8 @@ public final class DiskThreads {
 
   private static final Duration MAX_QUEUE_TIME = Duration.ofMillis(500);
 
-  private static final ThreadFactory THREADS = Thread.ofPlatform().daemon().name("disk").factory();
-
-  private static final ThreadPoolExecutor POOL =
-      new ThreadPoolExecutor(
-          SHARED_POOL_SIZE,
-          SHARED_POOL_SIZE,
-          10,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          THREADS);
-
-  static {
-    POOL.allowCoreThreadTimeOut(true);
-  }
+  private static final Executor POOL =
+      Threads.boundedPool("disk", SHARED_POOL_SIZE, Duration.ofSeconds(10));
 
   private DiskThreads() {}
 
@@ -58,7 +44,7 @@ public final class DiskThreads {
         MAX_QUEUE_TIME,
         () -> {
           if (!taken.get()) {
-            THREADS.newThread(once).start();
+            Threads.platform("disk", once);
           }
         });
   }

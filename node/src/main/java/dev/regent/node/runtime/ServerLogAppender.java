@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -87,7 +86,7 @@ public final class ServerLogAppender extends UnsynchronizedAppenderBase<ILogging
     notifyAll();
     if (!writerStarted) {
       writerStarted = true;
-      Thread.ofPlatform().daemon().name("postgresql's log writer").start(this::writeForever);
+      Threads.platform("postgresql's log writer", this::writeForever);
     }
   }
 
@@ -166,11 +165,8 @@ public final class ServerLogAppender extends UnsynchronizedAppenderBase<ILogging
   /** Waits for up to a second until the queue is written. */
   @Override
   public synchronized void stop() {
-    long end = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
     try {
-      while ((writing || !queue.isEmpty()) && end - System.nanoTime() > 0) {
-        TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
-      }
+      Deadline.after(DRAIN_TIMEOUT).awaitNotified(this, () -> !writing && queue.isEmpty());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -1,4 +1,4 @@
-/** The event loop, timers and logging that all actors of a node share. */
+/** The event loop, threads, deadlines, logging and the program runner, which all code shares. */
 @NullMarked
 package dev.regent.node.runtime;
 

@@ -22,6 +22,7 @@ import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.runtime.LastCrash;
 import dev.regent.node.runtime.LogQueue;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.OverriddenSettings;
 import dev.regent.node.settings.SettingsException;
@@ -132,7 +133,7 @@ public final class Node {
    */
   public static int run(NodeSettings settings, WrittenSettings written, List<AddOn> addOns) {
     // Report in the background, so that startup does not wait for it.
-    Thread.ofPlatform().daemon().start(LastCrash::report);
+    Threads.platform("last crash", LastCrash::report);
     Node node;
     try {
       node = start(settings, written, new OwnProcess(settings, addOns));
@@ -142,7 +143,7 @@ public final class Node {
     }
     Environment.ofProcess().start(settings.witnessDirectory());
     CompletableFuture<Integer> ended = new CompletableFuture<>();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> node.stop(ended), "stop"));
+    Threads.onShutdown("stop", () -> node.stop(ended));
     node.observers.systemd().ready();
     Effect.Exit last = node.exit.join();
     node.observers.systemd().stopping();

@@ -9,6 +9,7 @@ import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 import dev.regent.node.addon.upgrade.report.RollbackReport;
 import dev.regent.node.addon.upgrade.report.UpgradeReport;
 import dev.regent.node.http.JsonResponse;
+import dev.regent.node.runtime.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -37,7 +38,8 @@ public final class UpgradeRoutes {
 
   private Route rollbackPage() {
     return onSuccess(
-        CompletableFuture.supplyAsync(rollback, Thread::startVirtualThread), UpgradeRoutes::page);
+        CompletableFuture.supplyAsync(rollback, Threads.virtualPerTask("rollback report")),
+        UpgradeRoutes::page);
   }
 
   private static Route page(Object report) {

@@ -2,6 +2,7 @@ package dev.regent.node.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.cli.view.HistoryClient;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +47,7 @@ public final class Cancellation {
           return Optional.of(sentence);
         }
       }
-      Thread.sleep(RETRY_DELAY);
+      Deadline.pause(RETRY_DELAY);
     }
     return Optional.empty();
   }

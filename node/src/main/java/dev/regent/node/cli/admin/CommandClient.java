@@ -6,6 +6,7 @@ import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.http.CommandDocument;
 import dev.regent.node.http.OperatorPost;
 import dev.regent.node.http.OperatorToken;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
@@ -100,7 +101,7 @@ public final class CommandClient {
         && declined.passing()
         && isWorthRetrying.test(declined.reason())
         && System.nanoTime() < until) {
-      Thread.sleep(RETRY_DELAY);
+      Deadline.pause(RETRY_DELAY);
       outcome = sendOnce(command);
     }
     return outcome;

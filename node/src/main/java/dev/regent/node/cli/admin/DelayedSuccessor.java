@@ -2,6 +2,7 @@ package dev.regent.node.cli.admin;
 
 import dev.regent.node.cli.admin.CommandClient.Outcome;
 import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.MemberRow;
@@ -57,12 +58,11 @@ final class DelayedSuccessor {
     if (first instanceof Outcome.Accepted) {
       return first;
     }
-    Thread onInterrupt = new Thread(this::cancel, "restore-delay");
-    Runtime.getRuntime().addShutdownHook(onInterrupt);
+    Runnable cancelHook = Threads.onShutdown("restore-delay", this::cancel);
     try {
       return client.sendWithRetries(switchover, CATCH_UP_TIMEOUT);
     } finally {
-      Runtime.getRuntime().removeShutdownHook(onInterrupt);
+      cancelHook.run();
     }
   }
 

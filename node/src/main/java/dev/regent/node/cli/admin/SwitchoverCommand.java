@@ -7,6 +7,7 @@ import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.StartTime;
 import dev.regent.node.cli.command.Usage;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
@@ -172,7 +173,7 @@ public final class SwitchoverCommand extends ResultCommand {
 
   private int await(LocalNodeClient node, PrimaryTerm before, Cancellation cancellation)
       throws InterruptedException {
-    Thread.sleep(FIRST_POLL_DELAY);
+    Deadline.pause(FIRST_POLL_DELAY);
     Optional<ClusterStatus> told =
         node.await(
             Duration.ofSeconds(timeout),

@@ -38,7 +38,7 @@ public abstract class ConfiguredCommand implements Callable<Integer> {
         .ifPresent(
             mistake -> {
               PrintWriter err = spec.commandLine().getErr();
-              err.println("regent: configuration: " + mistake);
+              ErrorOutput.printConfigurationError(err, mistake);
               err.println(
                   "Running nodes keep their current configuration, but no node can start"
                       + " until this is fixed.");

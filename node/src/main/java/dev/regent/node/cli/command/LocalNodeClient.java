@@ -1,5 +1,6 @@
 package dev.regent.node.cli.command;
 
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
@@ -58,7 +59,7 @@ public final class LocalNodeClient {
     long until = System.nanoTime() + timeout.toNanos();
     Optional<ClusterStatus> told = status().filter(expected);
     while (told.isEmpty() && System.nanoTime() <= until) {
-      Thread.sleep(POLL_INTERVAL);
+      Deadline.pause(POLL_INTERVAL);
       told = status().filter(expected);
     }
     return told;

@@ -1,5 +1,6 @@
 package dev.regent.node.cli.command;
 
+import dev.regent.node.runtime.Deadline;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,8 +52,6 @@ public final class StartTime {
 
   /** Blocks until the given time. */
   public static void await(Instant time) throws InterruptedException {
-    while (Instant.now().isBefore(time)) {
-      Thread.sleep(POLL_INTERVAL);
-    }
+    Deadline.none().await(POLL_INTERVAL, () -> !Instant.now().isBefore(time));
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.cli.command;
 
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ public final class Terminal {
   /** Switches to the alternate screen until the process exits. */
   public static Terminal take(PrintWriter out) {
     Terminal terminal = new Terminal(out);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> terminal.print(END), "screen"));
+    Threads.onShutdown("screen", () -> terminal.print(END));
     terminal.print(BEGIN);
     return terminal;
   }

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.http.TimeLineRoutes.TimeLine;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
@@ -88,9 +90,8 @@ public final class HistoryClient {
         addresses.entrySet().stream()
             .map(
                 one ->
-                    Thread.ofPlatform()
-                        .daemon()
-                        .start(() -> follow(one.getValue(), last(known, one.getKey()), entries)))
+                    Threads.platform(
+                        "events", () -> follow(one.getValue(), last(known, one.getKey()), entries)))
             .toList();
     for (Thread follower : followers) {
       follower.join();
@@ -125,7 +126,7 @@ public final class HistoryClient {
         // The member is unreachable. It sends the missed entries after the reconnect.
       }
       try {
-        Thread.sleep(RECONNECT_DELAY);
+        Deadline.pause(RECONNECT_DELAY);
       } catch (InterruptedException e) {
         return;
       }

@@ -8,6 +8,7 @@ import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.cli.command.Terminal;
 import dev.regent.node.cli.command.Usage;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
@@ -92,7 +93,7 @@ public class StatusCommand extends ConfiguredCommand {
     Map<String, String> asked = toAsk(settings);
     int status = show(MemberAddresses.first(client, asked));
     while (watch != null) {
-      Thread.sleep(Duration.ofSeconds(watch));
+      Deadline.pause(Duration.ofSeconds(watch));
       status = show(MemberAddresses.first(client, asked));
     }
     return status;

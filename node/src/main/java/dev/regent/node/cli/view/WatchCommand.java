@@ -8,6 +8,8 @@ import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.cli.command.Terminal;
 import dev.regent.node.http.TimeLineRoutes.TimeLine;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
@@ -49,12 +51,12 @@ public final class WatchCommand extends ConfiguredCommand {
   int watch(NodeSettings settings, PrintWriter out) throws InterruptedException {
     MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(LocalNodeClient.DEADLINE);
     Map<String, String> addresses = MemberAddresses.known(settings);
-    Thread.ofPlatform().daemon().start(() -> follow(new HistoryClient(settings)));
+    Threads.platform("events", () -> follow(new HistoryClient(settings)));
     if (Terminal.isAttached()) {
       Terminal terminal = Terminal.take(out);
       while (true) {
         terminal.draw(render(MemberAddresses.first(client, addresses), Terminal.colours()));
-        Thread.sleep(PERIOD);
+        Deadline.pause(PERIOD);
       }
     }
     List<?> shown = List.of();
@@ -66,7 +68,7 @@ public final class WatchCommand extends ConfiguredCommand {
         out.flush();
         shown = next;
       }
-      Thread.sleep(PERIOD);
+      Deadline.pause(PERIOD);
     }
   }
 

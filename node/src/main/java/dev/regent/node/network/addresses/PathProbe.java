@@ -1,5 +1,6 @@
 package dev.regent.node.network.addresses;
 
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -72,7 +73,8 @@ public final class PathProbe {
     }
     CompletableFuture<Exchange> sending =
         CompletableFuture.supplyAsync(
-            () -> exchange(member, SMALL_PAGE, PADDING, LARGE_MILLIS), Thread::startVirtualThread);
+            () -> exchange(member, SMALL_PAGE, PADDING, LARGE_MILLIS),
+            Threads.virtualPerTask("path probe"));
     boolean from = exchange(member, LARGE_PAGE, "", LARGE_MILLIS) == Exchange.STALLED;
     boolean to = sending.join() == Exchange.STALLED;
     if (!(to || from) || !answersPromptly(member)) {

@@ -1,5 +1,6 @@
 package dev.regent.node.network.messaging;
 
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -22,7 +23,7 @@ public final class NodeProbe {
 
   /** Probes a node's port without blocking, and reports the result on another thread. */
   public static void start(String host, int port, Consumer<Boolean> result) {
-    Thread.ofVirtual().name("node probe").start(() -> result.accept(responds(host, port)));
+    Threads.virtual("node probe", () -> result.accept(responds(host, port)));
   }
 
   static boolean responds(String host, int port) {

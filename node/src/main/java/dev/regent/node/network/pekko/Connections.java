@@ -1,5 +1,6 @@
 package dev.regent.node.network.pekko;
 
+import dev.regent.node.runtime.Threads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.pekko.actor.Address;
@@ -47,8 +47,7 @@ final class Connections {
    * Each DNS lookup gets its own thread, so an unresponsive name server delays only the connections
    * that need it.
    */
-  private static final Executor DNS_LOOKUPS =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("look-up").factory());
+  private static final Executor DNS_LOOKUPS = Threads.cachedPool("look-up", Duration.ofMinutes(1));
 
   private final NettyLoop network;
   private final byte[] header;

@@ -1,7 +1,9 @@
 package dev.regent.node.network.pekko;
 
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.MemberSockets;
+import dev.regent.node.runtime.Threads;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -18,9 +20,9 @@ import io.netty.util.IntSupplier;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
@@ -47,7 +49,7 @@ record NettyLoop(Optional<SSLEngineProvider> tls, Executor actors) {
   static final EventLoop THREAD =
       new MultiThreadIoEventLoopGroup(
               1,
-              Thread.ofPlatform().daemon().name("network").factory(),
+              Threads.factory("network"),
               NioIoHandler.newFactory(SelectorProvider.provider(), BatchedSelect::new))
           .next();
 
@@ -86,15 +88,14 @@ record NettyLoop(Optional<SSLEngineProvider> tls, Executor actors) {
    * costs more than handling a message, so each wakeup should serve many clusters.
    */
   private static final class BatchedSelect implements SelectStrategy {
-    private static final long ROUND_NANOS = 3_000_000;
 
     private final SelectStrategy usual = DefaultSelectStrategyFactory.INSTANCE.newSelectStrategy();
-    private long begun = System.nanoTime();
+    private final Deadline round = Deadline.after(Duration.ofMillis(3));
 
     @Override
     public int calculateStrategy(IntSupplier ready, boolean hasTasks) throws Exception {
-      LockSupport.parkNanos(begun + ROUND_NANOS - System.nanoTime());
-      begun = System.nanoTime();
+      Deadline.park(round.remaining());
+      round.renew();
       return usual.calculateStrategy(ready, hasTasks);
     }
   }

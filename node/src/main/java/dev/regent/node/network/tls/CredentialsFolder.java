@@ -2,6 +2,7 @@ package dev.regent.node.network.tls;
 
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.OncePerMinute;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -47,7 +48,7 @@ public final class CredentialsFolder {
     long now = System.nanoTime();
     if (now - checkedAt > CHECK_INTERVAL.toNanos() && checking.compareAndSet(false, true)) {
       checkedAt = now;
-      Thread.startVirtualThread(this::reloadIfChanged);
+      Threads.virtual("certificates", this::reloadIfChanged);
     }
     return current;
   }

@@ -1,6 +1,7 @@
 package dev.regent.node.observation.doctor;
 
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
@@ -20,8 +21,7 @@ public final class Examination {
    * Runs each check on a platform thread. On virtual threads, a hung disk or DNS lookup would pin
    * the carrier threads, and so delay the health probes of PostgreSQL.
    */
-  private static final Executor THREADS =
-      work -> Thread.ofPlatform().daemon().name("doctor").start(work);
+  private static final Executor THREADS = Threads.platformPerTask("doctor");
 
   private final List<Check> checks;
   private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);

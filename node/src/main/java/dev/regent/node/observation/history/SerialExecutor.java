@@ -1,10 +1,11 @@
 package dev.regent.node.observation.history;
 
 import dev.regent.node.runtime.ClusterLog;
+import dev.regent.node.runtime.Threads;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,8 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class SerialExecutor implements Executor {
   private static final Logger LOG = LoggerFactory.getLogger(SerialExecutor.class);
 
-  private static final Executor THREADS =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("background").factory());
+  private static final Executor THREADS = Threads.cachedPool("background", Duration.ofMinutes(1));
 
   private final Runnable work = ClusterLog.current().wrap(this::work);
   private final Queue<Runnable> waiting = new ArrayDeque<>();

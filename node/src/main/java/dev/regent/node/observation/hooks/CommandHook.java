@@ -1,14 +1,12 @@
 package dev.regent.node.observation.hooks;
 
 import dev.regent.node.runtime.Failures;
-import dev.regent.node.runtime.Unprivileged;
+import dev.regent.node.runtime.Program;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.OptionalInt;
 
 /** Runs a hook that is a shell command. */
 final class CommandHook {
@@ -26,34 +24,22 @@ final class CommandHook {
    */
   static String run(String command, String json, Duration deadline) {
     try {
-      ProcessBuilder shell =
-          new ProcessBuilder(Unprivileged.command(List.of("/bin/sh", "-c", RUN)));
-      shell.environment().put("hook", command);
-      Process process =
-          shell.redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD).start();
-      write(process, json + "\n");
-      if (process.waitFor(deadline.toMillis(), TimeUnit.MILLISECONDS)) {
-        return process.exitValue() == 0 ? "" : "exit status " + process.exitValue();
+      OptionalInt status =
+          Program.of("/bin/sh", "-c", RUN)
+              .unprivileged()
+              .withWorkers()
+              .with(Map.of("hook", command))
+              .input((json + "\n").getBytes(StandardCharsets.UTF_8))
+              .run(deadline);
+      if (status.isEmpty()) {
+        return "killed after %d ms".formatted(deadline.toMillis());
       }
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-      return "killed after %d ms".formatted(deadline.toMillis());
+      return status.getAsInt() == 0 ? "" : "exit status " + status.getAsInt();
     } catch (IOException e) {
       return Failures.describe(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return "interrupted";
-    }
-  }
-
-  /**
-   * Writes the event. It fits into the pipe's buffer, so the write does not wait for the command.
-   */
-  private static void write(Process process, String line) {
-    try (OutputStream input = process.getOutputStream()) {
-      input.write(line.getBytes(StandardCharsets.UTF_8));
-    } catch (IOException e) {
-      return; // The command does not read its standard input.
     }
   }
 }

@@ -2,10 +2,10 @@ package dev.regent.node.observation.hooks;
 
 import dev.regent.node.observation.history.SerialExecutor;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Program;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
+import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class Systemd {
   private static final Logger LOG = LoggerFactory.getLogger(Systemd.class);
   private static final int MAX_QUEUED = 10;
-  private static final long DEADLINE_SECONDS = 10;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final boolean isStartedBySystemd;
   private final Executor thread = new SerialExecutor(MAX_QUEUED, () -> {});
@@ -57,14 +57,7 @@ public final class Systemd {
 
   private static void run(String what) {
     try {
-      Process process =
-          new ProcessBuilder("systemd-notify", what)
-              .redirectOutput(Redirect.DISCARD)
-              .redirectError(Redirect.DISCARD)
-              .start();
-      if (!process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS)) {
-        process.destroyForcibly();
-      }
+      Program.of("systemd-notify", what).run(TIMEOUT);
     } catch (IOException e) {
       LOG.warn("cannot notify systemd of {}: {}", what, Failures.describe(e));
     } catch (InterruptedException e) {

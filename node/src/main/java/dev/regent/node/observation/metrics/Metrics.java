@@ -2,6 +2,7 @@ package dev.regent.node.observation.metrics;
 
 import dev.regent.core.report.Observation;
 import dev.regent.node.postgres.api.WalUsage;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
@@ -176,7 +177,7 @@ public final class Metrics {
               usage = now;
               return write(formats.findWriter(accept));
             },
-            Thread::startVirtualThread); // Formatting takes too long for the actors' thread.
+            Threads.virtualPerTask("metrics")); // Formatting takes too long for the actors' thread.
   }
 
   /**

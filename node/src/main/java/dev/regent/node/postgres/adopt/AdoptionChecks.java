@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.adopt;
 
 import dev.regent.node.disk.Ownership;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.postgres.directory.Tablespaces;
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class AdoptionChecks {
    * of PostgreSQL 18 and later put the database there instead of at the root of their volume.
    */
   List<String> ofDepth() throws IOException {
-    if (Files.exists(data.resolve("PG_VERSION"))) {
+    if (VersionFile.existsIn(data)) {
       return List.of();
     }
     try (Stream<Path> below =

@@ -15,12 +15,12 @@ import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.inspection.PromotionMark;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.process.ScratchServer;
 import dev.regent.node.postgres.process.SingleUser;
 import dev.regent.node.postgres.roles.RolesAndDatabases;
 import dev.regent.node.postgres.wal.Replay;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.text.Names;
@@ -268,7 +268,8 @@ public final class AdoptionRequest {
   public void stop() throws Exception {
     Processes.signal("INT", Processes.server(folder.data).orElseThrow());
     boolean ended =
-        Polling.until(settings.stopDeadline(), POLL_INTERVAL, () -> !Processes.any(folder.data));
+        Deadline.after(settings.stopDeadline())
+            .await(POLL_INTERVAL, () -> !Processes.any(folder.data));
     if (!ended) {
       throw new PostgresException(
           ("PostgreSQL in %s has not stopped within %d ms of a fast shutdown: check its"

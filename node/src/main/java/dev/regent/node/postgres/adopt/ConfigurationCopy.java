@@ -5,6 +5,7 @@ import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.FormerConfiguration;
 import dev.regent.node.postgres.config.OfflineSettings;
 import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.postgres.process.ProgramFailedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -68,7 +69,7 @@ final class ConfigurationCopy implements AutoCloseable {
       return text;
     } catch (PostgresException e) {
       String rest = text;
-      Matcher wrong = REFUSED.matcher(String.valueOf(e.getMessage()));
+      Matcher wrong = REFUSED.matcher(ProgramFailedException.outputOf(e));
       while (wrong.find()) {
         String shorter =
             wrong.group(6) != null

@@ -5,6 +5,7 @@ import dev.regent.node.postgres.catalog.DatabaseLocale;
 import dev.regent.node.postgres.catalog.Extensions;
 import dev.regent.node.postgres.config.FormerSettings;
 import dev.regent.node.postgres.log.LastLines;
+import dev.regent.node.postgres.process.ProgramFailedException;
 import dev.regent.node.postgres.process.ScratchServer;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;
@@ -37,6 +38,10 @@ final class SystemChecks {
     }
   }
 
+  private static boolean isLocaleMissing(PostgresException failure) {
+    return LastLines.reason(ProgramFailedException.outputOf(failure)).contains("locale name");
+  }
+
   private void ofLocale(DatabaseLocale locale, List<String> names, String trial)
       throws IOException, InterruptedException {
     Names databases = Names.of(names);
@@ -44,7 +49,7 @@ final class SystemChecks {
       here.run(locale.creation(trial));
     } catch (PostgresException e) {
       String reason = LastLines.reason(String.valueOf(e.getMessage()));
-      if (reason.contains("locale name")) {
+      if (isLocaleMissing(e)) {
         names.forEach(name -> findings.missingLocale(locale.collate(), "database " + name));
       } else {
         findings.obstacles.add(

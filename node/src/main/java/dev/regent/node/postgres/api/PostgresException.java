@@ -1,7 +1,7 @@
 package dev.regent.node.postgres.api;
 
 /** An operation on PostgreSQL failed. The message tells an operator what failed and why. */
-public final class PostgresException extends RuntimeException {
+public class PostgresException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   public PostgresException(String message, Throwable cause) {

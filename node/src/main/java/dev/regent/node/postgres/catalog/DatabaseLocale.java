@@ -1,7 +1,7 @@
 package dev.regent.node.postgres.catalog;
 
+import dev.regent.node.disk.VersionFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -51,7 +51,7 @@ public record DatabaseLocale(
 
   /** Returns the locales in a data directory, each with the names of the databases that use it. */
   public static Map<DatabaseLocale, List<String>> in(Path data) throws IOException {
-    int version = Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip());
+    int version = VersionFile.major(data);
     int column = version >= 17 ? 12 : 11; // PostgreSQL 17 added dathasloginevt.
     int rules = version >= 16 ? 1 : 0; // PostgreSQL 16 added daticurules.
     Map<DatabaseLocale, List<String>> all = new LinkedHashMap<>();

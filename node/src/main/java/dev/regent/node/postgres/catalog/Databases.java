@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.catalog;
 
+import dev.regent.node.disk.VersionFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ public final class Databases {
   /** Maps each database name to the directory with its catalogs, which may be in any tablespace. */
   static Map<String, Path> folders(Path data) throws IOException {
     List<Path> places = new ArrayList<>(List.of(data.resolve("base")));
-    String version = Files.readString(data.resolve("PG_VERSION")).strip();
+    String version = VersionFile.text(data);
     try (DirectoryStream<Path> spaces = Files.newDirectoryStream(data.resolve("pg_tblspc"))) {
       for (Path space : spaces) {
         places.addAll(ofVersion(space, version));

@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.catalog;
 
+import dev.regent.node.disk.VersionFile;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -23,7 +23,7 @@ public final class UnloggedTables {
 
   /** The names of the tables, each prefixed with its database's name. */
   public static Names in(Path data) throws IOException {
-    int version = Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip());
+    int version = VersionFile.major(data);
     // PostgreSQL 18 added relallfrozen before relpersistence.
     UnloggedTables tables = new UnloggedTables(version >= 18 ? 118 : 114);
     for (Map.Entry<String, Path> database : Databases.folders(data).entrySet()) {

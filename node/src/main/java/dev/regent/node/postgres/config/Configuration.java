@@ -3,7 +3,7 @@ package dev.regent.node.postgres.config;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.SupersededException;
 import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.node.settings.syntax.ParameterValues;
@@ -410,8 +410,8 @@ public final class Configuration {
    *     a server that was just restarted as a standby is not affected
    * @return whether the file has changed, so that the server has to reload it
    */
-  public synchronized boolean usePrimaryRetryInterval(Path directory, Polling.Condition isPrimary)
-      throws Exception {
+  public synchronized boolean usePrimaryRetryInterval(
+      Path directory, Deadline.Condition<Exception> isPrimary) throws Exception {
     String interval =
         settings.own().containsKey(RuntimeSettings.RETRY_INTERVAL)
             ? ""

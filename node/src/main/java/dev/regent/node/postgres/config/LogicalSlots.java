@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.config;
 
+import dev.regent.node.disk.VersionFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -36,11 +37,7 @@ public final class LogicalSlots {
    */
   static List<String> needingWalLevel(Path data) throws IOException {
     List<String> names = in(data);
-    return names.isEmpty()
-            || Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip())
-                < DECODING_ON_DEMAND
-        ? names
-        : List.of();
+    return names.isEmpty() || VersionFile.major(data) < DECODING_ON_DEMAND ? names : List.of();
   }
 
   /** The names of the slots, sorted. */

@@ -1,5 +1,7 @@
 package dev.regent.node.postgres.copy;
 
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -28,7 +30,7 @@ final class CloneProgress implements AutoCloseable {
   private final Measure done;
   private final Runnable cancel;
   private final long start = System.nanoTime();
-  private final Thread watch;
+  private volatile Runnable stopWatch = () -> {};
   private volatile String words = "";
   private volatile boolean stalled;
   private volatile Duration idleFor = Duration.ZERO;
@@ -44,13 +46,12 @@ final class CloneProgress implements AutoCloseable {
     this.cancel = cancel;
     this.all = all;
     this.done = done;
-    this.watch = Thread.ofVirtual().name("clone-progress").unstarted(this::poll);
   }
 
   /** Begins to measure a clone of this size. */
   static CloneProgress begin(long all, Measure done, Runnable cancel) {
     CloneProgress progress = new CloneProgress(all, done, cancel);
-    progress.watch.start();
+    progress.stopWatch = Threads.virtual("clone-progress", progress::poll)::interrupt;
     return progress;
   }
 
@@ -100,7 +101,7 @@ final class CloneProgress implements AutoCloseable {
   private void poll() {
     try {
       while (true) {
-        Thread.sleep(POLL_INTERVAL);
+        Deadline.pause(POLL_INTERVAL);
         try {
           measured(done.bytes(), Duration.ofNanos(System.nanoTime() - start));
         } catch (IOException | UncheckedIOException e) {
@@ -128,6 +129,6 @@ final class CloneProgress implements AutoCloseable {
 
   @Override
   public void close() {
-    watch.interrupt();
+    stopWatch.run();
   }
 }

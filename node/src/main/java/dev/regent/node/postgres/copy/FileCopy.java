@@ -3,6 +3,7 @@ package dev.regent.node.postgres.copy;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.postgres.sql.RemoteFiles;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -98,7 +99,7 @@ record FileCopy(
     CompletableFuture<byte[]> ours =
         CompletableFuture.supplyAsync(
             () -> digests(path, older, from, chunks, damaged),
-            task -> Thread.ofPlatform().name("comparing").start(task));
+            Threads.platformPerTask("comparing"));
     byte[] theirs = remote.digests(path, from, chunks);
     byte[] here = ours.join();
     long end = from;

@@ -5,6 +5,7 @@ import dev.regent.node.postgres.config.OfflineSettings;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.FileCommand;
 import dev.regent.node.postgres.wal.ArchiveStatus;
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,12 +65,12 @@ public final class FinalArchiving {
 
   private void archive(List<String> waiting, FileCommand command)
       throws IOException, InterruptedException {
-    long start = System.nanoTime();
+    Deadline first = Deadline.after(FIRST_FILE_TIMEOUT);
+    Deadline all = Deadline.after(TIMEOUT);
     List<String> archived = new ArrayList<>();
     for (String name : waiting) {
       Path file = Path.of("pg_wal", name);
-      Duration left =
-          (archived.isEmpty() ? FIRST_FILE_TIMEOUT : TIMEOUT).minusNanos(System.nanoTime() - start);
+      Duration left = (archived.isEmpty() ? first : all).remaining();
       if (left.isPositive() && Files.exists(data.resolve(file))) {
         try {
           status.archiveAgain(name); // The new primary may already have archived it.

@@ -8,6 +8,7 @@ import dev.regent.node.postgres.config.Conninfo;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
+import dev.regent.node.postgres.process.ProgramFailedException;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
@@ -100,7 +101,7 @@ public final class ProgramBaseBackup implements BaseBackup {
     try {
       commands.run(PROGRAM_TIMEOUT, command);
     } catch (PostgresException e) {
-      List<String> damaged = DamagedFiles.in(String.valueOf(e.getMessage()));
+      List<String> damaged = DamagedFiles.in(ProgramFailedException.outputOf(e));
       if (damaged.isEmpty()) {
         throw e;
       }

@@ -11,13 +11,14 @@ import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.postgres.directory.Tablespaces;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.postgres.process.ProgramFailedException;
 import dev.regent.node.postgres.roles.RewindRights;
 import dev.regent.node.postgres.sql.Interruptible;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.EarlierWal;
 import dev.regent.node.postgres.wal.RewoundWal;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
@@ -95,7 +96,7 @@ public final class Rewinding {
     try (Session reservation = open.opened(sessions.replicator(primary, TIMEOUT), wanted);
         Session session = open.opened(sessions.rewind(primary, name, TIMEOUT), wanted)) {
       // The cluster state may name the new primary before its promotion is complete.
-      if (!Polling.until(CHECKPOINT_TIMEOUT, POLL_INTERVAL, () -> !session.inRecovery())) {
+      if (!Deadline.after(CHECKPOINT_TIMEOUT).await(POLL_INTERVAL, () -> !session.inRecovery())) {
         throw new PostgresException(primary.member() + " is still being promoted");
       }
       RewindRights.check(session, primary);
@@ -164,7 +165,7 @@ public final class Rewinding {
       try {
         return commands.run(PROGRAM_TIMEOUT, command);
       } catch (PostgresException e) {
-        if (!wal.fetch(String.valueOf(e.getMessage()))) {
+        if (!wal.fetch(ProgramFailedException.outputOf(e))) {
           throw e;
         }
       }

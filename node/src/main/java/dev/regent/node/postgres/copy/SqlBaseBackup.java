@@ -12,13 +12,13 @@ import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.WalCopy;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -147,7 +147,10 @@ public final class SqlBaseBackup implements BaseBackup {
     if (megabytesPerSecond > 0) {
       long due = begin + Math.round((double) sent / (megabytesPerSecond << 20) * 1e9);
       try {
-        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+        Duration ahead = Duration.ofNanos(due - System.nanoTime());
+        if (ahead.isPositive()) {
+          Deadline.pause(ahead);
+        }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("the copy was interrupted");

@@ -2,6 +2,7 @@ package dev.regent.node.postgres.directory;
 
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
@@ -100,7 +101,7 @@ public record ControlFile(
         if (parse(read).isPresent()) {
           return read;
         }
-        Thread.sleep(PAUSE);
+        Deadline.pause(PAUSE);
       }
     } catch (IOException e) {
       throw new PostgresException("cannot read " + file, e);

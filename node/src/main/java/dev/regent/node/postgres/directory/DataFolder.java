@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.directory;
 
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
@@ -51,14 +52,13 @@ public final class DataFolder {
    * directory.
    */
   public int checkVersion(Path directory) throws IOException, InterruptedException {
-    Path file = directory.resolve("PG_VERSION");
-    if (!Files.isRegularFile(file)) {
+    if (!Files.isRegularFile(directory.resolve(VersionFile.NAME))) {
       throw new PostgresException(
           directory
               + " is not empty and has no file PG_VERSION, so it is not a PostgreSQL data"
               + " directory: empty it, or correct regent.postgres.data-directory");
     }
-    String version = Files.readString(file).strip();
+    String version = VersionFile.text(directory);
     String installed = binariesVersion();
     int major = version.matches("\\d{1,9}") ? Integer.parseInt(version) : 0;
     if (major == 0 || versions.folder(major).isEmpty()) {

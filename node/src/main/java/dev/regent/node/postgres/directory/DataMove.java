@@ -9,6 +9,7 @@ import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Mounts;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Processes;
 import java.io.IOException;
@@ -27,7 +28,6 @@ import java.util.stream.Stream;
  * {@link #recover} leaves either the original or the complete copy in place.
  */
 public final class DataMove {
-  private static final String VERSION = "PG_VERSION";
 
   private final Path data;
 
@@ -61,7 +61,7 @@ public final class DataMove {
         "%s is not a directory to which this user can write: run install -d -o %s %1$s"
             .formatted(destination, System.getProperty("user.name")));
     refuseIf(
-        !Files.exists(data.resolve(VERSION)),
+        !Files.exists(data.resolve(VersionFile.NAME)),
         "%s contains no database: to clone onto another disk, make it a symbolic link to DIRECTORY/pgdata"
             .formatted(data));
     Path source = data.toRealPath();
@@ -97,7 +97,9 @@ public final class DataMove {
       WalFolder.makeLinkAbsolute(source);
       OwnerOnly.makeFolder(sibling(moved, DataLocation.MOVING));
       // Without this file, no server starts in a directory that has only some of its files.
-      Durable.rename(source.resolve(VERSION), sibling(moved, DataLocation.MOVING).resolve(VERSION));
+      Durable.rename(
+          source.resolve(VersionFile.NAME),
+          sibling(moved, DataLocation.MOVING).resolve(VersionFile.NAME));
       finishRenaming(moved);
       return new Result(moved, Optional.empty(), true);
     }
@@ -192,7 +194,7 @@ public final class DataMove {
       Durable.rename(link, data);
     }
     if (data.endsWith(SUBDIRECTORY)
-        && Files.exists(sibling(data, DataLocation.MOVING).resolve(VERSION))) {
+        && Files.exists(sibling(data, DataLocation.MOVING).resolve(VersionFile.NAME))) {
       finishRenaming(data);
     }
   }

@@ -2,6 +2,7 @@ package dev.regent.node.postgres.directory;
 
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.Mounts;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -62,7 +63,7 @@ public record Placement(Path data) {
   private Obstacle mountPoint(Path directory) {
     return new Obstacle(
         "the data directory %s is a mount point, which cannot be renamed".formatted(directory),
-        Files.exists(directory.resolve("PG_VERSION"))
+        VersionFile.existsIn(directory)
             ? ("stop this node and run regent move-data %s, which moves the database into a"
                     + " subdirectory without copying it")
                 .formatted(data)

@@ -3,6 +3,7 @@ package dev.regent.node.postgres.directory;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.protocol.values.Copy;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -142,7 +143,7 @@ public final class SideFolder {
    * interrupted rewind left behind.
    */
   public Path older() {
-    return Files.exists(data.resolve("PG_VERSION")) ? data : rewind;
+    return VersionFile.existsIn(data) ? data : rewind;
   }
 
   /** The folder for the clone's WAL, if the old copy has its WAL on a separate disk. */
@@ -328,8 +329,7 @@ public final class SideFolder {
 
   /** Returns the major version of a copy, or 0 if the copy does not exist. */
   private static int version(Path copy) throws IOException {
-    Path file = copy.resolve("PG_VERSION");
-    return Files.exists(file) ? Integer.parseInt(Files.readString(file).strip()) : 0;
+    return VersionFile.existsIn(copy) ? VersionFile.major(copy) : 0;
   }
 
   /** Completes or undoes a replacement that a crash interrupted, and deletes unfinished work. */

@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.directory;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.runtime.Failures;
@@ -27,8 +28,6 @@ import java.util.stream.Collectors;
 public final class Tablespaces {
   /** The folder of a data directory with links to its tablespaces. */
   public static final String FOLDER = "pg_tblspc";
-
-  private static final String VERSION = "PG_VERSION";
 
   /** The name prefix of the folder that a clone gets in each tablespace. */
   private static final String OWN = "regent.";
@@ -192,8 +191,8 @@ public final class Tablespaces {
    * tablespace location, each with a folder for its own major version.
    */
   static void deleteWithCopy(Path copy, Path other) throws IOException {
-    Path version = copy.resolve(VERSION);
-    boolean sameVersion = versionOf(version).equals(versionOf(other.resolve(VERSION)));
+    Path version = copy.resolve(VersionFile.NAME);
+    boolean sameVersion = versionOf(copy).equals(versionOf(other));
     Collection<Path> used = linkedTablespaces(other).values();
     for (Path location : linkedTablespaces(copy).values()) {
       if (!used.contains(location) && isOwn(location)) {
@@ -206,8 +205,8 @@ public final class Tablespaces {
     Durable.deleteTree(copy);
   }
 
-  private static String versionOf(Path file) throws IOException {
-    return Files.exists(file) ? Files.readString(file).strip() : "";
+  private static String versionOf(Path copy) throws IOException {
+    return VersionFile.existsIn(copy) ? VersionFile.text(copy) : "";
   }
 
   /**

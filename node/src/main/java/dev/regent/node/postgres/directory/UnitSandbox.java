@@ -1,13 +1,14 @@
 package dev.regent.node.postgres.directory;
 
+import dev.regent.node.runtime.Program;
+import dev.regent.protocol.text.BoundedText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  * @param properties the output of {@code systemctl show}; empty if there is no unit
  */
 public record UnitSandbox(String properties) {
-  private static final int TIMEOUT_SECONDS = 10;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** The directories that each of these options hides from the node. */
   private static final Map<String, List<String>> HIDDEN =
@@ -31,21 +32,15 @@ public record UnitSandbox(String properties) {
       return new UnitSandbox("");
     }
     try {
-      Process systemctl =
-          new ProcessBuilder(
+      BoundedText properties = new BoundedText();
+      Program systemctl =
+          Program.of(
                   "systemctl",
                   "show",
                   "--property=ProtectSystem,ProtectHome,PrivateTmp,ReadWritePaths,StateDirectory",
                   "regent.service")
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      if (!systemctl.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        systemctl.destroyForcibly();
-        return new UnitSandbox("");
-      }
-      // The process has exited, so its output is limited to the size of a pipe.
-      return new UnitSandbox(
-          new String(systemctl.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+              .output(in -> in.transferTo(properties));
+      return new UnitSandbox(systemctl.run(TIMEOUT).isPresent() ? properties.toString() : "");
     } catch (IOException e) {
       return new UnitSandbox("");
     }

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.inspection;
 
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.config.FormerConfiguration;
 import dev.regent.node.postgres.directory.BackupLabel;
 import dev.regent.node.postgres.directory.ControlFile;
@@ -98,10 +99,7 @@ public final class AdoptionObstacles {
       obstacles.add(
           ("the directory has no %s: copy the configuration files into it. On Debian,"
                   + " run cp -r /etc/postgresql/%s/main/. %s")
-              .formatted(
-                  String.join(" and no ", missing),
-                  Files.readString(data.resolve("PG_VERSION")).strip(),
-                  data));
+              .formatted(String.join(" and no ", missing), VersionFile.text(data), data));
     }
     try (DirectoryStream<Path> spaces =
         Files.newDirectoryStream(data.resolve(Tablespaces.FOLDER))) {

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.log;
 
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +65,7 @@ final class CollectedLog {
     try {
       while (wanted.getAsBoolean()) {
         readNewLines();
-        Thread.sleep(POLL_INTERVAL);
+        Deadline.pause(POLL_INTERVAL);
       }
       readNewLines();
     } catch (InterruptedException e) {

@@ -1,8 +1,11 @@
 package dev.regent.node.postgres.log;
 
 import dev.regent.node.runtime.KnownSecrets;
+import dev.regent.node.runtime.RunningProgram;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.text.BoundedLines;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -46,9 +49,8 @@ public final class ServerLog {
   }
 
   /** Reads the server's log in the background until the server has exited. */
-  public void follow(Process server) {
-    // A virtual thread would permanently occupy its carrier thread while it reads from a pipe.
-    Thread.ofPlatform().daemon().name("postgresql's log").start(() -> pump(server));
+  public void follow(RunningProgram server) {
+    server.read("postgresql's log", in -> pump(server, in));
   }
 
   /**
@@ -66,10 +68,10 @@ public final class ServerLog {
     return lastLines.reason();
   }
 
-  private void pump(Process server) {
-    readOutput(server);
+  private void pump(RunningProgram server, InputStream output) {
+    readOutput(server, output);
     try {
-      int status = server.waitFor();
+      int status = server.awaitExit();
       if (status != 0 && status != SIGKILL_EXIT_STATUS) {
         LOG.warn("PostgreSQL exited with status {}: {}", status, reasonForExit());
       }
@@ -78,18 +80,16 @@ public final class ServerLog {
     }
   }
 
-  private void readOutput(Process server) {
+  private void readOutput(RunningProgram server, InputStream output) {
     RetryMessages retries = new RetryMessages();
-    try (BoundedLines lines = new BoundedLines(server.getInputStream(), MAX_LINE_BYTES)) {
+    try (BoundedLines lines = new BoundedLines(output, MAX_LINE_BYTES)) {
       for (String line = lines.next(); line != null; line = lines.next()) {
         if (!retries.isRepeated(line, System.nanoTime())) {
           SERVER_LOG.info("{}", KnownSecrets.hideInOutput(line));
         }
         add(lines.last(BoundedLines.MAX_LINE_LENGTH));
         if (line.contains(COLLECTED)) {
-          Thread.ofVirtual()
-              .name("postgresql's log files")
-              .start(() -> collected.follow(server::isAlive));
+          Threads.virtual("postgresql's log files", () -> collected.follow(server::isRunning));
         }
       }
     } catch (IOException e) {

@@ -4,6 +4,7 @@ import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.SupersededException;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.FrequentCalls;
+import dev.regent.node.runtime.Threads;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -30,10 +31,7 @@ public final class Calls {
    */
   public static <T> CompletableFuture<T> call(String what, Duration deadline, Callable<T> work) {
     return call(
-        what,
-        deadline,
-        work,
-        task -> Thread.ofVirtual().name("postgres: " + what).start(task)::interrupt);
+        what, deadline, work, task -> Threads.virtual("postgres: " + what, task)::interrupt);
   }
 
   /** Like {@link #call}, but on a pooled thread, for calls that are made frequently. */

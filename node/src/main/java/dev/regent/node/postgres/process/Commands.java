@@ -2,10 +2,10 @@ package dev.regent.node.postgres.process;
 
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.runtime.KnownSecrets;
-import dev.regent.node.runtime.Unprivileged;
+import dev.regent.node.runtime.Program;
+import dev.regent.node.runtime.RunningProgram;
 import dev.regent.protocol.text.BoundedText;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -25,15 +24,15 @@ import java.util.function.Supplier;
  */
 public final class Commands {
   /**
-   * How long to wait for remaining output after the program has exited. A surviving child process
-   * could keep the pipe open forever.
+   * The server's child processes have their own sessions anyway, and {@code pg_ctl} must get a
+   * terminal's Ctrl-C. Any other program may leave workers behind, as {@code pg_basebackup} does.
    */
-  private static final Duration OUTPUT_GRACE = Duration.ofSeconds(1);
+  private static final Set<String> WITHOUT_WORKERS = Set.of("postgres", "pg_ctl");
 
   private final Supplier<Path> binaries;
   private final Optional<Path> workingDirectory;
   private final Map<String, String> environment;
-  private final Set<Process> running = ConcurrentHashMap.newKeySet();
+  private final Set<RunningProgram> running = ConcurrentHashMap.newKeySet();
 
   public Commands(Path binaries) {
     this(() -> binaries);
@@ -72,8 +71,8 @@ public final class Commands {
   }
 
   /**
-   * Runs a program and returns its output, including errors. Fails with that output if the exit
-   * status is not 0. The middle of a long output is omitted.
+   * Runs a program and returns its output, including errors. Throws {@link ProgramFailedException}
+   * if the exit status is not 0. The middle of a long output is omitted.
    */
   public String run(Duration limit, List<String> command) throws IOException, InterruptedException {
     return run(limit, command, "");
@@ -82,32 +81,27 @@ public final class Commands {
   /** Runs a program with this standard input. */
   public String run(Duration limit, List<String> command, String input)
       throws IOException, InterruptedException {
-    Process process = builder(command).redirectErrorStream(true).start();
+    BoundedText output = new BoundedText();
+    Program program =
+        program(command)
+            .input(input.getBytes(StandardCharsets.UTF_8))
+            .output(in -> in.transferTo(output))
+            .errorsToOutput();
+    RunningProgram process =
+        (WITHOUT_WORKERS.contains(command.getFirst()) ? program : program.withWorkers()).start();
     running.add(process);
-    try {
-      BoundedText output = new BoundedText();
-      // A virtual thread would occupy its carrier thread while it reads from a pipe.
-      Thread reader = Thread.ofPlatform().daemon().start(() -> drain(process, output));
-      try (OutputStream in = process.getOutputStream()) {
-        in.write(input.getBytes(StandardCharsets.UTF_8));
-      } catch (IOException e) {
-        // The program exited without reading its input; its output says why.
-      }
-      if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+    try (process) {
+      if (!process.await(limit)) {
         throw new PostgresException(
             command.getFirst() + " did not finish within " + limit.toSeconds() + " s");
       }
-      reader.join(OUTPUT_GRACE);
       String text = output.toString().strip();
-      if (process.exitValue() != 0) {
-        throw new PostgresException(
-            "%s exited with status %d: %s"
-                .formatted(
-                    command.getFirst(), process.exitValue(), KnownSecrets.hideInOutput(text)));
+      if (process.status() != 0) {
+        throw new ProgramFailedException(
+            command.getFirst(), process.status(), KnownSecrets.hideInOutput(text));
       }
       return text;
     } finally {
-      end(process);
       running.remove(process);
     }
   }
@@ -119,34 +113,14 @@ public final class Commands {
 
   /** Kills the running programs; their callers get exceptions. */
   public void cancel() {
-    running.forEach(Commands::end);
+    running.forEach(RunningProgram::killWithDescendants);
   }
 
-  /** Kills a process and all its descendants, because the children of a shell would outlive it. */
-  private static void end(Process process) {
-    if (process.isAlive()) {
-      List<ProcessHandle> children = process.descendants().toList();
-      process.destroyForcibly();
-      children.forEach(ProcessHandle::destroyForcibly);
-    }
-  }
-
-  /** Prepares a process for one of the programs, with the {@link ServerEnvironment}. */
-  public ProcessBuilder builder(List<String> command) {
+  /** Describes one of the programs, with the {@link ServerEnvironment}. */
+  Program program(List<String> command) {
     List<String> full = new ArrayList<>(command);
     full.set(0, folder().resolve(command.getFirst()).toString());
-    ProcessBuilder builder = new ProcessBuilder(Unprivileged.command(full));
-    workingDirectory.map(Path::toFile).ifPresent(builder::directory);
-    ServerEnvironment.adjust(builder.environment());
-    builder.environment().putAll(environment);
-    return builder;
-  }
-
-  private static void drain(Process process, OutputStream to) {
-    try {
-      process.getInputStream().transferTo(to);
-    } catch (IOException e) {
-      // The process was killed, so there is no more output.
-    }
+    Program program = ServerEnvironment.program(full).with(environment);
+    return workingDirectory.map(program::in).orElse(program);
   }
 }

@@ -82,7 +82,7 @@ public final class Initdb {
           Stream.concat(own.stream(), Stream.of("--lc-ctype=C.UTF-8")).toList(),
           arguments);
     } catch (PostgresException e) {
-      if (!String.valueOf(e.getMessage()).contains("invalid locale name")) {
+      if (!ProgramFailedException.outputOf(e).contains("invalid locale name")) {
         throw e;
       }
       run(directory, own, arguments); // The first attempt failed before it changed the directory.

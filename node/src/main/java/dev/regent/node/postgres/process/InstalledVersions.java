@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.process;
 
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PostgresException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,21 +89,13 @@ public final class InstalledVersions {
   }
 
   private Path folder() {
-    last = majorOfData().orElse(last);
+    last = VersionFile.findMajor(data).orElse(last);
     Path folder = last == 0 ? configured : folder(last).orElse(configured);
     if (!folder.equals(announced)) {
       announced = folder;
       LOG.info("{} is a PostgreSQL {} database: using the programs in {}", data, last, folder);
     }
     return folder;
-  }
-
-  private Optional<Integer> majorOfData() {
-    try {
-      return Optional.of(Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip()));
-    } catch (IOException | NumberFormatException e) {
-      return Optional.empty();
-    }
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.regent.node.postgres.process;
 
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -72,7 +74,7 @@ public final class InternalWriters {
     suspended = true;
     if (!watched) {
       watched = true;
-      Thread.ofVirtual().name("clients inside of PostgreSQL").start(this::work);
+      Threads.virtual("clients inside of PostgreSQL", this::work);
     }
   }
 
@@ -95,9 +97,7 @@ public final class InternalWriters {
 
   private void work() {
     try {
-      while (suspended && !hasBegun()) {
-        Thread.sleep(POLL_INTERVAL);
-      }
+      Deadline.none().await(POLL_INTERVAL, () -> !suspended || hasBegun());
       watch();
     } catch (IOException e) {
       LOG.error("background workers of PostgreSQL cannot be suspended or resumed", e);
@@ -117,7 +117,7 @@ public final class InternalWriters {
           if (hasBegun()) {
             stopWriters(signals);
           }
-          Thread.sleep(POLL_INTERVAL);
+          Deadline.pause(POLL_INTERVAL);
         }
         resumeWriters(signals);
       } while (!isOver());

@@ -6,15 +6,19 @@ import dev.regent.node.postgres.api.SupersededException;
 import dev.regent.node.postgres.log.LogLine;
 import dev.regent.node.postgres.log.ServerLog;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Program;
+import dev.regent.node.runtime.RunningProgram;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -44,7 +48,7 @@ public final class Postmaster {
   private final List<Runnable> replicationListeners = new CopyOnWriteArrayList<>();
   private final Set<Long> announced = new HashSet<>();
   private volatile Calls.Action beforeReload = () -> {};
-  private volatile @Nullable Process process;
+  private volatile @Nullable RunningProgram process;
   private volatile @Nullable SignalShell signals;
   private volatile @Nullable ServerLog log;
 
@@ -82,14 +86,14 @@ public final class Postmaster {
   }
 
   public boolean runs() {
-    Process current = process;
-    return current != null && current.isAlive();
+    RunningProgram current = process;
+    return current != null && current.isRunning();
   }
 
   /** Whether the server accepts sessions, according to its lock file. */
   public boolean acceptsConnections() {
-    Process current = process;
-    if (current == null || !current.isAlive()) {
+    RunningProgram current = process;
+    if (current == null || !current.isRunning()) {
       return false;
     }
     // With hot_standby = off, the lock file shows the status "standby", but the server accepts no
@@ -106,13 +110,7 @@ public final class Postmaster {
     isHotStandby = hotStandby;
   }
 
-  /** Whether the server has ended its recovery. */
-  public boolean takesWrites() {
-    Process current = process;
-    return current != null && status(current).equals(READY);
-  }
-
-  private String status(Process of) {
+  private String status(RunningProgram of) {
     return LockFile.read(data).status(of.pid(), former);
   }
 
@@ -187,8 +185,8 @@ public final class Postmaster {
   }
 
   private long runningPid() {
-    Process current = process;
-    if (current == null || !current.isAlive()) {
+    RunningProgram current = process;
+    if (current == null || !current.isRunning()) {
       throw new PostgresException("PostgreSQL is not running");
     }
     return current.pid();
@@ -196,15 +194,14 @@ public final class Postmaster {
 
   /** Whether the postmaster is suspended, for example by SIGSTOP. */
   public boolean isStopped() {
-    Process current = process;
+    RunningProgram current = process;
     return current != null && Processes.isStopped(current.pid());
   }
 
   /** The running child processes. */
   public Stream<ProcessHandle> children() {
-    Process current = process;
-    // Listing children reads all of /proc, and the ID of an exited process may have been reused.
-    return current == null || !current.isAlive() ? Stream.empty() : current.children();
+    RunningProgram current = process;
+    return current == null ? Stream.empty() : current.children();
   }
 
   /**
@@ -220,21 +217,23 @@ public final class Postmaster {
     if (!ordered.getAsBoolean()) {
       throw new SupersededException("the start");
     }
-    ProcessBuilder builder =
+    Program server =
         commands
-            .builder(
+            .program(
                 List.of(
                     "postgres",
                     "-D",
                     data.toString(),
                     "-c",
                     "unix_socket_directories=" + socketDirectories(sockets, othersSockets)))
-            .redirectErrorStream(true);
+            .input(new byte[0])
+            .output(Redirect.PIPE)
+            .errorsToOutput();
     // The process id in an old lock file may now belong to a thread of this process, and PostgreSQL
     // would mistake that thread for a running server. PG_GRANDPARENT_PID makes it ignore the id.
     long stale = Processes.postmaster(data);
     if (stale > 0) {
-      builder.environment().put("PG_GRANDPARENT_PID", Long.toString(stale));
+      server.with(Map.of("PG_GRANDPARENT_PID", Long.toString(stale)));
     }
     ServerLog previous = log;
     if (previous != null) {
@@ -244,8 +243,7 @@ public final class Postmaster {
     LockFile.deleteEmpty(data);
     former = LockFile.read(data);
     hot = 0;
-    Process started = builder.start();
-    started.getOutputStream().close();
+    RunningProgram started = server.start();
     synchronized (announced) {
       announced.remove(started.pid());
     }
@@ -253,13 +251,13 @@ public final class Postmaster {
     process = started;
     prepareSignals();
     next.follow(started);
-    Thread.ofVirtual().name("postgresql's exit").start(() -> awaitExit(started));
+    Threads.virtual("postgresql's exit", () -> awaitExit(started));
   }
 
   /** {@link Process#onExit} would need a thread of the common pool, and all of them may be busy. */
-  private void awaitExit(Process started) {
+  private void awaitExit(RunningProgram started) {
     try {
-      started.waitFor();
+      started.awaitExit();
       announce(started);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -270,7 +268,7 @@ public final class Postmaster {
    * Notifies the exit listeners, once per process. {@link #kill} calls this before it returns, so
    * that listeners never learn of an exit after the next server has started.
    */
-  private void announce(Process ended) {
+  private void announce(RunningProgram ended) {
     synchronized (announced) {
       if (!announced.add(ended.pid())) {
         return;
@@ -280,22 +278,22 @@ public final class Postmaster {
   }
 
   /** The current server. Waits for a start that is in progress. */
-  private synchronized @Nullable Process forked() {
+  private synchronized @Nullable RunningProgram forked() {
     return process;
   }
 
   /** Sends SIGINT for a fast shutdown. Does not wait for the server to exit. */
   public void interrupt() throws IOException, InterruptedException {
-    Process current = forked();
-    if (current != null && current.isAlive()) {
+    RunningProgram current = forked();
+    if (current != null && current.isRunning()) {
       signal("INT", current.pid());
     }
   }
 
   /** Whether the server has exited, or does so within this time. */
   public boolean endsWithin(Duration time) throws InterruptedException {
-    Process current = forked();
-    return current == null || current.waitFor(time.toNanos(), TimeUnit.NANOSECONDS);
+    RunningProgram current = forked();
+    return current == null || current.exitsWithin(time);
   }
 
   /**
@@ -317,21 +315,19 @@ public final class Postmaster {
 
   /** Kills the server and all other processes of its data directory. */
   public void kill() throws Exception {
-    Process current = forked();
+    RunningProgram current = forked();
     Processes.end(data);
     if (current != null) {
-      current.waitFor(1, TimeUnit.SECONDS); // After this wait, runs() returns false.
+      current.exitsWithin(Duration.ofSeconds(1)); // After this wait, runs() returns false.
       announce(current);
     }
   }
 
   /** Kills the server without looking at the data directory, which may no longer exist. */
   public void killWithChildren() {
-    Process current = forked();
+    RunningProgram current = forked();
     if (current != null) {
-      List<ProcessHandle> children = current.descendants().toList();
-      current.toHandle().destroyForcibly();
-      children.forEach(ProcessHandle::destroyForcibly);
+      current.killWithDescendants();
     }
   }
 

@@ -1,6 +1,9 @@
 package dev.regent.node.postgres.process;
 
 import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.ProcessStat;
+import dev.regent.node.runtime.Program;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -12,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -29,11 +31,8 @@ public final class Processes {
           "initdb",
           "pg_basebackup",
           "pg_rewind",
-          "setpriv"); // setpriv execs one of the other programs.
-  private static final String[] GONE = {"X"};
-
-  /** The kernel's flag {@code PF_EXITING}, in field 9 of {@code stat}. */
-  private static final int EXITING = 4;
+          "setsid",
+          "setpriv"); // The last two execute one of the other programs.
 
   private static final String PGDATA = "--pgdata=";
   private static final Duration GRACE = Duration.ofMillis(500);
@@ -67,7 +66,7 @@ public final class Processes {
     if (postmaster.isPresent() && !isStopped(postmaster.getAsLong())) {
       try {
         signal("QUIT", postmaster.getAsLong());
-        Polling.until(GRACE, Duration.ofMillis(5), () -> !any(directory));
+        Deadline.after(GRACE).await(Duration.ofMillis(5), () -> !any(directory));
       } catch (IOException e) {
         // Killing must work even if the machine cannot start another process to send the signal.
       }
@@ -86,17 +85,18 @@ public final class Processes {
     long postmaster = postmaster(directory);
     List<Seen> all = of(directory);
     boolean gone =
-        Polling.until(
-            KILL_TIMEOUT,
-            Duration.ofMillis(5),
-            () -> {
-              List<Seen> left = of(directory);
-              left.stream()
-                  .sorted((a, b) -> Boolean.compare(b.pid() == postmaster, a.pid() == postmaster))
-                  .forEach(Processes::kill);
-              all.addAll(left);
-              return left.isEmpty() && all.stream().noneMatch(Processes::isAlive);
-            });
+        Deadline.after(KILL_TIMEOUT)
+            .await(
+                Duration.ofMillis(5),
+                () -> {
+                  List<Seen> left = of(directory);
+                  left.stream()
+                      .sorted(
+                          (a, b) -> Boolean.compare(b.pid() == postmaster, a.pid() == postmaster))
+                      .forEach(Processes::kill);
+                  all.addAll(left);
+                  return left.isEmpty() && all.stream().noneMatch(Processes::isAlive);
+                });
     if (!gone) {
       throw new PostgresException(
           "processes %s of %s are still running after SIGKILL. They are probably waiting for disk I/O: check dmesg for storage errors"
@@ -119,8 +119,8 @@ public final class Processes {
       signals.send("STOP", known);
     }
     boolean still =
-        Polling.until(
-            SUSPEND_TIMEOUT, Duration.ofMillis(2), () -> areAllSuspended(directory, signals));
+        Deadline.after(SUSPEND_TIMEOUT)
+            .await(Duration.ofMillis(2), () -> areAllSuspended(directory, signals));
     if (!still) {
       throw new PostgresException("some processes of " + directory + " did not stop after SIGSTOP");
     }
@@ -235,12 +235,10 @@ public final class Processes {
 
   /** Sends a signal with the shell's {@code kill}, because Java can only send TERM and KILL. */
   public static void signal(String name, long pid) throws IOException, InterruptedException {
-    Process shell =
-        new ProcessBuilder("/bin/sh", "-c", "kill -s %s %d".formatted(name, pid))
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    shell.waitFor(1, TimeUnit.SECONDS);
+    // The shell is not killed after the wait, because on a busy machine it may just be late.
+    Program.of("/bin/sh", "-c", "kill -s %s %d".formatted(name, pid))
+        .start()
+        .exitsWithin(Duration.ofSeconds(1));
   }
 
   /** Whether the process id in the first line of a lock file belongs to a PostgreSQL server. */
@@ -262,9 +260,10 @@ public final class Processes {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(PROC, "[0-9]*")) {
       for (Path entry : entries) {
         if (belongs(entry, directory)) {
-          String startTime = startTime(entry);
+          long pid = Long.parseLong(entry.getFileName().toString());
+          String startTime = ProcessStat.of(pid).startTime();
           if (!startTime.isEmpty()) {
-            found.add(new Seen(Long.parseLong(entry.getFileName().toString()), startTime));
+            found.add(new Seen(pid, startTime));
           }
         }
       }
@@ -300,8 +299,7 @@ public final class Processes {
    * memory is freed and its parent has reaped it.
    */
   public static boolean isActive(ProcessHandle process) {
-    String[] fields = state(PROC.resolve(Long.toString(process.pid())));
-    return !startTime(fields).isEmpty() && (Long.parseLong(fields[6]) & EXITING) == 0;
+    return ProcessStat.of(process.pid()).isActive();
   }
 
   /**
@@ -309,42 +307,17 @@ public final class Processes {
    * it continues afterwards.
    */
   public static boolean isStopped(long pid) {
-    return state(PROC.resolve(Long.toString(pid)))[0].equals("T");
+    return ProcessStat.of(pid).state().equals("T");
   }
 
   /**
    * Whether the process is in interruptible sleep. This is false while it has a signal to handle.
    */
   public static boolean isSleeping(long pid) {
-    return state(PROC.resolve(Long.toString(pid)))[0].equals("S");
+    return ProcessStat.of(pid).state().equals("S");
   }
 
   private static boolean isAlive(Seen seen) {
-    return startTime(PROC.resolve(Long.toString(seen.pid()))).equals(seen.startTime());
-  }
-
-  /**
-   * The start time of a process from field 22 of {@code stat}; empty if it has ended or is a
-   * zombie.
-   */
-  private static String startTime(Path process) {
-    return startTime(state(process));
-  }
-
-  private static String startTime(String[] fields) {
-    return fields[0].equals("Z") || fields[0].equals("X") ? "" : fields[19];
-  }
-
-  /**
-   * Returns the fields of {@code /proc/PID/stat}, beginning with the third. If the process no
-   * longer exists, returns only the state {@code X} (dead).
-   */
-  private static String[] state(Path process) {
-    try {
-      String stat = Files.readString(process.resolve("stat"));
-      return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-    } catch (IOException e) {
-      return GONE;
-    }
+    return ProcessStat.of(seen.pid()).startTime().equals(seen.startTime());
   }
 }

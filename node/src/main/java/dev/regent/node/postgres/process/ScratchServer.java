@@ -64,7 +64,7 @@ public final class ScratchServer implements AutoCloseable {
       run("load '%s'".formatted(name.replace("'", "''")));
       return true;
     } catch (PostgresException e) {
-      return !MISSING.matcher(String.valueOf(e.getMessage())).find();
+      return !MISSING.matcher(ProgramFailedException.outputOf(e)).find();
     }
   }
 

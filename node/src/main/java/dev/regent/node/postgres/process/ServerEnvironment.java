@@ -1,6 +1,8 @@
 package dev.regent.node.postgres.process;
 
+import dev.regent.node.runtime.Program;
 import java.io.File;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -9,7 +11,7 @@ import java.util.regex.Pattern;
  * inherit most variables, as they would without Regent, because {@code archive_command} and
  * extensions often read their credentials from the environment.
  */
-final class ServerEnvironment {
+public final class ServerEnvironment {
   private static final Pattern WITHHELD =
       Pattern.compile(
           String.join(
@@ -24,6 +26,11 @@ final class ServerEnvironment {
               "PG_COLOR|LANGUAGE"));
 
   private ServerEnvironment() {}
+
+  /** Describes an unprivileged program that runs with this environment. */
+  public static Program program(List<String> words) {
+    return Program.of(words).unprivileged().environment(ServerEnvironment::adjust);
+  }
 
   /** Changes a copy of the node's environment in place. */
   static void adjust(Map<String, String> environment) {

@@ -1,8 +1,10 @@
 package dev.regent.node.postgres.process;
 
+import dev.regent.node.runtime.Program;
+import dev.regent.node.runtime.RunningProgram;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.lang.ProcessBuilder.Redirect;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -21,20 +23,17 @@ public final class SignalShell implements Closeable {
       "echo; while read -r order; do"
           + " if [ -z \"$order\" ]; then echo; else kill $order 2>/dev/null; fi; done";
 
-  private final Process shell;
+  private final RunningProgram shell;
   private final Lock answers = new ReentrantLock();
 
-  private SignalShell(Process shell) {
+  private SignalShell(RunningProgram shell) {
     this.shell = shell;
   }
 
   /** Starts the shell and returns when it is ready. */
   public static SignalShell start() throws IOException {
-    Process process =
-        new ProcessBuilder("/bin/sh", "-c", LOOP)
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    if (process.inputReader().readLine() == null) {
+    RunningProgram process = Program.of("/bin/sh", "-c", LOOP).output(Redirect.PIPE).start();
+    if (process.readLine() == null) {
       throw new IOException("the shell that sends signals has exited");
     }
     return new SignalShell(process);
@@ -43,10 +42,7 @@ public final class SignalShell implements Closeable {
   /** Sends the signal to these processes in the given order, without waiting. */
   void send(String name, long... pids) throws IOException {
     String all = LongStream.of(pids).mapToObj(Long::toString).collect(Collectors.joining(" "));
-    shell
-        .getOutputStream()
-        .write("-s %s %s%n".formatted(name, all).getBytes(StandardCharsets.UTF_8));
-    shell.getOutputStream().flush();
+    shell.send("-s %s %s%n".formatted(name, all));
   }
 
   /**
@@ -57,9 +53,8 @@ public final class SignalShell implements Closeable {
     answers.lock();
     try {
       send(name, pid);
-      shell.getOutputStream().write('\n');
-      shell.getOutputStream().flush();
-      return shell.inputReader().readLine() != null;
+      shell.send("\n");
+      return shell.readLine() != null;
     } catch (IOException e) {
       return false;
     } finally {
@@ -69,6 +64,6 @@ public final class SignalShell implements Closeable {
 
   @Override
   public void close() {
-    shell.destroyForcibly();
+    shell.kill();
   }
 }

@@ -2,38 +2,37 @@ package dev.regent.node.postgres.process;
 
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.log.LastLines;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.RunningProgram;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A server in a disposable data directory. It listens only on a private Unix-domain socket, and
  * never outlives this process.
  */
 public final class TemporaryServer implements AutoCloseable {
-  /**
-   * A shell script that stops the server when its standard input closes, which also happens if this
-   * process dies.
-   */
-  private static final String UNTIL_INPUT_ENDS =
-      "\"$@\" & server=$!; read -r signal; kill -${signal:-QUIT} $server; wait $server";
 
   private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  /** Only a backstop, because the shutdown checkpoint may take very long. */
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofDays(1);
+
   private static final String READY = "ready";
 
   /** The directory of the server's socket. */
   public final Path sockets;
 
-  private final Process shell;
+  private final RunningProgram shell;
 
-  private TemporaryServer(Path sockets, Process shell) {
+  private TemporaryServer(Path sockets, RunningProgram shell) {
     this.sockets = sockets;
     this.shell = shell;
   }
@@ -50,11 +49,7 @@ public final class TemporaryServer implements AutoCloseable {
     List<String> command =
         new ArrayList<>(
             List.of(
-                "/bin/sh",
-                "-c",
-                UNTIL_INPUT_ENDS,
-                "sh",
-                commands.folder().resolve("postgres").toString(),
+                "postgres",
                 "-D",
                 directory.toString(),
                 "-k",
@@ -67,14 +62,15 @@ public final class TemporaryServer implements AutoCloseable {
         new TemporaryServer(
             sockets,
             commands
-                .builder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
+                .program(command)
+                .tiedToThisProcess("QUIT", START_TIMEOUT)
+                .output(Redirect.to(log.toFile()))
+                .errorsToOutput()
                 .start());
     boolean ready =
-        Polling.until(
-                START_TIMEOUT, POLL_INTERVAL, () -> isReady(directory) || !server.shell.isAlive())
-            && server.shell.isAlive();
+        Deadline.after(START_TIMEOUT)
+                .await(POLL_INTERVAL, () -> isReady(directory) || !server.shell.isRunning())
+            && server.shell.isRunning();
     if (!ready) {
       server.close();
       throw new PostgresException(LastLines.reason(Files.readString(log)));
@@ -88,9 +84,10 @@ public final class TemporaryServer implements AutoCloseable {
 
   /** Stops the server with a fast shutdown, so that its data directory can be used afterwards. */
   public void shutDownCleanly() throws IOException, InterruptedException {
-    shell.getOutputStream().write("INT\n".getBytes(StandardCharsets.US_ASCII));
-    shell.getOutputStream().flush();
-    if (shell.waitFor() != 0) {
+    if (shell.isRunning()) {
+      shell.send("INT\n");
+    }
+    if (!shell.exitsWithin(SHUTDOWN_TIMEOUT) || shell.status() != 0) {
       throw new PostgresException(
           LastLines.reason(Files.readString(sockets.resolve("server.log"))));
     }
@@ -98,11 +95,6 @@ public final class TemporaryServer implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    shell.getOutputStream().close();
-    try {
-      shell.waitFor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    shell.close();
   }
 }

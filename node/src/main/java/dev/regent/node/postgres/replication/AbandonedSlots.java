@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.replication;
 
 import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Deadline;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +67,7 @@ public final class AbandonedSlots {
           "START_REPLICATION SLOT \"%s\" PHYSICAL %s"
               .formatted(slot, local.text("select pg_last_wal_replay_lsn()")),
           List.of(ByteBuffer.allocate(FEEDBACK_BYTES).put((byte) 'h').array()));
-      if (!Polling.until(TIMEOUT, POLL_INTERVAL, () -> local.isTrue(isCleared))) {
+      if (!Deadline.after(TIMEOUT).await(POLL_INTERVAL, () -> local.isTrue(isCleared))) {
         throw new PostgresException("PostgreSQL did not clear the xmin of the slot " + slot);
       }
     }

@@ -5,6 +5,7 @@ import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.config.LogicalSlots;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -140,12 +141,11 @@ public final class SlotCopies {
   }
 
   private static void await(Duration patience, Callable<String> check) throws Exception {
-    long end = System.nanoTime() + patience.toNanos();
+    Deadline deadline = Deadline.after(patience);
     for (String hindrance = check.call(); !hindrance.isEmpty(); hindrance = check.call()) {
-      if (System.nanoTime() - end >= 0) {
+      if (!deadline.waitToRetry(POLL_INTERVAL)) {
         throw new PostgresException(hindrance);
       }
-      Thread.sleep(POLL_INTERVAL);
     }
   }
 

@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.replication;
 
 import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Lsn;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -59,7 +59,7 @@ final class SlotHorizon implements AutoCloseable {
           ("select exists(select from pg_replication_slots where slot_name = '%s'"
                   + " and restart_lsn is not null and catalog_xmin is not null)")
               .formatted(SLOT);
-      if (!Polling.until(TIMEOUT, POLL_INTERVAL, () -> local.isTrue(inEffect))) {
+      if (!Deadline.after(TIMEOUT).await(POLL_INTERVAL, () -> local.isTrue(inEffect))) {
         throw new PostgresException(
             "PostgreSQL did not move a temporary slot to the position of the failover slots");
       }

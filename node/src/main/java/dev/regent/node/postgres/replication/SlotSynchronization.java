@@ -2,11 +2,11 @@ package dev.regent.node.postgres.replication;
 
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.DecodingFiles;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Lsn;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -87,7 +87,8 @@ final class SlotSynchronization {
         return;
       }
       Lsn confirmed = slots.stream().map(Original::confirmed).reduce(Lsn.ZERO, Lsn::max);
-      if (!Polling.until(TIMEOUT, POLL_INTERVAL, () -> !confirmed.isAfter(replayed(local)))) {
+      if (!Deadline.after(TIMEOUT)
+          .await(POLL_INTERVAL, () -> !confirmed.isAfter(replayed(local)))) {
         throw new PostgresException("this standby has not replayed the WAL up to " + confirmed);
       }
       Lsn restart =
@@ -130,8 +131,8 @@ final class SlotSynchronization {
     }
     String all = Integer.toString(names.size());
     String list = String.join(",", names);
-    if (!Polling.until(
-        TIMEOUT, POLL_INTERVAL, () -> local.ask(COPIES, Session.Reader::text, list).equals(all))) {
+    if (!Deadline.after(TIMEOUT)
+        .await(POLL_INTERVAL, () -> local.ask(COPIES, Session.Reader::text, list).equals(all))) {
       throw new PostgresException(reason);
     }
   }

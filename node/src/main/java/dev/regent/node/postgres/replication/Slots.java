@@ -5,6 +5,7 @@ import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.Timelines;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
@@ -361,15 +362,14 @@ public final class Slots {
    */
   private Session connectWithRetries(Upstream primary)
       throws SQLException, IOException, InterruptedException {
-    long end = System.nanoTime() + CONNECT_RETRY_TIME.toNanos();
+    Deadline deadline = Deadline.after(CONNECT_RETRY_TIME);
     while (true) {
       try {
         return sessions.replicator(primary, TIMEOUT);
       } catch (SQLException e) {
-        if (!UNREACHABLE.equals(e.getSQLState()) || System.nanoTime() - end >= 0) {
+        if (!UNREACHABLE.equals(e.getSQLState()) || !deadline.waitToRetry(POLL_INTERVAL)) {
           throw e;
         }
-        Thread.sleep(POLL_INTERVAL);
       }
     }
   }

@@ -7,6 +7,7 @@ import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
@@ -66,9 +67,7 @@ public final class StreamCheck {
     } else if (now - since > CHECK_INTERVAL.toNanos()) {
       since = now;
       Position end = new Position(view.timeline(), view.lsn());
-      Thread.ofVirtual()
-          .name("stream-check")
-          .start(() -> ask(upstream.get(), end).ifPresent(this::tell));
+      Threads.virtual("stream-check", () -> ask(upstream.get(), end).ifPresent(this::tell));
     }
   }
 

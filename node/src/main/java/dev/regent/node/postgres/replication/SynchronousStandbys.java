@@ -6,7 +6,6 @@ import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.config.SynchronousNames;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.server.Checkpointer;
 import dev.regent.node.postgres.server.Progress;
 import dev.regent.node.postgres.server.Reload;
@@ -15,6 +14,7 @@ import dev.regent.node.postgres.server.Walsenders;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.WalWrite;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
@@ -147,7 +147,7 @@ public final class SynchronousStandbys {
     Progress progress = new Progress("checkpoint", checkpointer.process(), IDLE);
     while (!isFlagged() && !checkpointer.hasReadConfiguration()) {
       progress.require();
-      Thread.sleep(POLL_INTERVAL);
+      Deadline.pause(POLL_INTERVAL);
     }
     flagged = current;
   }
@@ -169,7 +169,7 @@ public final class SynchronousStandbys {
                 + " where pg_stat_get_wal_senders.state = 'streaming' and (sent_lsn < '%s'"
                 + " or (sync_priority > 0) <> (application_name in (%s)))")
             .formatted(written, names);
-    Polling.until(
-        WALSENDER_WAIT, POLL_INTERVAL, () -> orders.ask(late, Session.Reader::text).equals("0"));
+    Deadline.after(WALSENDER_WAIT)
+        .await(POLL_INTERVAL, () -> orders.ask(late, Session.Reader::text).equals("0"));
   }
 }

@@ -15,6 +15,7 @@ import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.wal.Timelines;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Position;
@@ -337,24 +338,27 @@ public final class WalReceiver {
    * exit of one WAL receiver and the start of the next.
    */
   private void awaitReceiverEnd() throws InterruptedException {
-    long start = System.nanoTime();
+    Deadline limit = Deadline.after(LIMIT);
+    Deadline grace = Deadline.after(GRACE);
     int silent = 0;
     while (silent < 2) {
-      long waited = System.nanoTime() - start;
+      // The clock is read first, so that a slow check does not count against the receiver.
+      boolean isLate = limit.hasPassed();
+      boolean isGraceOver = grace.hasPassed();
       if (watch.receives()) {
         silent = 0;
-        if (waited > LIMIT.toNanos()) {
+        if (isLate) {
           throw new PostgresException(
               "the WAL receiver has not stopped within " + LIMIT.toSeconds() + " s");
         }
-        if (waited > GRACE.toNanos()) {
+        if (isGraceOver) {
           watch.endReceiver();
         }
       } else {
         silent++;
       }
       if (silent < 2) {
-        Thread.sleep(POLL_INTERVAL);
+        Deadline.pause(POLL_INTERVAL);
       }
     }
   }

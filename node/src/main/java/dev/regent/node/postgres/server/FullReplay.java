@@ -7,6 +7,7 @@ import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.wal.WalFetch;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
@@ -55,12 +56,14 @@ public final class FullReplay {
     }
     Position fetched = server.end();
     server.replay().begin();
-    while (wanted.getAsBoolean()
-        && postmaster.runs()
-        && !hasReplayed(fetched.lsn())
-        && server.replay().idleFor().compareTo(IDLE) < 0) {
-      Thread.sleep(POLL_INTERVAL);
-    }
+    Deadline.none()
+        .await(
+            POLL_INTERVAL,
+            () ->
+                !wanted.getAsBoolean()
+                    || !postmaster.runs()
+                    || hasReplayed(fetched.lsn())
+                    || server.replay().idleFor().compareTo(IDLE) >= 0);
     return result.endingAt(fetched);
   }
 

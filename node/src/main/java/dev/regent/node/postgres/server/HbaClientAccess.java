@@ -7,11 +7,11 @@ import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.config.RuntimeSettings;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessTitles;
 import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -274,13 +274,13 @@ public final class HbaClientAccess {
    * it cannot read the new one.
    */
   private void awaitRefusal() throws Exception {
-    if (!Polling.until(
-        TIMEOUT,
-        POLL_INTERVAL,
-        () ->
-            sessions.refuseClients(ANSWER_TIMEOUT)
-                || waitsForLock()
-                || !Processes.any(folder.data))) {
+    if (!Deadline.after(TIMEOUT)
+        .await(
+            POLL_INTERVAL,
+            () ->
+                sessions.refuseClients(ANSWER_TIMEOUT)
+                    || waitsForLock()
+                    || !Processes.any(folder.data))) {
       throw new PostgresException(
           "clients are still admitted: PostgreSQL did not load the new pg_hba.conf, and"
               + " its log says why");

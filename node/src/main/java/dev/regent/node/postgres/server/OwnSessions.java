@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.server;
 
 import dev.regent.node.postgres.config.HostAuthentication;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -43,12 +43,13 @@ public final class OwnSessions {
   /** Closes idle sessions and waits briefly for their backends to exit. */
   public void end() throws Exception {
     sessions.pauseLogins(LOGIN_PAUSE);
-    Polling.until(
-        LIMIT,
-        POLL_INTERVAL,
-        () -> {
-          endings.forEach(Runnable::run);
-          return postmaster.titles().stream().noneMatch(title -> TITLE.matcher(title).matches());
-        });
+    Deadline.after(LIMIT)
+        .await(
+            POLL_INTERVAL,
+            () -> {
+              endings.forEach(Runnable::run);
+              return postmaster.titles().stream()
+                  .noneMatch(title -> TITLE.matcher(title).matches());
+            });
   }
 }

@@ -7,10 +7,10 @@ import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.inspection.AdoptionMark;
 import dev.regent.node.postgres.inspection.PromotionMark;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.wal.ArchiveStatus;
 import dev.regent.node.postgres.wal.Timelines;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
@@ -128,7 +128,7 @@ public final class Promotion {
   }
 
   /** Waits for the promotion. PostgreSQL first replays all received WAL. */
-  private void await(Polling.Condition promoted) throws Exception {
+  private void await(Deadline.Condition<Exception> promoted) throws Exception {
     Progress progress = new Progress("promotion", server.replay(), IDLE);
     while (!promoted.holds()) {
       if (!postmaster.runs()) {
@@ -136,7 +136,7 @@ public final class Promotion {
             "PostgreSQL exited during the promotion: " + postmaster.lastLog());
       }
       progress.require();
-      Thread.sleep(POLL_INTERVAL);
+      Deadline.pause(POLL_INTERVAL);
     }
   }
 

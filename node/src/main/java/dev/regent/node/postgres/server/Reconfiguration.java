@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.server;
 
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.catalog.Caveats;
@@ -17,7 +18,6 @@ import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.ServerCertificate;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -124,7 +124,7 @@ public final class Reconfiguration {
     rejectIneffectiveLines(before, next);
     OfflineSettings offline = new OfflineSettings(commands, folder.data);
     // Settings cannot be tested before the first clone.
-    boolean canTest = Files.exists(folder.data.resolve("PG_VERSION"));
+    boolean canTest = VersionFile.existsIn(folder.data);
     for (Map.Entry<String, String> configured : next.own().entrySet()) {
       if (canTest && !configured.getValue().equals(before.own().get(configured.getKey()))) {
         offline.require(configured.getKey(), configured.getValue());

@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.server;
 
 import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.ProcessTitles;
 import dev.regent.node.postgres.process.ProcessTitles.Kind;
 import dev.regent.node.postgres.process.Processes;
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -42,16 +42,16 @@ final class SessionTermination {
    * twice, because a process may be changing its title.
    */
   void run() throws Exception {
-    long spared = System.nanoTime() + GRACE.toNanos();
+    Deadline grace = Deadline.after(GRACE);
     int[] silent = {0};
     boolean gone =
-        Polling.until(
-            TIMEOUT,
-            POLL_INTERVAL,
-            () -> {
-              silent[0] = noneIsLeft(System.nanoTime() - spared < 0) ? silent[0] + 1 : 0;
-              return silent[0] == 2;
-            });
+        Deadline.after(TIMEOUT)
+            .await(
+                POLL_INTERVAL,
+                () -> {
+                  silent[0] = noneIsLeft(!grace.hasPassed()) ? silent[0] + 1 : 0;
+                  return silent[0] == 2;
+                });
     if (!gone) {
       throw new PostgresException(
           "client sessions have not ended within " + TIMEOUT.toSeconds() + " s");

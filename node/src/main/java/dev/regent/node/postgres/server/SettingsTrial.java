@@ -1,12 +1,14 @@
 package dev.regent.node.postgres.server;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.config.OfflineSettings;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.log.LastLines;
 import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.postgres.process.ProgramFailedException;
 import dev.regent.node.postgres.process.SharedMemory;
 import dev.regent.node.settings.PostgresSettings;
 import java.io.IOException;
@@ -18,8 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Tests whether PostgreSQL would start with given settings. PostgreSQL runs the first steps of a
@@ -28,10 +28,6 @@ import java.util.regex.Pattern;
  */
 public final class SettingsTrial {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-  /** Matches an exit status that PostgreSQL chose itself, as opposed to death by a signal. */
-  private static final Pattern REFUSED =
-      Pattern.compile("(?s)postgres exited with status \\d\\d?: (.*)");
 
   /** The number of blocks in a megabyte, with the usual block size. */
   private static final int BLOCKS_PER_MEGABYTE = 128;
@@ -74,27 +70,22 @@ public final class SettingsTrial {
       throws IOException, InterruptedException {
     Path scratch = Files.createTempDirectory("regent-trial");
     try {
-      Path version = Files.copy(data.resolve("PG_VERSION"), scratch.resolve("PG_VERSION"));
+      Files.copy(data.resolve(VersionFile.NAME), scratch.resolve(VersionFile.NAME));
       copyFolders(scratch);
       Files.write(scratch.resolve(ControlFile.PATH), ControlFile.bytes(data));
       configuration.generateWhole(
-          configured,
-          settings,
-          Integer.parseInt(Files.readString(version).strip()),
-          ControlFile.of(data).limits(),
-          scratch);
+          configured, settings, VersionFile.major(scratch), ControlFile.of(data).limits(), scratch);
       prepare(scratch);
       if (settings.clients().certificate().isPresent()) {
         new OfflineSettings(commands, scratch).requireCertificate();
       }
       accepted = settings.own();
       return Optional.empty();
-    } catch (PostgresException e) {
-      Matcher refused = REFUSED.matcher(String.valueOf(e.getMessage()));
-      if (!refused.matches()) {
+    } catch (ProgramFailedException e) {
+      if (!e.hasExitedByItself()) {
         throw e;
       }
-      return Optional.of(named(LastLines.reason(refused.group(1))));
+      return Optional.of(named(LastLines.reason(ProgramFailedException.outputOf(e))));
     } finally {
       Durable.deleteTree(scratch);
     }

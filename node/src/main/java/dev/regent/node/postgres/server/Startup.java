@@ -17,6 +17,7 @@ import dev.regent.node.postgres.process.ServerSocketFolder;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.wal.RecoveryTarget;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Position;
@@ -40,8 +41,6 @@ public final class Startup {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
-
-  private static final String EXITED = "PostgreSQL exited during startup";
 
   private static final String WAITS_FOR_WAL =
       "select exists(select from pg_stat_activity where backend_type = 'startup'"
@@ -115,10 +114,7 @@ public final class Startup {
         return start(ordered);
       }
       failure = new PostgresException(objection.get());
-    } catch (PostgresException e) {
-      if (!String.valueOf(e.getMessage()).startsWith(EXITED)) {
-        throw e;
-      }
+    } catch (ExitedException e) {
       failure = e;
     }
     configuration.use(other);
@@ -238,10 +234,10 @@ public final class Startup {
 
   private void await(Progress progress) throws InterruptedException {
     if (!postmaster.runs()) {
-      throw new PostgresException(EXITED + "; its log: " + postmaster.lastLog());
+      throw new ExitedException(postmaster.lastLog());
     }
     progress.require();
-    Thread.sleep(POLL_INTERVAL);
+    Deadline.pause(POLL_INTERVAL);
   }
 
   /**
@@ -277,5 +273,14 @@ public final class Startup {
   private String keptDelay(RuntimeSettings before) {
     Duration delay = configuration.settings().remote().delay();
     return before.replayDelay().isEmpty() || delay.isZero() ? "" : Long.toString(delay.toMillis());
+  }
+
+  /** The server has exited before it finished its start. */
+  private static final class ExitedException extends PostgresException {
+    private static final long serialVersionUID = 1L;
+
+    ExitedException(String log) {
+      super("PostgreSQL exited during startup; its log: " + log);
+    }
   }
 }

@@ -2,9 +2,9 @@ package dev.regent.node.postgres.server;
 
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.HostAuthentication;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.Processes;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
 import java.time.Duration;
 import java.util.List;
@@ -64,8 +64,8 @@ public final class Walsenders {
   public void replace() throws Exception {
     List<ProcessHandle> old = postmaster.children().filter(child -> is(child, ANY)).toList();
     old.forEach(ProcessHandle::destroy);
-    if (!Polling.until(
-        TIMEOUT, POLL_INTERVAL, () -> old.stream().noneMatch(ProcessHandle::isAlive))) {
+    if (!Deadline.after(TIMEOUT)
+        .await(POLL_INTERVAL, () -> old.stream().noneMatch(ProcessHandle::isAlive))) {
       throw new PostgresException(
           "WAL senders with the old synchronous_standby_names did not exit after SIGTERM");
     }

@@ -5,6 +5,7 @@ import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -76,7 +77,7 @@ public final class TextIndexes {
         && !working.get()
         && maintenanceSession.ask(REQUESTED, Session.Reader::text).equals("t")
         && working.compareAndSet(false, true)) {
-      Thread.ofVirtual().name("text indexes").start(this::work);
+      Threads.virtual("text indexes", this::work);
     }
   }
 

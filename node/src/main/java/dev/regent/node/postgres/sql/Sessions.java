@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.sql;
 
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.api.Upstream;
@@ -13,7 +14,6 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -259,11 +259,8 @@ public final class Sessions {
   }
 
   private static int majorVersion(Path dataDirectory) {
-    try {
-      return Integer.parseInt(Files.readString(dataDirectory.resolve("PG_VERSION")).strip());
-    } catch (IOException | NumberFormatException e) {
-      return 0; // Without a readable PG_VERSION, no server is running.
-    }
+    // Without a readable PG_VERSION, no server is running.
+    return VersionFile.findMajor(dataDirectory).orElse(0);
   }
 
   /**

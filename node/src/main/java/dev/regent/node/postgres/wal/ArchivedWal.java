@@ -12,6 +12,7 @@ import dev.regent.node.postgres.process.FileCommand;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
@@ -174,8 +175,8 @@ public final class ArchivedWal {
   private void restore(Gap gap, RemoteFiles primary, BooleanSupplier wanted)
       throws SQLException, IOException, InterruptedException {
     FileCommand command = new FileCommand(commands, data, configuration.restoreCommand());
-    long start = System.nanoTime();
-    long reported = start;
+    Deadline deadline = Deadline.after(TOTAL_TIMEOUT);
+    Deadline nextReport = Deadline.after(REPORT_INTERVAL);
     for (WalSegment segment : gap.missing()) {
       if (!wanted.getAsBoolean()) {
         throw new SupersededException("the start");
@@ -185,13 +186,12 @@ public final class ArchivedWal {
       if (!primary.has(WAL + "/" + gap.kept().name())) {
         throw new PostgresException("the primary has removed more WAL meanwhile");
       }
-      long now = System.nanoTime();
-      if (now - start > TOTAL_TIMEOUT.toNanos()) {
+      if (deadline.hasPassed()) {
         throw new PostgresException(
             "fetching took more than %d min".formatted(TOTAL_TIMEOUT.toMinutes()));
       }
-      if (now - reported > REPORT_INTERVAL.toNanos()) {
-        reported = now;
+      if (nextReport.hasPassed()) {
+        nextReport.renew();
         LOG.info(
             "fetching WAL from the archive: at segment {}, the last segment needed is {}",
             segment.name(),

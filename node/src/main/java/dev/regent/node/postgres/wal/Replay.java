@@ -7,6 +7,7 @@ import dev.regent.node.postgres.config.RuntimeSettings;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.postgres.process.ProgramFailedException;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,7 +78,7 @@ public final class Replay {
       commands.run(
           TIMEOUT, List.of("postgres", "-D", folder.data.toString(), "-c", "config_file=" + own));
     } catch (PostgresException e) {
-      if (String.valueOf(e.getMessage()).contains(INCONSISTENT)) {
+      if (ProgramFailedException.outputOf(e).contains(INCONSISTENT)) {
         return Optional.of("the end of its backup is not in the primary's WAL");
       }
       throw e;

@@ -1,7 +1,7 @@
 package dev.regent.node.postgres.wal;
 
-import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.FileCommand;
+import dev.regent.node.postgres.process.ProgramFailedException;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -97,13 +97,9 @@ interface WalSource {
      */
     private boolean restore(String name, Path to) throws IOException, InterruptedException {
       Files.deleteIfExists(command.data().resolve(to));
-      long start = System.nanoTime();
       try {
         command.run(timeout, to, name);
-      } catch (PostgresException e) {
-        if (System.nanoTime() - start >= timeout.toNanos()) {
-          throw e;
-        }
+      } catch (ProgramFailedException e) {
         return false;
       }
       timeout = FILE_TIMEOUT;

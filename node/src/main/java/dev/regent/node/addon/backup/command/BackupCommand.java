@@ -34,7 +34,6 @@ import picocli.CommandLine.Option;
       "Exit status: 0 the backup is complete, 1 it failed."
     })
 public final class BackupCommand extends RepositoryCommand {
-  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
   private enum Type {
     FULL,
@@ -100,17 +99,8 @@ public final class BackupCommand extends RepositoryCommand {
     String kind = type.name().toLowerCase(Locale.ROOT);
     LiveCluster cluster = LiveCluster.of(repository);
     progress("Backing up %s to %s.".formatted(cluster.source(), repository));
-    for (boolean waits = false; ; waits = true) {
-      try {
-        return cluster.backUp(kind, this::progress);
-      } catch (BackupException e) {
-        if (!PgBackRest.isLocked(e)) {
-          throw e;
-        } else if (!waits) {
-          progress("Waiting for another backup to finish.");
-        }
-        Thread.sleep(RETRY_INTERVAL);
-      }
-    }
+    return PgBackRest.whenUnlocked(
+        () -> progress("Waiting for another backup to finish."),
+        () -> cluster.backUp(kind, this::progress));
   }
 }

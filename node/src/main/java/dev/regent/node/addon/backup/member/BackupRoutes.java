@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
 import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.http.JsonResponse;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.text.PlainJson;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -32,7 +33,8 @@ final class BackupRoutes {
             get(
                 () ->
                     onSuccess(
-                        CompletableFuture.supplyAsync(capacity, Thread::startVirtualThread),
+                        CompletableFuture.supplyAsync(
+                            capacity, Threads.virtualPerTask("backup capacity")),
                         now -> JsonResponse.of(StatusCodes.OK, document(host.get(), now)))));
   }
 

@@ -1,17 +1,18 @@
 package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.BackupSettings.Location;
-import dev.regent.node.addon.backup.repository.ChildProcess;
-import dev.regent.node.addon.backup.repository.ChildProcess.Output;
-import dev.regent.node.addon.backup.repository.ChildProcess.Program;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.PgBackRestOptions;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Lines;
+import dev.regent.node.runtime.Output;
+import dev.regent.node.runtime.RunningProgram;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Member;
@@ -35,7 +36,7 @@ final class PgBackRestServer implements AutoCloseable {
 
   private final Problems problems;
   private final Backoff backoff = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
-  private @Nullable ChildProcess process;
+  private @Nullable RunningProgram process;
 
   /**
    * The program, the configuration and the certificates' modification times with which the server
@@ -102,16 +103,17 @@ final class PgBackRestServer implements AutoCloseable {
     Path file = Repository.makeFolder(settings).resolve("server.conf");
     Durable.write(file, new PgBackRestOptions(settings).ofServer(chosen, clients));
     lastOutput = "";
-    Output output = Output.lines(line -> lastOutput = line.isBlank() ? lastOutput : line);
+    Output output = new Lines(line -> lastOutput = line.isBlank() ? lastOutput : line);
     // The server's child processes read the configuration again. The file is therefore named in an
     // environment variable, because a command-line option is not enough.
     Map<String, String> environment =
         Map.of("PGBACKREST_CONFIG", file.toString(), "PGOPTIONS", sessionOptions(settings));
-    ChildProcess started =
-        new ChildProcess(
-            new Program(List.of(settings.program(), "server"), "TERM", environment),
-            output,
-            output);
+    RunningProgram started =
+        BackupProgram.of(List.of(settings.program(), "server"), "TERM")
+            .with(environment)
+            .output(output)
+            .errors(output)
+            .start();
     process = started;
     if (started.await(STARTUP)) {
       backoff.failed();

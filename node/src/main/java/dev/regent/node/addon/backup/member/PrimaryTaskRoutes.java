@@ -9,6 +9,7 @@ import dev.regent.node.addon.backup.repository.PrimaryTask;
 import dev.regent.node.addon.backup.repository.PrimaryTask.State;
 import dev.regent.node.http.JsonResponse;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -84,23 +85,21 @@ final class PrimaryTaskRoutes {
 
   private Run start(PrimaryTask task) {
     Run run = new Run();
-    Thread.ofPlatform()
-        .daemon()
-        .name("running pgBackRest for a standby")
-        .start(
-            () -> {
-              try {
-                Optional<String> backup = runner.run(task, line -> run.state = running(line));
-                run.state = new State(true, run.state.progress(), backup, Optional.empty());
-              } catch (IOException | InterruptedException | RuntimeException e) {
-                run.state =
-                    new State(
-                        true,
-                        run.state.progress(),
-                        Optional.empty(),
-                        Optional.of(Failures.describe(e)));
-              }
-            });
+    Threads.platform(
+        "running pgBackRest for a standby",
+        () -> {
+          try {
+            Optional<String> backup = runner.run(task, line -> run.state = running(line));
+            run.state = new State(true, run.state.progress(), backup, Optional.empty());
+          } catch (IOException | InterruptedException | RuntimeException e) {
+            run.state =
+                new State(
+                    true,
+                    run.state.progress(),
+                    Optional.empty(),
+                    Optional.of(Failures.describe(e)));
+          }
+        });
     return run;
   }
 

@@ -7,6 +7,7 @@ import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.ArchiveCommand;
 import dev.regent.node.postgres.directory.ControlFile;
@@ -69,7 +70,7 @@ final class StanzaKeeper {
     }
     Path data = data(repository);
     try {
-      int major = Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip());
+      int major = VersionFile.major(data);
       return Optional.of(new DatabaseSystem(ControlFile.of(data).systemId(), major));
     } catch (IOException | PostgresException | NumberFormatException e) {
       return Optional.empty(); // The data directory is being replaced.

@@ -29,7 +29,7 @@ final class LabelZone {
    * label than the one in this error. Returns empty for any other error.
    */
   static Optional<String> after(BackupException failure, Instant now) {
-    Matcher label = LATEST.matcher(String.valueOf(failure.getMessage()));
+    Matcher label = LATEST.matcher(failure.output());
     if (!label.find()) {
       return Optional.empty();
     }

@@ -2,8 +2,10 @@ package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
@@ -156,7 +158,7 @@ public final class LiveCluster {
       Optional<String> zone = LabelZone.after(e, Instant.now());
       // After a promotion, pg_control names the old timeline until the next checkpoint. The failed
       // attempt has performed that checkpoint.
-      if (zone.isEmpty() && !PgBackRest.isTimelineMismatch(e)) {
+      if (zone.isEmpty() && !Kind.TIMELINE_MISMATCH.matches(e)) {
         throw e;
       }
       copy(arguments, zone.orElse("UTC"), progress);
@@ -167,7 +169,7 @@ public final class LiveCluster {
     // point.
     Duration untilRestorable = Duration.between(Instant.now(), backup.stop());
     if (untilRestorable.isPositive() && untilRestorable.toSeconds() <= 1) {
-      Thread.sleep(untilRestorable);
+      Deadline.pause(untilRestorable);
     }
     try {
       archiveNow();

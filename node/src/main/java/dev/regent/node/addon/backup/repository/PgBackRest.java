@@ -1,9 +1,12 @@
 package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.addon.backup.repository.ChildProcess.Output;
-import dev.regent.node.addon.backup.repository.ChildProcess.Program;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.KnownSecrets;
+import dev.regent.node.runtime.Lines;
+import dev.regent.node.runtime.Output;
+import dev.regent.node.runtime.RunningProgram;
 import dev.regent.protocol.text.BoundedText;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -33,6 +36,7 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
   private static final Duration SHORT = Duration.ofMinutes(10);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+  private static final Duration LOCK_RETRY_INTERVAL = Duration.ofSeconds(2);
   private static final int NOT_FOUND = 127;
 
   /** Matches the progress in the line that pgBackRest logs for each copied file. */
@@ -69,8 +73,9 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
   public boolean isAtLeast(int minor) throws IOException, InterruptedException {
     BoundedText text = new BoundedText();
     Output output = in -> in.transferTo(text);
-    Program version = new Program(List.of(words.getFirst(), "version")); // It accepts no options.
-    try (ChildProcess child = new ChildProcess(version, output, output)) {
+    List<String> version = List.of(words.getFirst(), "version"); // It accepts no options.
+    try (RunningProgram child =
+        BackupProgram.of(version, "TERM").output(output).errors(output).start()) {
       await(child, List.of("version"), text);
     }
     Matcher old = Pattern.compile(" 2\\.(\\d{1,3})").matcher(text.toString());
@@ -92,7 +97,7 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
   /** Returns pgBackRest's warnings about its options, without accessing the repository. */
   public List<String> warnings() throws IOException, InterruptedException {
     BoundedText messages = new BoundedText();
-    run(List.of("help", "info"), Output.lines(line -> {}), messages);
+    run(List.of("help", "info"), new Lines(line -> {}), messages);
     return Stream.of(oneLine(messages.toString()).split("WARN:"))
         .skip(1)
         .map(String::strip)
@@ -102,12 +107,12 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
   private void run(List<String> arguments, Output output, BoundedText errors)
       throws IOException, InterruptedException {
     List<String> quiet = List.of("--log-level-console=off", "--log-level-stderr=warn");
-    try (ChildProcess child = start(quiet, arguments, output, errors)) {
+    try (RunningProgram child = start(quiet, arguments, output, errors)) {
       await(child, arguments, errors);
     }
   }
 
-  private void await(ChildProcess child, List<String> arguments, BoundedText errors)
+  private void await(RunningProgram child, List<String> arguments, BoundedText errors)
       throws BackupException, InterruptedException {
     if (!child.await(SHORT)) {
       throw new BackupException(
@@ -119,7 +124,7 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
 
   /** Runs a command that copies no data and has no output. */
   public void run(List<String> arguments) throws IOException, InterruptedException {
-    run(arguments, Output.lines(line -> {}));
+    run(arguments, new Lines(line -> {}));
   }
 
   /**
@@ -136,7 +141,7 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
             percent.accept(Integer.parseInt(progress.group(1)));
           }
         };
-    try (ChildProcess child = start(detailed, arguments, Output.lines(log), errors)) {
+    try (RunningProgram child = start(detailed, arguments, new Lines(log), errors)) {
       while (!child.await(POLL_INTERVAL)) {
         watchdog.check();
       }
@@ -152,22 +157,40 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
   }
 
   /**
-   * Whether a command failed because another backup holds the cluster's lock. On a standby,
-   * pgBackRest names the primary's lock only in a warning, and then fails with another error.
+   * Repeats an operation while another backup holds the cluster's lock, however long that takes.
+   *
+   * @param onWait runs once, when the wait begins
    */
+  public static <T> T whenUnlocked(Runnable onWait, Operation<T> operation)
+      throws IOException, InterruptedException {
+    for (boolean waits = false; ; waits = true) {
+      try {
+        return operation.run();
+      } catch (BackupException e) {
+        if (!isLocked(e)) {
+          throw e;
+        } else if (!waits) {
+          onWait.run();
+        }
+        Deadline.pause(LOCK_RETRY_INTERVAL);
+      }
+    }
+  }
+
+  /** An operation that needs the cluster's lock. */
+  @FunctionalInterface
+  public interface Operation<T> {
+    T run() throws IOException, InterruptedException;
+  }
+
+  /** Whether a command failed because another backup holds the cluster's lock. */
   public static boolean isLocked(IOException failure) {
-    String message = String.valueOf(failure.getMessage());
-    return message.contains("ERROR: [050]") || message.contains("[LockAcquireError]");
+    return Kind.LOCKED.matches(failure);
   }
 
   /** Whether a command failed because {@code archive_mode} is off on the primary. */
   public static boolean isArchivingOff(IOException failure) {
-    return String.valueOf(failure.getMessage()).contains("archive_mode must be enabled");
-  }
-
-  /** Whether a backup failed because the timelines of the WAL and of pg_control differ. */
-  static boolean isTimelineMismatch(IOException failure) {
-    return String.valueOf(failure.getMessage()).contains("does not match pg_control timeline");
+    return Kind.ARCHIVING_OFF.matches(failure);
   }
 
   /** Removes timestamps, line breaks and secrets from pgBackRest's log output. */
@@ -179,17 +202,18 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
         .replaceAll("\\s+", " ");
   }
 
-  private ChildProcess start(
+  private RunningProgram start(
       List<String> logging, List<String> arguments, Output output, BoundedText errors)
       throws IOException {
     List<String> all = new ArrayList<>(words);
     all.add("--log-level-file=off");
     all.addAll(logging);
     all.addAll(arguments);
-    return new ChildProcess(
-        new Program(all, "TERM", environment),
-        in -> output.read(afterEarlyMessages(in, errors)),
-        in -> in.transferTo(errors));
+    return BackupProgram.of(all, "TERM")
+        .with(environment)
+        .output(in -> output.read(afterEarlyMessages(in, errors)))
+        .errors(in -> in.transferTo(errors))
+        .start();
   }
 
   /** Moves the messages that precede a command's output to its errors. */
@@ -212,10 +236,11 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
     }
   }
 
-  private void requireSuccess(ChildProcess child, List<String> arguments, BoundedText errors)
+  private void requireSuccess(RunningProgram child, List<String> arguments, BoundedText errors)
       throws BackupException {
     if (child.status() == NOT_FOUND) {
       throw new BackupException(
+          Kind.ENVIRONMENT,
           "%s is not installed on this machine: run apt install pgbackrest"
               .formatted(words.getFirst()));
     }
@@ -224,11 +249,9 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
       if (output.contains("stop file exists")) {
         output += " (see regent status; if it reports no problem, run pgbackrest start)";
       }
-      throw new BackupException(
-          "pgbackrest %s failed: %s"
-              .formatted(
-                  arguments.getFirst(),
-                  output.isEmpty() ? "exit status " + child.status() : output));
+      throw BackupException.reported(
+          "pgbackrest %s failed: ".formatted(arguments.getFirst()),
+          output.isEmpty() ? "exit status " + child.status() : output);
     }
   }
 }

@@ -1,7 +1,9 @@
 package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.MemberRow;
@@ -41,8 +43,6 @@ public record PrimaryTask(String id, String kind, boolean expires, String argume
   public static final List<String> KINDS =
       List.of("full", "diff", "incr", ARCHIVE, EXPIRE, ANNOTATE, INIT);
 
-  private static final String UNANSWERED = "the request to the primary ";
-
   private static final Duration DEADLINE = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -60,11 +60,6 @@ public record PrimaryTask(String id, String kind, boolean expires, String argume
 
   public PrimaryTask(String kind, String argument) {
     this(UUID.randomUUID().toString(), kind, false, argument);
-  }
-
-  /** Whether the primary did not answer, or runs a version that does not know the task. */
-  static boolean isUnanswered(BackupException failure) {
-    return String.valueOf(failure.getMessage()).startsWith(UNANSWERED);
   }
 
   /** Starts the task on the primary, and waits until it has succeeded. */
@@ -89,32 +84,32 @@ public record PrimaryTask(String id, String kind, boolean expires, String argume
             DEADLINE,
             State.class);
     String reported = "";
-    long answeredAt = System.nanoTime();
+    Deadline silence = Deadline.after(SILENCE);
     while (true) {
       switch (client.ask(primary.managementAddress().orElse("")).join()) {
         case Answer.Received<State>(String text, State state) -> {
-          answeredAt = System.nanoTime();
+          silence.renew();
           if (!state.progress().equals(reported)) {
             reported = state.progress();
             progress.accept(reported);
           }
           if (state.error().isPresent()) {
-            throw new BackupException(
-                "on the primary %s: %s".formatted(primary.member(), state.error().get()));
+            throw BackupException.reported(
+                "on the primary %s: ".formatted(primary.member()), state.error().get());
           } else if (state.done()) {
             return state;
           }
         }
         case Answer.Missing<State> missing -> {
-          if (!missing.isSlow() || System.nanoTime() - answeredAt > SILENCE.toNanos()) {
+          if (!missing.isSlow() || silence.hasPassed()) {
             throw new BackupException(
-                UNANSWERED
-                    + "%s failed (%s): see regent status, or run this command on the primary"
-                        .formatted(primary.member(), missing.reason()));
+                Kind.PRIMARY_UNANSWERED,
+                "the request to the primary %s failed (%s): see regent status, or run this command on the primary"
+                    .formatted(primary.member(), missing.reason()));
           }
         }
       }
-      Thread.sleep(POLL_INTERVAL);
+      Deadline.pause(POLL_INTERVAL);
     }
   }
 }

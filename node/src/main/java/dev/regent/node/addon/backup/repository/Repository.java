@@ -7,11 +7,12 @@ import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.catalog.WalFiles;
-import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.WalSegment;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Lines;
 import dev.regent.protocol.text.BoundedText;
 import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
@@ -150,21 +151,21 @@ public final class Repository {
           List.of("info", "--output=json", option),
           in -> json.set(BoundedText.readAll(in, MAX_INFO_BYTES)));
     } catch (BackupException e) {
-      throw unreadable(String.valueOf(e.getMessage()));
+      throw new BackupException(
+          unreadable() + PgBackRest.oneLine(String.valueOf(e.getMessage())), e);
     }
     // With a wrong passphrase, pgBackRest quotes binary data without escaping it.
     String text = String.valueOf(json.get()).replaceAll("\\p{Cntrl}", " ");
     JsonNode info = PlainJson.mapper().readTree(text).path(0);
     if (info.at("/repo/0/status/code").asInt(UNREADABLE) == UNREADABLE) {
-      throw unreadable(info.at("/repo/0/status/message").asText("pgbackrest info gave no result"));
+      String reason = info.at("/repo/0/status/message").asText("pgbackrest info gave no result");
+      throw BackupException.reported(unreadable(), PgBackRest.oneLine(reason));
     }
     return info;
   }
 
-  private BackupException unreadable(String reason) {
-    return new BackupException(
-        "the backup repository %s cannot be read: %s"
-            .formatted(description, PgBackRest.oneLine(reason)));
+  private String unreadable() {
+    return "the backup repository %s cannot be read: ".formatted(description);
   }
 
   /**
@@ -179,7 +180,7 @@ public final class Repository {
       return catalog;
     }
     for (int i = 0; i < UPLOAD_CHECKS && !catalog.reachesEnd(); i++) {
-      Thread.sleep(UPLOAD_CHECK_INTERVAL);
+      Deadline.pause(UPLOAD_CHECK_INTERVAL);
       Map<DatabaseSystem, WalFiles> files = list(info);
       // Under load, every listing may end with new uploads in progress.
       files.forEach((system, it) -> it.dropRangesAfter(first.getOrDefault(system, new WalFiles())));
@@ -198,7 +199,7 @@ public final class Repository {
     if (info.exists()) {
       pgBackRest.run(
           List.of("repo-ls", "--recurse", "archive/" + stanza),
-          Output.lines(line -> add(line, info, files)));
+          new Lines(line -> add(line, info, files)));
     }
     return files;
   }

@@ -2,6 +2,7 @@ package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.cli.command.MemberHttp;
@@ -27,7 +28,6 @@ import java.util.function.Supplier;
  */
 public record RepositoryWriter(Repository repository, Supplier<Optional<ClusterStatus>> cluster) {
   private static final int MAX_ANNOTATION = 500;
-  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
   /** pgBackRest expires no WAL until there are this many full backups. */
   private static final String KEEP_ALL_WAL = "--repo1-retention-archive=9999999";
@@ -92,19 +92,12 @@ public record RepositoryWriter(Repository repository, Supplier<Optional<ClusterS
             "--annotation=%s=%s".formatted(Stanza.VERIFIED_AT, fields[1]),
             "--annotation=%s=%s".formatted(Stanza.VERIFIED_MILLIS, fields[2]),
             "--annotation=%s=%s".formatted(Stanza.VERIFY_RESULT, fields[3]));
-    for (boolean waits = false; ; waits = true) {
-      try {
-        repository.pgBackRest().run(arguments);
-        return;
-      } catch (BackupException e) {
-        if (!PgBackRest.isLocked(e)) {
-          throw e;
-        } else if (!waits) {
-          progress.accept("Waiting for a backup to finish, to store the result of the test.");
-        }
-        Thread.sleep(RETRY_INTERVAL);
-      }
-    }
+    PgBackRest.whenUnlocked(
+        () -> progress.accept("Waiting for a backup to finish, to store the result of the test."),
+        () -> {
+          repository.pgBackRest().run(arguments);
+          return true;
+        });
   }
 
   /** Has the primary run the task. Returns false if this member must run it. */
@@ -123,7 +116,7 @@ public record RepositoryWriter(Repository repository, Supplier<Optional<ClusterS
       var unused = task.runOn(primary.get(), MemberHttp.ofOperator(node), progress);
       return true;
     } catch (BackupException e) {
-      if (PrimaryTask.isUnanswered(e)) {
+      if (Kind.PRIMARY_UNANSWERED.matches(e)) {
         return false;
       }
       throw e;

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import java.io.IOException;
@@ -71,6 +72,7 @@ public record Disks(Map<Path, Disk> disks) {
     long free = freeBytes();
     if (free < needed) {
       throw new BackupException(
+          Kind.ENVIRONMENT,
           ("the restore needs %s of disk space in %s, but only %s are free: free some space, or"
                   + " run the command on another member")
               .formatted(
@@ -86,6 +88,7 @@ public record Disks(Map<Path, Disk> disks) {
       for (Map.Entry<Path, Disk> each : disks.entrySet()) {
         if (each.getValue().freeBytes() < reserve) {
           throw new BackupException(
+              Kind.ENVIRONMENT,
               "the restore was canceled, because the disk of %s is almost full: free some space"
                   .formatted(each.getKey()));
         }

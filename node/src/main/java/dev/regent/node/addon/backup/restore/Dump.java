@@ -2,10 +2,10 @@ package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.RestorePlan;
-import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
+import dev.regent.node.runtime.Lines;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -114,7 +114,7 @@ public record Dump(String database, List<String> tables) {
   private static List<String> psql(SideClient client, String database, String command)
       throws IOException, InterruptedException {
     List<String> rows = new CopyOnWriteArrayList<>();
-    client.run("psql", List.of(database, "-F\t", "-XAtc", command), Output.lines(rows::add));
+    client.run("psql", List.of(database, "-F\t", "-XAtc", command), new Lines(rows::add));
     return rows;
   }
 

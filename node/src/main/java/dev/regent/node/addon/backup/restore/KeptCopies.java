@@ -8,6 +8,7 @@ import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.log.LastLines;
@@ -95,8 +96,7 @@ public final class KeptCopies {
       Durable.write(data.resolve("standby.signal"), "");
       Durable.write(home.resolve(COMPLETE), "");
     }
-    Path binaries =
-        restore.binaries(Integer.parseInt(Files.readString(data.resolve("PG_VERSION")).strip()));
+    Path binaries = restore.binaries(VersionFile.major(data));
     if (!Processes.any(data)) {
       start(binaries, data, home.resolve("server.log"));
     }

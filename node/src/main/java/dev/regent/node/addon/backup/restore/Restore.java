@@ -2,6 +2,7 @@ package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.catalog.TimelineHistory;
@@ -10,6 +11,7 @@ import dev.regent.node.addon.backup.repository.Progress;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.OfflineSettings;
 import dev.regent.node.postgres.directory.ControlFile;
@@ -98,7 +100,7 @@ public final class Restore {
     long all = plan.segments() * plan.segmentSize();
     long ofPrimary = WAL_SIZE;
     Path data = postgres.dataDirectory();
-    if (all > 2 * WAL_SIZE && Files.exists(data.resolve("PG_VERSION"))) {
+    if (all > 2 * WAL_SIZE && VersionFile.existsIn(data)) {
       Commands live = new InstalledVersions(postgres.binaries(), data).commands();
       try {
         ofPrimary = Long.parseLong(new OfflineSettings(live, data).value("max_wal_size")) << 20;
@@ -130,7 +132,7 @@ public final class Restore {
     requireEmpty(destination.directory());
     requireEmpty(destination.tablespaces());
     check(plan, destination);
-    boolean done = false;
+
     try {
       Watchdog diskSpace = destination.disks().watchdog(RESERVE);
       Watchdog watchdog =
@@ -141,7 +143,7 @@ public final class Restore {
       restoreFiles(plan.backup(), destination, scratch, watchdog);
       Recovery recovery = new Recovery(plan, destination.directory());
       TimelineHistory history = replay(plan, destination, recovery, watchdog);
-      done = true;
+
       return new Restored(
           destination.directory(),
           plan.backup(),
@@ -150,11 +152,15 @@ public final class Restore {
           plan.lastCommit(),
           recovery.unusableDatabases(),
           Duration.ofNanos(System.nanoTime() - start));
-    } finally {
-      if (!done) {
-        Scratch.delete(destination.directory());
-        Scratch.delete(destination.tablespaces());
+    } catch (Throwable failure) {
+      for (Path directory : List.of(destination.directory(), destination.tablespaces())) {
+        try {
+          Scratch.delete(directory);
+        } catch (IOException | RuntimeException e) {
+          failure.addSuppressed(e);
+        }
       }
+      throw failure;
     }
   }
 
@@ -169,6 +175,7 @@ public final class Restore {
         .orElseThrow(
             () ->
                 new BackupException(
+                    Kind.ENVIRONMENT,
                     ("the database ran on PostgreSQL %d at that time, and that version is not"
                             + " installed on this machine: run apt install postgresql-%d, or use an"
                             + " image that has it")

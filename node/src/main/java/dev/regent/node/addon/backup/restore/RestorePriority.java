@@ -2,6 +2,7 @@ package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -36,10 +37,7 @@ record RestorePriority(Path folder) {
       return;
     }
     progress.accept("Canceling the restore test that is running on this member.");
-    long polls = TEST_EXIT_TIMEOUT.dividedBy(POLL_INTERVAL);
-    for (long i = 0; i < polls && isRunning(TEST); i++) {
-      Thread.sleep(POLL_INTERVAL);
-    }
+    Deadline.after(TEST_EXIT_TIMEOUT).await(POLL_INTERVAL, () -> !isRunning(TEST));
   }
 
   /** Throws if a test must give way to a restore. */

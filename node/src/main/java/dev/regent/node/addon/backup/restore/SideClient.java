@@ -1,12 +1,13 @@
 package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.addon.backup.repository.ChildProcess;
-import dev.regent.node.addon.backup.repository.ChildProcess.Output;
-import dev.regent.node.addon.backup.repository.ChildProcess.Program;
+import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import dev.regent.node.postgres.process.ServerSocketFolder;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Lines;
+import dev.regent.node.runtime.Output;
+import dev.regent.node.runtime.RunningProgram;
 import dev.regent.protocol.text.BoundedText;
 import dev.regent.protocol.text.PlainText;
 import java.io.IOException;
@@ -40,10 +41,10 @@ record SideClient(Path binaries, Path directory, String user) {
     for (String user : users.subList(0, users.size() - 1)) {
       SideClient client = new SideClient(binaries, directory, user);
       try {
-        client.run("psql", List.of("--no-psqlrc", "--list"), Output.lines(line -> {}));
+        client.run("psql", List.of("--no-psqlrc", "--list"), new Lines(line -> {}));
         return client;
       } catch (BackupException e) {
-        if (!String.valueOf(e.getMessage()).contains("role \"" + user + "\"")) {
+        if (!e.output().contains("role \"" + user + "\"")) {
           return client; // The role is not the problem, so the real command reports the error.
         }
       }
@@ -75,17 +76,19 @@ record SideClient(Path binaries, Path directory, String user) {
             "PGOPTIONS",
             Sessions.overrides(directory));
     BoundedText errors = new BoundedText();
-    try (ChildProcess child =
-        new ChildProcess(
-            new Program(command, "TERM", environment), output, in -> in.transferTo(errors))) {
+    try (RunningProgram child =
+        BackupProgram.of(command, "TERM")
+            .with(environment)
+            .output(output)
+            .errors(in -> in.transferTo(errors))
+            .start()) {
       while (!child.await(POLL_INTERVAL)) {
         watchdog.check();
       }
       if (child.status() != 0) {
         String reason = errors.toString().strip().replaceAll("\\s+", " ");
-        throw new BackupException(
-            "%s failed on the restored copy: %s"
-                .formatted(program, PlainText.of(reason, MAX_ERROR_LENGTH)));
+        throw BackupException.reported(
+            program + " failed on the restored copy: ", PlainText.of(reason, MAX_ERROR_LENGTH));
       }
     }
   }

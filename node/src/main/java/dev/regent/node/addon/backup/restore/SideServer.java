@@ -1,15 +1,17 @@
 package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.addon.backup.repository.ChildProcess;
-import dev.regent.node.addon.backup.repository.ChildProcess.Output;
-import dev.regent.node.addon.backup.repository.ChildProcess.Program;
+import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.log.LastLines;
 import dev.regent.node.postgres.process.ServerSocketFolder;
+import dev.regent.node.runtime.Lines;
+import dev.regent.node.runtime.Output;
+import dev.regent.node.runtime.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +74,7 @@ final class SideServer implements AutoCloseable {
   private final Path binaries;
   private final Path directory;
   private final Deque<String> log = new ArrayDeque<>();
-  private final ChildProcess process;
+  private final RunningProgram process;
 
   /** Starts the server, and passes each line of its log to the listener. */
   SideServer(Path binaries, Path directory, Map<String, String> settings, Consumer<String> listener)
@@ -83,8 +85,8 @@ final class SideServer implements AutoCloseable {
         new ArrayList<>(
             List.of(binaries.resolve("postgres").toString(), "-D", directory.toString()));
     command.addAll(prepare(directory, settings));
-    Output output = Output.lines(listener.andThen(this::remember));
-    process = new ChildProcess(new Program(command, "INT", Map.of()), output, output);
+    Output output = new Lines(listener.andThen(this::remember));
+    process = BackupProgram.of(command, "INT").output(output).errors(output).start();
   }
 
   /**
@@ -119,7 +121,7 @@ final class SideServer implements AutoCloseable {
     all.put(
         "hba_file", Files.writeString(sockets.resolve("hba"), "local all all trust\n").toString());
     all.put("ident_file", Files.writeString(sockets.resolve("ident"), "").toString());
-    if (Integer.parseInt(Files.readString(directory.resolve("PG_VERSION")).strip()) >= 17) {
+    if (VersionFile.major(directory) >= 17) {
       all.put("sync_replication_slots", "off");
       all.put("synchronized_standby_slots", "");
     }
@@ -131,7 +133,7 @@ final class SideServer implements AutoCloseable {
   void awaitReady(Watchdog watchdog) throws IOException, InterruptedException {
     while (!isReady()) {
       if (process.await(POLL_INTERVAL)) {
-        throw new BackupException("PostgreSQL failed on the restored copy: " + reason());
+        throw BackupException.reported("PostgreSQL failed on the restored copy: ", reason());
       }
       watchdog.check();
     }
@@ -155,7 +157,7 @@ final class SideServer implements AutoCloseable {
   void shutDown() throws IOException, InterruptedException {
     process.stop();
     if (!process.await(Duration.ofDays(1)) || !ControlFile.of(directory).shutDown()) {
-      throw new BackupException("the restored copy did not shut down cleanly: " + reason());
+      throw BackupException.reported("the restored copy did not shut down cleanly: ", reason());
     }
   }
 

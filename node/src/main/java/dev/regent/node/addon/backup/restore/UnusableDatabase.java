@@ -1,8 +1,8 @@
 package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.runtime.Lines;
 import dev.regent.protocol.text.PlainText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +64,7 @@ public record UnusableDatabase(String name, String reason) {
   private static List<String> query(SideClient client, String database, String query)
       throws IOException, InterruptedException {
     List<String> rows = new CopyOnWriteArrayList<>();
-    client.run("psql", List.of("-XAtc", query, database), Output.lines(rows::add));
+    client.run("psql", List.of("-XAtc", query, database), new Lines(rows::add));
     return rows;
   }
 

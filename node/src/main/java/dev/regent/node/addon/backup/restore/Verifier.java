@@ -2,14 +2,15 @@ package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.RestorePlan;
-import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
+import dev.regent.node.runtime.Output;
 import dev.regent.protocol.text.BoundedText;
 import dev.regent.protocol.text.PlainText;
 import java.io.IOException;
@@ -22,26 +23,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /** Tests the newest backup: restores it, replays all archived WAL and checks the result. */
 public final class Verifier {
   private static final int MAX_REPORT_LENGTH = 400;
-
-  /**
-   * Matches the errors that come from this member or from the network, and say nothing about the
-   * backup. Any other error counts against the backup, because that stops the expiry of older ones.
-   */
-  private static final Pattern CIRCUMSTANCES =
-      Pattern.compile(
-          String.join(
-              "|",
-              "free some space|No space left on device|Disk quota exceeded|Too many open files",
-              "Cannot allocate memory|out of memory|terminated (by|on) signal (9|\\[SIG)|exit status 137",
-              "is not installed|could not (access file|load library)|Permission denied",
-              "Connection (refused|reset|timed out)|Stale file handle|timeout after \\d+ms",
-              // These are pgBackRest's codes for a protocol, connection, lock and service error.
-              "ERROR: \\[(039|049|050|101)]|HostConnectError|ServiceError"));
 
   private static final String CORRUPTION = "pg_amcheck found corruption: ";
 
@@ -113,8 +98,9 @@ public final class Verifier {
       took = restore.run(plan, destination, scratch, watchdog).took();
       check(restore.binaries(plan.backup()), destination.directory(), watchdog);
     } catch (BackupException e) {
+      // An unknown error counts against the backup, because that stops the expiry of older ones.
       // A repository that has disappeared, or a backup that has expired, looks like missing files.
-      if (isCausedByCircumstances(e)
+      if (Kind.ENVIRONMENT.matches(e)
           || repository.stanza().backups().stream()
               .noneMatch(it -> it.label().equals(plan.backup().label()))) {
         throw e;
@@ -122,11 +108,6 @@ public final class Verifier {
       failure = Optional.of(String.valueOf(e.getMessage()));
     }
     return new Backup.Verification(Instant.now().truncatedTo(ChronoUnit.SECONDS), took, failure);
-  }
-
-  static boolean isCausedByCircumstances(BackupException failure) {
-    String message = String.valueOf(failure.getMessage());
-    return !message.startsWith(CORRUPTION) && CIRCUMSTANCES.matcher(message).find();
   }
 
   /**
@@ -157,9 +138,14 @@ public final class Verifier {
             watchdog);
       } catch (BackupException e) {
         String report = damage.toString().strip().replaceAll("\\s+", " ");
-        throw report.isEmpty()
-            ? e
-            : new BackupException(CORRUPTION + PlainText.of(report, MAX_REPORT_LENGTH), e);
+        if (report.isEmpty()) {
+          throw e;
+        }
+        // Corruption counts against the backup, even if pg_amcheck has also run out of memory.
+        BackupException corruption =
+            new BackupException(CORRUPTION + PlainText.of(report, MAX_REPORT_LENGTH));
+        corruption.addSuppressed(e);
+        throw corruption;
       }
     }
   }

@@ -4,6 +4,7 @@ import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.Progress;
 import dev.regent.node.cli.admin.CommandClient;
 import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
@@ -91,7 +92,7 @@ final class ClusterWatch {
             "the node of %s does not answer: start it if it is stopped, and run the same command again"
                 .formatted(me()));
       }
-      Thread.sleep(POLL_INTERVAL);
+      Deadline.pause(POLL_INTERVAL);
     }
   }
 
@@ -150,7 +151,7 @@ final class ClusterWatch {
         reportedAt = now;
         dialog.tell("%s: %s".formatted(cloning.get().member(), cloning.get().phase()));
       }
-      Thread.sleep(POLL_INTERVAL);
+      Deadline.pause(POLL_INTERVAL);
     }
     return Optional.empty();
   }

@@ -7,6 +7,7 @@ import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.status.ClusterStatus;
 import java.io.IOException;
@@ -47,7 +48,7 @@ final class FirstBackup {
               + " stanza-upgrade. Then take a full backup with --no-expire-auto.");
       return Optional.empty();
     }
-    long start = System.nanoTime();
+    Deadline stanzaDeadline = Deadline.after(STANZA_TIMEOUT);
     while (true) {
       Stanza stanza = repository.stanza();
       Optional<Backup> backup =
@@ -61,11 +62,11 @@ final class FirstBackup {
         if (backup.isPresent()) {
           return Optional.of(backup.get().label());
         }
-      } else if (System.nanoTime() - start > STANZA_TIMEOUT.toNanos()) {
+      } else if (stanzaDeadline.hasPassed()) {
         throw new BackupException(
             "the repository does not accept the database (see regent status)");
       }
-      Thread.sleep(POLL_INTERVAL);
+      Deadline.pause(POLL_INTERVAL);
     }
   }
 
@@ -115,7 +116,7 @@ final class FirstBackup {
   private static void awaitRestorable(Backup backup) throws InterruptedException {
     Duration left = Duration.between(Instant.now(), backup.stop());
     if (left.isPositive() && left.compareTo(POLL_INTERVAL) < 0) {
-      Thread.sleep(left);
+      Deadline.pause(left);
     }
   }
 }

@@ -5,6 +5,7 @@ import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.directory.RestoreFolder;
 import dev.regent.node.postgres.directory.RestoreFolder.Founding;
 import dev.regent.node.postgres.roles.Passwords;
@@ -34,8 +35,7 @@ public final class NewClusterRestore {
 
   /** Whether this member has no database, and its node is not running. */
   public boolean applies() {
-    return !Files.exists(data().resolve("PG_VERSION"))
-        && new ClusterWatch(settings, dialog).status().isEmpty();
+    return !VersionFile.existsIn(data()) && new ClusterWatch(settings, dialog).status().isEmpty();
   }
 
   private Path data() {

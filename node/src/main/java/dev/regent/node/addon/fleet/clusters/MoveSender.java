@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.regent.node.addon.fleet.journal.JournaledRecord;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.network.tls.Credentials;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.protocol.values.Member;
 import java.io.IOException;
@@ -127,18 +128,13 @@ public final class MoveSender {
   }
 
   private static RecordLock awaitStop(ClusterFile file) throws IOException, InterruptedException {
-    long until = System.nanoTime() + STOP_TIMEOUT.toNanos();
-    Optional<RecordLock> lock = RecordLock.take(file.settings().witnessDirectory());
-    while (lock.isEmpty()) {
-      if (System.nanoTime() > until) {
-        throw new IOException(
-            "the cluster's arbiter did not stop on this host: stop the arbiter"
-                + " process, then run this command again");
-      }
-      Thread.sleep(POLL_INTERVAL);
-      lock = RecordLock.take(file.settings().witnessDirectory());
-    }
-    return lock.get();
+    return Deadline.after(STOP_TIMEOUT)
+        .poll(POLL_INTERVAL, () -> RecordLock.take(file.settings().witnessDirectory()))
+        .orElseThrow(
+            () ->
+                new IOException(
+                    "the cluster's arbiter did not stop on this host: stop the arbiter"
+                        + " process, then run this command again"));
   }
 
   /** Returns the cluster's configuration for the destination, with the arbiter's new address. */

@@ -6,6 +6,7 @@ import dev.regent.node.core.witness.RecordFormat;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -20,7 +21,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,8 +74,7 @@ public final class Journal {
    */
   public static Journal in(Path folder) {
     // All clusters wait for this thread, so it is dedicated to the journal and started in advance.
-    var thread =
-        new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("journal").factory());
+    var thread = Threads.scheduler("journal");
     thread.prestartCoreThread();
     DiskScheduler scheduler =
         (delay, task) -> {

@@ -7,7 +7,9 @@ import dev.regent.node.addon.fleet.clusters.RecordLock;
 import dev.regent.node.addon.fleet.journal.Journal;
 import dev.regent.node.addon.fleet.journal.JournaledRecord;
 import dev.regent.node.runtime.ClusterLog;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.node.wiring.Node;
@@ -169,7 +171,8 @@ final class ClusterSupervisor {
     started
         .ended()
         .thenAcceptAsync(
-            exit -> log.wrap(() -> ended(started, exit, since)).run(), Thread::startVirtualThread);
+            exit -> log.wrap(() -> ended(started, exit, since)).run(),
+            Threads.virtualPerTask("arbiter ended"));
     if (!wanted) {
       started.stop();
     }
@@ -221,9 +224,6 @@ final class ClusterSupervisor {
     if (node != null) {
       node.stop();
     }
-    long until = System.nanoTime() + STOP_TIMEOUT.toNanos();
-    while ((starting || node != null) && until - System.nanoTime() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, until - System.nanoTime());
-    }
+    Deadline.after(STOP_TIMEOUT).awaitNotified(this, () -> !starting && node == null);
   }
 }

@@ -1,11 +1,13 @@
 package dev.regent.node.addon.fleet.process;
 
 import dev.regent.node.addon.fleet.clusters.ClusterFolder;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.status.FleetStatus.Line;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +15,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,7 +107,7 @@ final class FleetOverview {
     for (ClusterSupervisor supervisor : supervisors.get()) {
       troubles.remove(supervisor.cluster().name());
       asked.add(line(supervisor));
-      LockSupport.parkNanos(REQUEST_SPACING_NANOS);
+      Deadline.park(Duration.ofNanos(REQUEST_SPACING_NANOS));
     }
     List<Line> lines = new ArrayList<>(asked.stream().map(CompletableFuture::join).toList());
     troubles.forEach((name, reason) -> lines.add(ClusterSummaries.withoutArbiter(name, reason)));

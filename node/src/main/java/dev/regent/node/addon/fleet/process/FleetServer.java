@@ -3,6 +3,7 @@ package dev.regent.node.addon.fleet.process;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -65,7 +65,7 @@ public final class FleetServer implements AutoCloseable {
       InetSocketAddress address, Supplier<FleetStatus> status, ResourceMonitor load)
       throws IOException {
     FleetServer fleet = new FleetServer(HttpServer.create(address, 0), status, load);
-    fleet.server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+    fleet.server.setExecutor(Threads.virtualPerTask("web UI"));
     fleet.server.createContext("/", fleet::answer);
     fleet.server.start();
     return fleet;

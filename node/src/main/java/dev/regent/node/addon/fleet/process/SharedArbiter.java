@@ -12,10 +12,12 @@ import dev.regent.node.disk.Durable;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.hooks.Systemd;
 import dev.regent.node.runtime.ClusterLog;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.LastCrash;
 import dev.regent.node.runtime.LogQueue;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.protocol.status.MemberRow;
 import java.io.IOException;
@@ -36,7 +38,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
@@ -74,8 +75,7 @@ public final class SharedArbiter {
   private final ElectionWarmUp electionWarmUp = new ElectionWarmUp(Path.of("/dev/shm"));
   private final ResourceMonitor load = new ResourceMonitor(EventLoop::processorNanos);
   private final ExecutorService starts =
-      Executors.newFixedThreadPool(
-          PARALLEL_STARTS, Thread.ofPlatform().daemon().name("start").factory());
+      Threads.boundedPool("start", PARALLEL_STARTS, Duration.ofMinutes(1));
   private final SortedMap<String, ClusterSupervisor> supervisors = new TreeMap<>();
   private final Map<String, String> refused = new TreeMap<>();
   private Map<String, Map<String, Object>> seen = new HashMap<>();
@@ -97,7 +97,7 @@ public final class SharedArbiter {
   public static int run(ClusterFolder folder, InetSocketAddress page, List<AddOn> addOns)
       throws IOException, InterruptedException {
     WithoutManifests.install();
-    Thread.ofPlatform().daemon().start(LastCrash::report);
+    Threads.platform("last crash", LastCrash::report);
     LOG.info(
         "arbiter of the clusters in {}: regent {}, Java {}",
         folder.path(),
@@ -128,25 +128,23 @@ public final class SharedArbiter {
               StandardWatchEventKinds.ENTRY_CREATE,
               StandardWatchEventKinds.ENTRY_MODIFY,
               StandardWatchEventKinds.ENTRY_DELETE);
-      Runtime.getRuntime()
-          .addShutdownHook(
-              new Thread(
-                  () -> {
-                    systemd.stopping();
-                    fleet.close();
-                    Environment.ofProcess().awaitSaved(Duration.ofSeconds(1));
-                    LogQueue.drain();
-                    Runtime.getRuntime().halt(ExitStatus.OK);
-                  },
-                  "stop"));
+      Threads.onShutdown(
+          "stop",
+          () -> {
+            systemd.stopping();
+            fleet.close();
+            Environment.ofProcess().awaitSaved(Duration.ofSeconds(1));
+            LogQueue.drain();
+            Runtime.getRuntime().halt(ExitStatus.OK);
+          });
       fleet.scan();
       systemd.ready();
       // Old journals are deleted on a separate thread, because a cluster's disk may hang.
-      Thread.ofPlatform().daemon().start(fleet::sweep);
+      Threads.platform("sweep", fleet::sweep);
       while (true) {
         WatchKey noticed = changes.poll(SCAN_INTERVAL_SECONDS, TimeUnit.SECONDS);
         if (noticed != null) {
-          Thread.sleep(DEBOUNCE_MILLIS);
+          Deadline.pause(Duration.ofMillis(DEBOUNCE_MILLIS));
           noticed.pollEvents();
           noticed.reset();
         }
@@ -315,7 +313,8 @@ public final class SharedArbiter {
     List<ClusterSupervisor> ending = all();
     CountDownLatch ended = new CountDownLatch(ending.size());
     for (ClusterSupervisor supervisor : ending) {
-      Thread.startVirtualThread(
+      Threads.virtual(
+          "stop",
           () -> {
             close(supervisor);
             ended.countDown();

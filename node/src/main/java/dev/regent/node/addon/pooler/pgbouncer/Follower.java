@@ -6,6 +6,7 @@ import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.MemberSource;
 import dev.regent.node.addon.pooler.polling.MemberWatch;
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -150,7 +151,7 @@ public final class Follower {
               : "routing clients to " + route.server());
     } catch (IOException e) {
       routeLog.log("cannot control PgBouncer, retrying: " + Failures.describe(e));
-      Thread.sleep(RETRY_INTERVAL);
+      Deadline.pause(RETRY_INTERVAL);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.regent.node.addon.pooler.pgbouncer;
 
 import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +55,8 @@ record LoginCheck(
         .map(
             role ->
                 CompletableFuture.supplyAsync(
-                    () -> problemOf(role, databasesOf(role, pools)), Thread::startVirtualThread))
+                    () -> problemOf(role, databasesOf(role, pools)),
+                    Threads.virtualPerTask("login check")))
         .toList() // Start all logins before waiting for any.
         .stream()
         .flatMap(result -> result.join().stream())

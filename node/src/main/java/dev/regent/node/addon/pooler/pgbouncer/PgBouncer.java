@@ -1,9 +1,11 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
 import dev.regent.node.addon.pooler.polling.Endpoint;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.RunningProgram;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,7 @@ final class PgBouncer {
   private final PauseListener listener;
   private final StatementFilter filter;
 
-  private @Nullable Process process;
+  private @Nullable RunningProgram process;
   private @Nullable Console console;
 
   /**
@@ -172,15 +174,15 @@ final class PgBouncer {
     try {
       return Console.open(settings.socket(), TIMEOUT);
     } catch (IOException e) {
-      if (isStopped || (process != null && process.isAlive())) {
+      if (isStopped || (process != null && process.isRunning())) {
         throw e;
       }
     }
     files.writeServer(route.server());
     ensureFilterRuns();
-    Process started = program.start(settings);
+    RunningProgram started = program.start(settings);
     process = started;
-    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+    Deadline deadline = Deadline.after(START_TIMEOUT);
     while (true) {
       try {
         Console open = Console.open(settings.socket(), TIMEOUT);
@@ -188,37 +190,35 @@ final class PgBouncer {
         paused = false;
         return open;
       } catch (IOException e) {
-        if (!started.isAlive() || System.nanoTime() > deadline) {
+        if (!started.isRunning() || deadline.hasPassed()) {
           throw new IOException("PgBouncer did not start: see its messages above", e);
         }
       }
-      started.waitFor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+      started.exitsWithin(POLL_INTERVAL);
     }
   }
 
   private void pause(Console open) throws IOException, InterruptedException {
     for (int i = 0; i < MAX_LOGIN_POLLS && hasLogins(open); i++) {
-      Thread.sleep(POLL_INTERVAL);
+      Deadline.pause(POLL_INTERVAL);
     }
     Console session = Console.open(settings.socket(), TIMEOUT);
     session.send("PAUSE");
     synchronized (this) {
       pauseSession = session;
     }
-    Thread.ofPlatform()
-        .daemon()
-        .name("pgbouncer-pause")
-        .start(
-            () -> {
-              try {
-                session.awaitResult(Route.MAX_PAUSE.multipliedBy(2));
-              } catch (Console.RejectedException e) {
-                // PgBouncer was already paused.
-              } catch (IOException e) {
-                return;
-              }
-              pauseCompleted(session);
-            });
+    Threads.platform(
+        "pgbouncer-pause",
+        () -> {
+          try {
+            session.awaitResult(Route.MAX_PAUSE.multipliedBy(2));
+          } catch (Console.RejectedException e) {
+            // PgBouncer was already paused.
+          } catch (IOException e) {
+            return;
+          }
+          pauseCompleted(session);
+        });
   }
 
   private synchronized void pauseCompleted(Console session) {
@@ -254,17 +254,16 @@ final class PgBouncer {
     if (isPausing()) {
       forgetServerVersion(open); // The server may have been restarted with another version.
     }
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    Deadline deadline = Deadline.after(TIMEOUT);
     while (true) {
       try {
         open.execute("RESUME", TIMEOUT);
         break;
       } catch (Console.RejectedException e) {
-        if (!isPausing() || System.nanoTime() > deadline) {
+        if (!isPausing() || !deadline.waitToRetry(POLL_INTERVAL)) {
           break; // PgBouncer was not paused.
         }
       }
-      Thread.sleep(POLL_INTERVAL);
     }
     endPause();
   }

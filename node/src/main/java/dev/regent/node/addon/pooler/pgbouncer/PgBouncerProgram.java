@@ -2,16 +2,15 @@ package dev.regent.node.addon.pooler.pgbouncer;
 
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
 import dev.regent.node.runtime.KnownSecrets;
-import dev.regent.node.runtime.Unprivileged;
+import dev.regent.node.runtime.Program;
+import dev.regent.node.runtime.RunningProgram;
+import dev.regent.protocol.text.BoundedText;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -33,7 +32,7 @@ record PgBouncerProgram(Path path, PgBouncerVersion version) {
     return new PgBouncerProgram(path, PgBouncerVersion.parse(output(path, "--version")));
   }
 
-  Process start(PoolerSettings settings) throws IOException {
+  RunningProgram start(PoolerSettings settings) throws IOException {
     return settings.withLog(command(path, settings.configuration().toString())).start();
   }
 
@@ -61,18 +60,18 @@ record PgBouncerProgram(Path path, PgBouncerVersion version) {
 
   private static String output(Path path, String argument)
       throws IOException, InterruptedException {
-    Process process = command(path, argument).redirectErrorStream(true).start();
-    try {
-      if (!process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new IOException("%s %s did not finish".formatted(path, argument));
-      }
-      return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    } finally {
-      process.destroyForcibly();
+    BoundedText output = new BoundedText();
+    if (command(path, argument)
+        .output(in -> in.transferTo(output))
+        .errorsToOutput()
+        .run(TIMEOUT)
+        .isEmpty()) {
+      throw new IOException("%s %s did not finish".formatted(path, argument));
     }
+    return output.toString();
   }
 
-  private static ProcessBuilder command(Path path, String argument) {
-    return new ProcessBuilder(Unprivileged.command(List.of(path.toString(), argument)));
+  private static Program command(Path path, String argument) {
+    return Program.of(path.toString(), argument).unprivileged();
   }
 }

@@ -4,7 +4,9 @@ import dev.regent.node.addon.pooler.polling.MemberSource;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -92,16 +94,15 @@ public final class PoolerCommand implements Callable<Integer> {
             run.toAbsolutePath(),
             listen,
             port,
-            ProcessBuilder.Redirect.INHERIT);
+            Redirect.INHERIT);
     try {
       Follower follower =
           Follower.of(program.get(), source, settings, line -> CommandOutput.line(spec, line));
-      Thread stop = new Thread(follower::stop, "stop");
-      Runtime.getRuntime().addShutdownHook(stop);
+      Runnable cancelStop = Threads.onShutdown("stop", follower::stop);
       try {
         follower.run();
       } finally { // After an error, PgBouncer keeps serving its clients.
-        Runtime.getRuntime().removeShutdownHook(stop);
+        cancelStop.run();
       }
       return ExitStatus.OK;
     } catch (IOException e) {

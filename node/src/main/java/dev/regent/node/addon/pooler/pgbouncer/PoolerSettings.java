@@ -1,5 +1,6 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
+import dev.regent.node.runtime.Program;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,9 +19,9 @@ import java.util.stream.Stream;
  */
 public record PoolerSettings(
     Path folder, Optional<Path> ini, Path run, String listen, int port, Redirect log) {
-  /** Sends a process's output to the log. */
-  ProcessBuilder withLog(ProcessBuilder process) {
-    return process.redirectOutput(log).redirectError(log);
+  /** Sends a program's output to the log. */
+  Program withLog(Program program) {
+    return program.output(log).errors(log);
   }
 
   List<Path> operatorFiles() {

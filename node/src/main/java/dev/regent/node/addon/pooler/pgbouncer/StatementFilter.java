@@ -2,7 +2,9 @@ package dev.regent.node.addon.pooler.pgbouncer;
 
 import dev.regent.node.addon.pooler.filter.FilterMain;
 import dev.regent.node.addon.pooler.filter.FilterSettings;
-import dev.regent.node.runtime.Unprivileged;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Program;
+import dev.regent.node.runtime.RunningProgram;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.UnixDomainSocketAddress;
@@ -11,7 +13,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ final class StatementFilter {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final PoolerSettings settings;
-  private volatile @Nullable Process process;
+  private volatile @Nullable RunningProgram process;
   private volatile boolean isStopped;
 
   StatementFilter(PoolerSettings settings) {
@@ -38,15 +39,14 @@ final class StatementFilter {
     if (isStopped || isListening()) {
       return;
     }
-    Process current = process;
-    if (current == null || !current.isAlive()) {
+    RunningProgram current = process;
+    if (current == null || !current.isRunning()) {
       current = start();
       process = current;
     }
-    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+    Deadline deadline = Deadline.after(START_TIMEOUT);
     while (!isListening()) {
-      if (current.waitFor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
-          || System.nanoTime() - deadline > 0) {
+      if (current.exitsWithin(POLL_INTERVAL) || deadline.hasPassed()) {
         throw new IOException("the statement filter did not start: see its messages above");
       }
     }
@@ -58,9 +58,9 @@ final class StatementFilter {
     try (SocketChannel channel = connect()) {
       channel.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, FilterMain.EXIT));
     } catch (IOException e) {
-      Process starting = process;
+      RunningProgram starting = process;
       if (starting != null) {
-        starting.destroyForcibly();
+        starting.kill();
       }
     }
   }
@@ -82,7 +82,7 @@ final class StatementFilter {
    * Starts the filter's JVM. Unlike Regent's other processes, it keeps the optimizing C2 compiler
    * enabled, because TLS is slow without that compiler.
    */
-  private Process start() throws IOException {
+  private RunningProgram start() throws IOException {
     List<String> command =
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -96,7 +96,7 @@ final class StatementFilter {
             ownCode().toString(),
             FilterMain.class.getName(),
             settings.filter().toString());
-    return settings.withLog(new ProcessBuilder(Unprivileged.command(command))).start();
+    return settings.withLog(Program.of(command).unprivileged()).start();
   }
 
   private static Path ownCode() throws IOException {

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.pooler.polling;
 
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.text.PlainText;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -57,7 +58,7 @@ public final class DoctorReplies {
     } else if (!id.equals(requested) && !isRunning) {
       requested = id;
       isRunning = true;
-      Thread.startVirtualThread(() -> finish(id, problem()));
+      Threads.virtual("doctor", () -> finish(id, problem()));
     }
   }
 

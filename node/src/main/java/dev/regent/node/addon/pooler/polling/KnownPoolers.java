@@ -1,6 +1,7 @@
 package dev.regent.node.addon.pooler.polling;
 
 import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainText;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -74,12 +74,10 @@ public final class KnownPoolers implements Check {
     }
     String id = UUID.randomUUID().toString();
     request = id;
-    long deadline = System.nanoTime() + timeout.toNanos();
     try {
-      while (!running().stream().allMatch(poll -> poll.get("check").equals(id))
-          && deadline - System.nanoTime() > 0) {
-        TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
-      }
+      Deadline.after(timeout)
+          .awaitNotified(
+              this, () -> running().stream().allMatch(poll -> poll.get("check").equals(id)));
     } finally {
       request = "";
     }

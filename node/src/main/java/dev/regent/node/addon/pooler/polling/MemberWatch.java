@@ -1,6 +1,8 @@
 package dev.regent.node.addon.pooler.polling;
 
 import dev.regent.node.runtime.AddressBook;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.ConnectionTimeouts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -230,8 +232,7 @@ public final class MemberWatch implements AutoCloseable {
     upgrading.retainAll(members);
     silent.retainAll(members);
     for (Endpoint member : members) {
-      pollers.computeIfAbsent(
-          member, it -> Thread.ofPlatform().daemon().name("watch-" + it).start(() -> poll(it)));
+      pollers.computeIfAbsent(member, it -> Threads.platform("watch-" + it, () -> poll(it)));
     }
   }
 
@@ -249,7 +250,7 @@ public final class MemberWatch implements AutoCloseable {
         }
         answers.add(answer);
         if (waiting == paused) {
-          LockSupport.parkNanos(this, (waiting ? SHORT_INTERVAL : interval).toNanos());
+          Deadline.park(waiting ? SHORT_INTERVAL : interval);
         }
       }
     } catch (InterruptedException e) {

@@ -4,7 +4,9 @@ import dev.regent.node.addon.pooler.polling.ChangeLog;
 import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.MemberSource;
 import dev.regent.node.addon.pooler.polling.MemberWatch;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.ConnectionTimeouts;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -18,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -162,7 +163,7 @@ public final class Proxy implements AutoCloseable {
       try {
         listener.setReuseAddress(true);
         listener.bind(address, BACKLOG);
-        Thread.startVirtualThread(() -> accept(listener, readOnly));
+        Threads.virtual("proxy", () -> accept(listener, readOnly));
       } catch (IOException e) {
         // Ignore a failure on an additional IPv6 address, because localhost resolves to ::1 even on
         // machines that have IPv6 disabled.
@@ -180,10 +181,10 @@ public final class Proxy implements AutoCloseable {
     while (!listener.isClosed()) {
       try {
         Socket client = listener.accept();
-        Thread.startVirtualThread(() -> serve(new ProxySession(client, readOnly)));
+        Threads.virtual("proxy", () -> serve(new ProxySession(client, readOnly)));
       } catch (IOException e) { // The process may have run out of file descriptors.
         errors.log(listener.isClosed() ? "" : "cannot accept a connection: " + e.getMessage());
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        Deadline.park(POLL_INTERVAL);
       }
     }
   }
@@ -191,14 +192,10 @@ public final class Proxy implements AutoCloseable {
   private void serve(ProxySession session) {
     sessions.add(session);
     try (session) {
-      long deadline = System.nanoTime() + settings.maxWait().toNanos();
-      while (!connect(session)) {
-        if (System.nanoTime() - deadline > 0) {
-          session.reject(
-              "regent proxy found no server that accepts connections: run regent status on a member");
-          return;
-        }
-        Thread.sleep(RETRY_INTERVAL);
+      if (!Deadline.after(settings.maxWait()).await(RETRY_INTERVAL, () -> connect(session))) {
+        session.reject(
+            "regent proxy found no server that accepts connections: run regent status on a member");
+        return;
       }
       session.setKeepalive(keepalive);
       session.forward(request -> cancelElsewhere(request, session));

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.pooler.proxy;
 
 import dev.regent.node.addon.pooler.polling.Endpoint;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.ConnectionTimeouts.Keepalive;
 import java.io.IOException;
 import java.io.InputStream;
@@ -80,7 +81,7 @@ final class ProxySession implements AutoCloseable {
     Socket connected = server;
     client.setTcpNoDelay(true);
     connected.setTcpNoDelay(true);
-    Thread.startVirtualThread(() -> forwardRequests(connected, onCancel));
+    Threads.virtual("proxy", () -> forwardRequests(connected, onCancel));
     copy(connected, client);
   }
 

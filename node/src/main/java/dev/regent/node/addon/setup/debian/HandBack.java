@@ -3,6 +3,7 @@ package dev.regent.node.addon.setup.debian;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.Units;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.config.FormerConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,10 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
     boolean moved = wasMoved(cluster.data());
     Path data = moved ? memberData : cluster.data();
     String version =
-        new PostgresUser(host).read(data.resolve("PG_VERSION")).orElse(cluster.version()).strip();
+        new PostgresUser(host)
+            .read(data.resolve(VersionFile.NAME))
+            .orElse(cluster.version())
+            .strip();
     if (!version.equals(cluster.version())) {
       taken.protect(memberData);
       taken.forget();
@@ -78,7 +82,7 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
    */
   private boolean wasMoved(Path original) throws IOException {
     return isAdopted(memberData)
-        && (!Files.exists(original.resolve("PG_VERSION"))
+        && (!VersionFile.existsIn(original)
             || (isAdopted(original) && !Files.isSameFile(original, memberData)));
   }
 
@@ -113,7 +117,7 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
 
   /** Prepares a database that Debian's unit will not run, in case the operator wants to keep it. */
   private void prepareUnserved() throws IOException {
-    Optional<String> version = new PostgresUser(host).read(memberData.resolve("PG_VERSION"));
+    Optional<String> version = new PostgresUser(host).read(memberData.resolve(VersionFile.NAME));
     if (version.isPresent() && Files.exists(memberData.resolve("regent.conf"))) {
       makeStandby(version.get().strip(), memberData);
       host.say(

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.setup.host;
 
 import dev.regent.node.network.addresses.PathProbe;
+import dev.regent.node.runtime.Deadline;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -153,16 +154,10 @@ public final class LocalNetwork implements Network {
 
   @Override
   public <T> Optional<T> retry(Duration limit, Supplier<Optional<T>> attempt) throws IOException {
-    long end = System.nanoTime() + limit.toNanos();
-    Optional<T> result = attempt.get();
-    while (result.isEmpty() && System.nanoTime() - end < 0) {
-      try {
-        Thread.sleep(RETRY_INTERVAL);
-      } catch (InterruptedException e) {
-        throw new InterruptedIOException("interrupted");
-      }
-      result = attempt.get();
+    try {
+      return Deadline.after(limit).poll(RETRY_INTERVAL, attempt::get);
+    } catch (InterruptedException e) {
+      throw new InterruptedIOException("interrupted");
     }
-    return result;
   }
 }

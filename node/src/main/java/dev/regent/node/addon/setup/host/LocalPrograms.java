@@ -1,15 +1,16 @@
 package dev.regent.node.addon.setup.host;
 
-import java.io.File;
+import dev.regent.node.runtime.Program;
+import dev.regent.node.runtime.RunningProgram;
+import dev.regent.protocol.text.BoundedText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs this machine's programs.
@@ -17,46 +18,53 @@ import java.util.concurrent.FutureTask;
  * @param environment variables that the programs get in addition to this process's own
  */
 public record LocalPrograms(Map<String, String> environment) implements Programs {
+  /** Only a backstop, because PostgreSQL may take very long to shut down. */
+  private static final Duration TIMEOUT = Duration.ofDays(1);
+
+  /** A rollback must not begin while the interrupted program is still changing the machine. */
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(10);
+
+  private static final Duration OUTPUT_GRACE = Duration.ofMinutes(1);
+  private static final int MAX_OUTPUT_BYTES = 16 << 20;
+
   @Override
   public Result run(List<String> command, String input) throws IOException {
-    // The user postgres may not be able to enter root's working directory.
-    ProcessBuilder builder = new ProcessBuilder(command).directory(new File("/"));
-    builder.environment().putAll(environment);
-    Process process;
+    CompletableFuture<byte[]> output = new CompletableFuture<>();
+    BoundedText errors = new BoundedText();
+    RunningProgram program;
     try {
-      process = builder.start();
+      program =
+          Program.of(command)
+              .in(
+                  Path.of(
+                      "/")) // The user postgres may not be able to enter root's working directory.
+              .with(environment)
+              .input(input.getBytes(StandardCharsets.ISO_8859_1))
+              .output(in -> output.complete(in.readNBytes(MAX_OUTPUT_BYTES + 1)))
+              .errors(in -> in.transferTo(errors))
+              .outputGrace(OUTPUT_GRACE)
+              .terminatedWithin(STOP_TIMEOUT)
+              .start();
     } catch (IOException e) {
       return new Result(command, NOT_FOUND, "", String.valueOf(e.getMessage()));
     }
-    FutureTask<byte[]> output = read(process.getInputStream());
-    FutureTask<byte[]> errors = read(process.getErrorStream());
-    write(process.getOutputStream(), input);
-    try {
-      return new Result(
-          command,
-          process.waitFor(),
-          new String(output.get(), StandardCharsets.ISO_8859_1),
-          new String(errors.get(), StandardCharsets.UTF_8));
+    try (program) {
+      if (!program.await(TIMEOUT)) {
+        throw new IOException("%s did not finish within a day".formatted(command.getFirst()));
+      }
     } catch (InterruptedException e) {
-      process.destroy();
-      process.onExit().join();
       throw new InterruptedIOException("interrupted while %s ran".formatted(command.getFirst()));
-    } catch (ExecutionException e) {
-      throw new IOException(e.getCause());
     }
-  }
-
-  private static FutureTask<byte[]> read(InputStream stream) {
-    FutureTask<byte[]> task = new FutureTask<>(stream::readAllBytes);
-    Thread.ofPlatform().daemon().start(task);
-    return task;
-  }
-
-  private static void write(OutputStream stream, String input) {
-    try (stream) {
-      stream.write(input.getBytes(StandardCharsets.ISO_8859_1));
-    } catch (IOException e) {
-      // The program has exited without reading its input. Its exit status reports the failure.
+    // The output may be a file that is written back, so a part of it must never pass for the whole.
+    if (!output.isDone() || output.join().length > MAX_OUTPUT_BYTES) {
+      throw new IOException(
+          "the output of %s has not ended, or is longer than %d MB"
+              .formatted(String.join(" ", command), MAX_OUTPUT_BYTES >> 20));
     }
+    return new Result(
+        command,
+        program.status(),
+        new String(output.join(), StandardCharsets.ISO_8859_1),
+        errors.toString());
   }
 }

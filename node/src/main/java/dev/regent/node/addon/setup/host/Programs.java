@@ -10,8 +10,7 @@ public interface Programs {
   int NOT_FOUND = 127;
 
   /**
-   * Runs a program in the root directory, and waits until it has exited. There is no timeout,
-   * because PostgreSQL may take any time to shut down.
+   * Runs a program in the root directory, and waits until it has exited.
    *
    * @param input the program's standard input, one byte for each character
    */

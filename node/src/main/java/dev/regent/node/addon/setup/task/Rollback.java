@@ -2,6 +2,7 @@ package dev.regent.node.addon.setup.task;
 
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,8 +20,7 @@ final class Rollback {
 
   static void onFailure(Step change, Step undo) throws IOException {
     Rollback rollback = new Rollback();
-    Thread hook = new Thread(rollback::onSignal);
-    Runtime.getRuntime().addShutdownHook(hook);
+    Runnable cancelHook = Threads.onShutdown("rollback", rollback::onSignal);
     try {
       change.run();
     } catch (IOException | RuntimeException e) {
@@ -29,7 +29,7 @@ final class Rollback {
       throw e;
     } finally {
       rollback.ended.complete(null);
-      remove(hook);
+      cancelHook.run();
     }
   }
 
@@ -56,14 +56,6 @@ final class Rollback {
       throw new SetupException(
           "%s\nThe changes could not be undone: %s\nFix that, then run regent setup --undo",
           Failures.describe(failure), Failures.describe(e));
-    }
-  }
-
-  private static void remove(Thread hook) {
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException e) {
-      // The JVM is already shutting down, and the hook has run.
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.regent.node.addon.upgrade.report.UpgradeReport;
 import dev.regent.node.cli.admin.CommandClient;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.messages.OperatorCommand;
@@ -131,7 +132,7 @@ final class UpgradeClient {
     Map<String, String> addresses = MemberAddresses.known(settings);
     List<String> waiting = new ArrayList<>(asked);
     while (!waiting.isEmpty()) {
-      Thread.sleep(POLL_INTERVAL);
+      Deadline.pause(POLL_INTERVAL);
       waiting.removeIf(
           member -> isOver(member, client.ask(addresses.getOrDefault(member, "")).join()));
       progress.accept(

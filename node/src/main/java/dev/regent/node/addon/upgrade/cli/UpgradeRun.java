@@ -3,6 +3,7 @@ package dev.regent.node.addon.upgrade.cli;
 import dev.regent.node.cli.admin.Cancellation;
 import dev.regent.node.cli.admin.CommandClient;
 import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
@@ -66,7 +67,7 @@ final class UpgradeRun {
     long until = System.nanoTime() + timeout.toNanos();
     long blocked = 0;
     while (System.nanoTime() < until) {
-      Thread.sleep(POLL_INTERVAL);
+      Deadline.pause(POLL_INTERVAL);
       Optional<ClusterStatus> status = node.status();
       Optional<MemberRow> serving = status.flatMap(ClusterStatus::servingPrimary);
       if (status.isPresent() && serving.isEmpty() && blocked == 0) {

@@ -2,6 +2,7 @@ package dev.regent.node.addon.upgrade.report;
 
 import dev.regent.node.addon.upgrade.server.UpgradeCheck;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
@@ -47,7 +48,7 @@ public final class UpgradeExamination {
     }
     rehearsing = rehearse;
     report = UpgradeReport.begun(member, major);
-    Thread.ofPlatform().daemon().name("upgrade check").start(() -> run(major, rehearse));
+    Threads.platform("upgrade check", () -> run(major, rehearse));
     return accepted(major);
   }
 

@@ -2,6 +2,7 @@ package dev.regent.node.addon.upgrade.server;
 
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.postgres.process.ProgramFailedException;
 import dev.regent.node.postgres.process.ScratchServer;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -77,7 +78,7 @@ final class ArchiverCheck {
       new Commands(Path.of("/usr/bin")).run(TIMEOUT, command);
       return Optional.empty();
     } catch (PostgresException e) {
-      return Optional.of(String.valueOf(e.getMessage()));
+      return Optional.of(ProgramFailedException.outputOf(e));
     }
   }
 }

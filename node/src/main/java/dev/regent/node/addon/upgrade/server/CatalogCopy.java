@@ -1,6 +1,7 @@
 package dev.regent.node.addon.upgrade.server;
 
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.FormerConfiguration;
 import dev.regent.node.postgres.config.OfflineSettings;
@@ -151,7 +152,7 @@ final class CatalogCopy {
     Path location = copy.resolveSibling("tablespace" + link.toFile().getName());
     OwnerOnly.makeFolder(location);
     Files.createSymbolicLink(target, location);
-    String prefix = "PG_%s_".formatted(Files.readString(data.resolve("PG_VERSION")).strip());
+    String prefix = "PG_%s_".formatted(VersionFile.text(data));
     for (Path version : entries(link)) {
       if (version.toFile().getName().startsWith(prefix)) {
         copyDirectory(version, location.resolve(version.toFile().getName()));

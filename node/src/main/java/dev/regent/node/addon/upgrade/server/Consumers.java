@@ -3,9 +3,9 @@ package dev.regent.node.addon.upgrade.server;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.LogicalSlots;
 import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.wal.WalTail;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Lsn;
@@ -45,10 +45,10 @@ record Consumers(Path data) {
           "drop them with pg_drop_replication_slot");
     }
     Lsn end = Lsn.parse(session.text("select pg_current_wal_flush_lsn()"));
-    Polling.until(
-        timeout,
-        POLL_INTERVAL,
-        () -> behind(LogicalSlot.all(session), end).stream().noneMatch(LogicalSlot::active));
+    Deadline.after(timeout)
+        .await(
+            POLL_INTERVAL,
+            () -> behind(LogicalSlot.all(session), end).stream().noneMatch(LogicalSlot::active));
     List<LogicalSlot> behind = behind(LogicalSlot.all(session), end);
     if (behind.isEmpty()) {
       return List.of();

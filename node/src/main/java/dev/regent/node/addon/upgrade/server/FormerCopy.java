@@ -2,6 +2,7 @@ package dev.regent.node.addon.upgrade.server;
 
 import dev.regent.node.addon.upgrade.after.RolledBackReplication;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.LogicalSlots;
 import dev.regent.node.postgres.config.OfflineSettings;
@@ -12,6 +13,7 @@ import dev.regent.node.postgres.directory.Tablespaces;
 import dev.regent.node.postgres.log.LastLines;
 import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.InstalledVersions;
+import dev.regent.node.postgres.process.ProgramFailedException;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Copy;
 import java.io.IOException;
@@ -64,7 +66,7 @@ public final class FormerCopy {
                   .formatted(copy)
               + " rebooted with unflushed WAL");
     }
-    int major = Integer.parseInt(Files.readString(copy.resolve("PG_VERSION")).strip());
+    int major = VersionFile.major(copy);
     if (programs(major).isEmpty()) {
       return Optional.of("PostgreSQL %d is no longer installed: install it again".formatted(major));
     }
@@ -85,12 +87,11 @@ public final class FormerCopy {
    * package was removed. Runs {@code postgres -C}, and reads the catalogs of every database.
    */
   public Optional<String> startupObstacle() throws IOException, InterruptedException {
-    Path copy = Files.exists(former.resolve("PG_VERSION")) ? former : data;
-    Path version = copy.resolve("PG_VERSION");
-    if (!Files.exists(version)) {
+    Path copy = VersionFile.existsIn(former) ? former : data;
+    if (!VersionFile.existsIn(copy)) {
       return Optional.empty();
     }
-    int major = Integer.parseInt(Files.readString(version).strip());
+    int major = VersionFile.major(copy);
     Optional<Commands> commands = programs(major).map(Commands::new);
     if (commands.isEmpty()) {
       return Optional.empty();
@@ -106,10 +107,15 @@ public final class FormerCopy {
       return missing;
     } catch (PostgresException e) {
       // A stale lock file is no obstacle, because Regent deletes it before a start.
-      return Optional.of(LastLines.reason(String.valueOf(e.getMessage())))
-          .filter(reason -> !reason.contains("postmaster.pid"))
-          .map(reason -> "the old version would not start: " + reason);
+      return LastLines.reason(ProgramFailedException.outputOf(e)).contains("postmaster.pid")
+          ? Optional.empty()
+          : Optional.of(wouldNotStart(e));
     }
+  }
+
+  private static String wouldNotStart(PostgresException failure) {
+    return "the old version would not start: "
+        + LastLines.reason(String.valueOf(failure.getMessage()));
   }
 
   /**

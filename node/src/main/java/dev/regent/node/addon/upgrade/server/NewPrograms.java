@@ -7,6 +7,7 @@ import dev.regent.node.postgres.config.FormerSettings;
 import dev.regent.node.postgres.config.OfflineSettings;
 import dev.regent.node.postgres.log.LastLines;
 import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.postgres.process.ProgramFailedException;
 import dev.regent.node.postgres.process.ScratchServer;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -74,7 +75,7 @@ record NewPrograms(int major, Commands commands, Path data) {
                 "PostgreSQL %d %s the setting %s"
                     .formatted(
                         major,
-                        String.valueOf(e.getMessage()).contains(UNKNOWN)
+                        ProgramFailedException.outputOf(e).contains(UNKNOWN)
                             ? "does not recognize"
                             : "rejects the value of",
                         setting.getKey()),

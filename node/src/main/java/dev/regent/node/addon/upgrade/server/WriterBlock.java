@@ -3,11 +3,12 @@ package dev.regent.node.addon.upgrade.server;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.config.FormerConfiguration;
 import dev.regent.node.postgres.config.MainFile;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.postgres.server.HbaClientAccess;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,12 +91,12 @@ final class WriterBlock {
       access.suspendLogins(true);
     }
     AtomicInteger quietPolls = new AtomicInteger();
-    Polling.Condition isQuiet =
+    Deadline.Condition<Exception> isQuiet =
         () -> {
           boolean none = session.text(TERMINATE_WRITERS).equals("0");
           return quietPolls.updateAndGet(polls -> none ? polls + 1 : 0) == QUIET_POLLS;
         };
-    if (!Polling.until(TIMEOUT, POLL_INTERVAL, isQuiet)) {
+    if (!Deadline.after(TIMEOUT).await(POLL_INTERVAL, isQuiet)) {
       throw new PostgresException(
           "some sessions did not end within %d s: look for them in pg_stat_activity"
               .formatted(TIMEOUT.toSeconds()));
@@ -105,19 +106,16 @@ final class WriterBlock {
   /** Admits writers again after the delay, unless {@link #keep} is called first. */
   void endAfter(Duration delay) {
     long mine = generation.get();
-    Thread.ofVirtual()
-        .name("admitting writers again")
-        .start(
-            () -> {
-              try {
-                Thread.sleep(delay);
-                while (!end(mine)) {
-                  Thread.sleep(RETRY_DELAY);
-                }
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+    Threads.virtual(
+        "admitting writers again",
+        () -> {
+          try {
+            Deadline.pause(delay);
+            Deadline.none().await(RETRY_DELAY, () -> end(mine));
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
   }
 
   /** Keeps writers blocked until the server has stopped. */

@@ -2,6 +2,7 @@ package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.network.addresses.PathProbe;
 import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Member;
@@ -16,7 +17,9 @@ public record LargePackets(Supplier<List<Member>> others) implements Check {
   public List<Finding> findings() {
     return others.get().stream()
         .filter(Ports::hasAddress)
-        .map(it -> CompletableFuture.supplyAsync(() -> finding(it), Thread::startVirtualThread))
+        .map(
+            it ->
+                CompletableFuture.supplyAsync(() -> finding(it), Threads.virtualPerTask("doctor")))
         .toList() // Start all probes before waiting for any.
         .stream()
         .flatMap(result -> result.join().stream())

@@ -6,6 +6,7 @@ import dev.regent.node.network.addresses.PathProbe.Port;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.runtime.AddressBook;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Member;
@@ -39,7 +40,7 @@ public record Ports(
           other,
           port,
           CompletableFuture.supplyAsync(
-                  () -> PathProbe.connect(other.host(), dialed), Thread::startVirtualThread)
+                  () -> PathProbe.connect(other.host(), dialed), Threads.virtualPerTask("doctor"))
               .thenApply(it -> it == Port.OPEN || (mayRefuse && it == Port.REFUSED)));
     }
   }

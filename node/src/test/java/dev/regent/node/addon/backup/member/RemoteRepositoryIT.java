@@ -7,16 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.node.addon.backup.BackedUp;
+import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
-import dev.regent.node.addon.backup.repository.ChildProcess;
-import dev.regent.node.addon.backup.repository.ChildProcess.Output;
-import dev.regent.node.addon.backup.repository.ChildProcess.Program;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.restore.Dump;
 import dev.regent.node.network.tls.TestCertificates;
 import dev.regent.node.postgres.config.ArchiveCommand;
 import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.runtime.Output;
+import dev.regent.node.runtime.RunningProgram;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.Area;
@@ -98,7 +98,7 @@ class RemoteRepositoryIT {
         backup.options.repo1-storage-ca-file = "%s/authority.crt"
         """
             .formatted(ports.getFirst(), tls);
-    try (ChildProcess store = startStore(tls, ports);
+    try (RunningProgram store = startStore(tls, ports);
         BackedUp one = new BackedUp("one", folder, lines)) {
       awaitPort("127.0.0.1", ports.getFirst());
       createBucket(ports);
@@ -132,7 +132,7 @@ class RemoteRepositoryIT {
     assertThat(dump.toString(UTF_8).lines().filter(line -> line.matches("\\d+"))).hasSize(1000);
   }
 
-  private ChildProcess startStore(Path tls, List<Integer> ports) throws IOException {
+  private RunningProgram startStore(Path tls, List<Integer> ports) throws IOException {
     Path identities =
         Files.writeString(
             folder.resolve("identities.json"),
@@ -165,7 +165,7 @@ class RemoteRepositoryIT {
       command.add("-%s.port.grpc=%d".formatted(parts.get(i), ports.get(2 * i + 1)));
     }
     Output log = in -> Files.copy(in, folder.resolve("store.log"));
-    return new ChildProcess(new Program(command), Output.lines(line -> {}), log);
+    return BackupProgram.of(command, "TERM").errors(log).start();
   }
 
   /** A bucket is a directory below /buckets in SeaweedFS's file system. */

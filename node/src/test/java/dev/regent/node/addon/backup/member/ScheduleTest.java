@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Backup.Verification;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.repository.BackupSettings;
@@ -101,7 +102,7 @@ class ScheduleTest {
 
   @Test
   void aBackupWaitsFiveMinutesForTheRestartThatTurnsOnArchiving() {
-    IOException off = new IOException("ERROR: [087]: archive_mode must be enabled");
+    IOException off = BackupException.reported("", "ERROR: [087]: archive_mode must be enabled");
 
     assertThat(problem(off, Duration.ofSeconds(299))).isEmpty();
     assertThat(problem(off, Duration.ofMinutes(5)).orElseThrow().toString())
@@ -112,7 +113,8 @@ class ScheduleTest {
   @Test
   void aStandbyWaitsForTheBackupThatThePrimaryIsTaking() {
     IOException locked =
-        new IOException(
+        BackupException.reported(
+            "",
             "WARN: unable to check pg2: [LockAcquireError] raised from remote-0 tls protocol"
                 + " ERROR: [056]: unable to find primary cluster - cannot proceed");
 

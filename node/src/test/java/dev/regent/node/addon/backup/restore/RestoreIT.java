@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.fail;
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.RestorePlan;
-import dev.regent.node.addon.backup.repository.ChildProcess.Output;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
 import dev.regent.node.postgres.process.Processes;
+import dev.regent.node.runtime.Lines;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
@@ -123,7 +123,7 @@ class RestoreIT {
             new SideClient(
                 copy.binaries(), Destination.in(copies.directory(time)).directory(), copy.user());
         StringBuilder rows = new StringBuilder();
-        client.run("psql", List.of("-XAtc", "table sale", "app"), Output.lines(rows::append));
+        client.run("psql", List.of("-XAtc", "table sale", "app"), new Lines(rows::append));
 
         assertThat(rows).hasToString("7");
         assertThatThrownBy(

@@ -1,8 +1,13 @@
 package dev.regent.node.addon.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -12,7 +17,6 @@ class VerifierTest {
       delimiter = '|',
       textBlock =
           """
-          true  | the restore was canceled, because the disk of /x is almost full: free some space
           true  | pgbackrest restore failed: ERROR: [049]: unable to connect to 10.0.7.1:7627
           true  | pgbackrest restore failed: ERROR: [050]: unable to acquire lock on file
           true  | PostgreSQL failed on the restored copy: could not write to file: No space left on device
@@ -20,10 +24,24 @@ class VerifierTest {
           false | PostgreSQL failed on the restored copy: startup process was terminated by signal 11
           false | PostgreSQL failed on the restored copy: recovery ended before configured recovery target
           false | pgbackrest restore failed: ERROR: [029]: zst error: [-20] Data corruption detected
-          false | pg_amcheck found corruption: heap table "out of memory", block 7
           """)
   void onlyAnErrorOfTheBackupFailsATest(boolean isCircumstance, String error) {
-    assertThat(Verifier.isCausedByCircumstances(new BackupException(error)))
+    assertThat(Kind.ENVIRONMENT.matches(BackupException.reported("", error)))
         .isEqualTo(isCircumstance);
+  }
+
+  @Test
+  void aFullDiskDoesNotFailATest() {
+    Disks full = new Disks(Map.of(Path.of("/x"), () -> 0));
+
+    assertThatIOException().isThrownBy(() -> full.require(1)).matches(Kind.ENVIRONMENT::matches);
+    assertThatIOException().isThrownBy(full.watchdog(1)::check).matches(Kind.ENVIRONMENT::matches);
+  }
+
+  @Test
+  void theWordsOfRegentsOwnMessageDoNotClassifyAFailure() {
+    BackupException corruption = new BackupException("corruption in the table \"out of memory\"");
+
+    assertThat(Kind.ENVIRONMENT.matches(corruption)).isFalse();
   }
 }
