@@ -3,16 +3,24 @@ package dev.regent.node;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.regent.node.addon.pooler.filter.FilterMain;
+import dev.regent.node.cli.Regent;
+import dev.regent.node.cli.view.DoctorCommand;
+import dev.regent.node.cli.view.StatusCommand;
 import dev.regent.node.network.pekko.ControlProvider;
 import dev.regent.node.network.pekko.RingProvider;
 import dev.regent.node.network.pekko.SharedCbor;
@@ -26,6 +34,11 @@ import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.process.SignalShell;
 import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.postgres.server.TriggerFile;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.EventLoop;
+import dev.regent.node.runtime.Program;
+import dev.regent.node.runtime.Threads;
+import dev.regent.node.settings.ConfigurationText;
 import dev.regent.testing.SharedRules;
 import java.time.Clock;
 import java.time.Instant;
@@ -48,7 +61,8 @@ class ArchitectureTest {
                   .getName()
                   .matches(
                       "dev\\.regent\\.node\\.(fencing\\.(GuardMain|LeaseWatch|GuardLine)"
-                          + "|postgres\\.(process\\.(Processes|SignalShell|Polling)|api\\.PostgresException))(\\$.*)?"));
+                          + "|runtime\\.(Program|RunningProgram|Output|Workers|ProcessStat|Unprivileged|Deadline|Threads)"
+                          + "|postgres\\.(process\\.(Processes|SignalShell)|api\\.PostgresException))(\\$.*)?"));
 
   /** The classes of the PostgreSQL implementation that other packages may use directly. */
   private static final DescribedPredicate<JavaClass> ENTRY_POINTS =
@@ -98,25 +112,86 @@ class ArchitectureTest {
   @ArchTest static final ArchRule classesHaveNoCycles = SharedRules.classesHaveNoCycles();
 
   @ArchTest
-  static final ArchRule fewRunProcesses =
+  static final ArchRule onlyTheRunnerStartsPrograms =
       noClasses()
           .that()
-          .resideOutsideOfPackages(
-              "..node.postgres..",
-              "..node.fencing..",
-              "..node.observation.hooks..",
-              "..node.addon..")
+          .doNotBelongToAnyOf(Program.class)
           .should()
-          .dependOnClassesThat()
-          .belongToAnyOf(ProcessBuilder.class)
-          .orShould()
-          .callMethod(Runtime.class, "exec", String.class)
-          .orShould()
-          .callMethod(Runtime.class, "exec", String[].class)
+          .accessTargetWhere(
+              calls("java.lang.ProcessBuilder", ".*").or(calls("java.lang.Runtime", "exec")))
+          .because("the runner limits the wait, and leaves no worker of a failed program behind");
+
+  @ArchTest
+  static final ArchRule fewClassesCreateThreads =
+      noClasses()
+          .that()
+          .doNotBelongToAnyOf(
+              Threads.class,
+              EventLoop.class, // Its threads tell Pekko when they block.
+              FilterMain.class) // Its process runs only the classes of its own package.
+          .should()
+          .accessTargetWhere(
+              calls("java.lang.Thread", "<init>|ofPlatform|ofVirtual|startVirtualThread")
+                  .or(calls("java.util.concurrent.Executors", ".*"))
+                  .or(
+                      calls(
+                          "java.util.(Timer|concurrent.(.*PoolExecutor|ForkJoinPool))", "<init>")))
+          .because("every thread then has a name, and none keeps the process from exiting");
+
+  @ArchTest
+  static final ArchRule fewClassesSleep =
+      noClasses()
+          .that()
+          .doNotBelongToAnyOf(
+              Deadline.class,
+              FilterMain.class) // Its process runs only the classes of its own package.
+          .should()
+          .accessTargetWhere(
+              calls("java.lang.Thread", "sleep")
+                  .or(calls("java.util.concurrent.TimeUnit", "sleep|timedWait"))
+                  .or(calls("java.util.concurrent.locks.LockSupport", "park.*")))
+          .because("a wait needs a deadline by the monotonic clock, or must say that it has none");
+
+  @ArchTest
+  static final ArchRule noMethodSearchesTheMessageOfAnException =
+      methods()
+          .that()
+          .areNotDeclaredIn(ConfigurationText.class) // The parser's errors differ only in text.
+          .and()
+          .areNotDeclaredIn(Regent.class) // It adds a hint if an error names a cluster setting.
+          .should(
+              ArchCondition.from(
+                  DescribedPredicate.describe(
+                      "not both get the message of an exception and search a text",
+                      (JavaMethod method) ->
+                          method.getAccessesFromSelf().stream()
+                                  .noneMatch(calls(".*(Exception|Error|Throwable)", "getMessage"))
+                              || method.getAccessesFromSelf().stream()
+                                  .noneMatch(
+                                      calls("java.lang.String", "contains|endsWith|matches")
+                                          .or(calls("java.util.regex.Pattern", "matcher"))))))
           .because(
-              "a process that nobody waits for outlives the node: nft in one, PostgreSQL's in another,"
-                  + " an operator's in a third; the guard outlives it by design, to kill what the node leaves behind,"
-                  + " and PgBouncer, whose clients must not notice");
+              "rewording a message must not change what the code does: give the failure a type");
+
+  @ArchTest
+  static final ArchRule addOnsShareOnlyTheClientOfCommands =
+      noClasses()
+          .that(are(ADD_ONS))
+          .should()
+          .dependOnClassesThat(
+              JavaClass.Predicates.resideInAnyPackage("..cli.admin..", "..cli.view..")
+                  .and(
+                      not(
+                          JavaClass.Predicates.belongToAnyOf(
+                              StatusCommand.class, DoctorCommand.class))))
+          .because("the built-in commands can then be changed without the add-ons");
+
+  /** Matches calls and method references by regular expressions for the class and the method. */
+  private static DescribedPredicate<JavaAccess<?>> calls(String owner, String method) {
+    return DescribedPredicate.describe(
+        "it is %s.%s".formatted(owner, method),
+        it -> it.getTargetOwner().getName().matches(owner) && it.getName().matches(method));
+  }
 
   @ArchTest
   static final ArchRule theStatementFilterNeedsTheJdkOnly =

@@ -7,20 +7,23 @@ import dev.regent.protocol.text.BoundedText;
 import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a JSON document from members over the public HTTP API. It uses {@code HttpURLConnection},
- * because starting and especially stopping an {@code HttpClient} would take most of the run time of
- * a short command.
+ * Exchanges JSON documents with members over the public HTTP API. It uses {@code
+ * HttpURLConnection}, because starting and especially stopping an {@code HttpClient} would take
+ * most of the run time of a short command.
  *
  * @param <T> the document's type
  */
@@ -28,8 +31,7 @@ public final class MemberClient<T> {
   private static final Duration CONNECT_DEADLINE = Duration.ofMillis(700);
   private static final ObjectMapper JSON = PlainJson.mapper();
   private static final int OK = 200;
-  private static final String TIMED_OUT = "no answer in time";
-  private static final String HTTP_STATUS = "it answered with HTTP status ";
+  private static final Duration POST_CONNECT_DEADLINE = Duration.ofSeconds(10);
 
   /** The maximum size of a response in bytes. Even several years of history are smaller. */
   public static final int MAX_RESPONSE_BYTES = 16 << 20;
@@ -68,13 +70,18 @@ public final class MemberClient<T> {
     /** The member's answer, as text and parsed. */
     record Received<T>(String text, T document) implements Answer<T> {}
 
-    /** The member sent no usable answer. */
-    record Missing<T>(String reason) implements Answer<T> {
-      /** Whether the request timed out, or the member is too busy to answer it now. */
-      public boolean isSlow() {
-        return reason.equals(TIMED_OUT)
-            || reason.equals(HTTP_STATUS + HttpURLConnection.HTTP_UNAVAILABLE);
-      }
+    /**
+     * The member sent no usable answer.
+     *
+     * @param isSlow whether the request timed out, or the member is too busy to answer it now
+     */
+    record Missing<T>(String reason, boolean isSlow) implements Answer<T> {}
+
+    /** Returns the document; empty if there is no answer. */
+    default Optional<T> ifReceived() {
+      return this instanceof Received<T> received
+          ? Optional.of(received.document())
+          : Optional.empty();
     }
   }
 
@@ -87,6 +94,29 @@ public final class MemberClient<T> {
         () -> answer(address), task -> Thread.ofPlatform().daemon().name("member").start(task));
   }
 
+  /**
+   * Posts a document exactly once, and returns the body of the response, whatever its status is.
+   *
+   * @param deadline how long to wait for the response
+   */
+  public static String post(URLConnection request, String document, Duration deadline)
+      throws IOException {
+    byte[] body = document.getBytes(StandardCharsets.UTF_8);
+    HttpURLConnection connection = (HttpURLConnection) request;
+    connection.setConnectTimeout((int) POST_CONNECT_DEADLINE.toMillis());
+    connection.setReadTimeout((int) deadline.toMillis());
+    connection.setDoOutput(true);
+    // In streaming mode Java never resends the request on its own.
+    connection.setFixedLengthStreamingMode(body.length);
+    try (OutputStream out = connection.getOutputStream()) {
+      out.write(body);
+    }
+    boolean accepted = connection.getResponseCode() < HttpURLConnection.HTTP_BAD_REQUEST;
+    try (InputStream in = accepted ? connection.getInputStream() : connection.getErrorStream()) {
+      return BoundedText.readAll(in, MAX_RESPONSE_BYTES);
+    }
+  }
+
   private Answer<T> answer(String address) {
     try {
       HttpURLConnection connection = (HttpURLConnection) connector.to(address);
@@ -95,13 +125,14 @@ public final class MemberClient<T> {
       int status = connection.getResponseCode();
       if (status != OK) {
         connection.disconnect();
-        return new Answer.Missing<>(HTTP_STATUS + status);
+        return new Answer.Missing<>(
+            "it answered with HTTP status " + status, status == HttpURLConnection.HTTP_UNAVAILABLE);
       }
       try (InputStream body = connection.getInputStream()) {
         return read(BoundedText.readAll(body, MAX_RESPONSE_BYTES));
       }
     } catch (IOException e) {
-      return new Answer.Missing<>(describe(e));
+      return new Answer.Missing<>(describe(e), e instanceof SocketTimeoutException);
     }
   }
 
@@ -114,13 +145,14 @@ public final class MemberClient<T> {
     } catch (JsonProcessingException e) {
       // Malformed JSON is reported in the same way as an empty response.
     }
-    return new Answer.Missing<>("its response is not in the format that this version expects");
+    return new Answer.Missing<>(
+        "its response is not in the format that this version expects", false);
   }
 
   private static String describe(IOException failure) {
     return switch (failure) {
       case ConnectException refused -> "connection refused: Regent is not running there";
-      case SocketTimeoutException late -> TIMED_OUT;
+      case SocketTimeoutException late -> "no answer in time";
       default -> String.valueOf(failure.getMessage());
     };
   }

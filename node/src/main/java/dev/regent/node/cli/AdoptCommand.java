@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.postgres.adopt.AdoptionRequest;
 import dev.regent.node.postgres.api.PostgresException;
@@ -105,7 +105,7 @@ final class AdoptCommand extends ResultCommand {
    * compared too, because a member of another cluster may be using the same port.
    */
   private static boolean isRunning(NodeSettings settings) {
-    return new LocalNodeClient(settings)
+    return new NodeClient(settings)
         .status()
         .filter(status -> status.cluster().equals(settings.cluster()))
         .filter(status -> status.answeredBy().equals(settings.me().name().name()))

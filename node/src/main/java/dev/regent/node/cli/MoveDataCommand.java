@@ -3,7 +3,7 @@ package dev.regent.node.cli;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.directory.DataMove;
@@ -55,7 +55,7 @@ final class MoveDataCommand extends ResultCommand {
       return notDone("%s is an arbiter and has no database".formatted(me));
     }
     Optional<ClusterStatus> status =
-        new LocalNodeClient(settings)
+        new NodeClient(settings)
             .status()
             .filter(it -> it.cluster().equals(settings.cluster()) && it.answeredBy().equals(me));
     if (status.isPresent()) {

@@ -8,7 +8,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The end of a wait, by the monotonic clock. Every wait checks its condition at least once, even if
- * the deadline has already passed. This class uses only the JDK, because the guard runs it too.
+ * the deadline has already passed. A deadline belongs to one thread. This class uses only the JDK,
+ * because the guard runs it too.
  */
 public final class Deadline {
   private static final Duration CENTURY = Duration.ofDays(36_500);

@@ -162,14 +162,15 @@ public final class RunningProgram implements AutoCloseable {
   }
 
   /** Asks the program to stop in the way that its description names, without waiting for it. */
-  public void stop() throws IOException {
-    if (isRunning()) {
-      wasStopped = true;
-      if (stop == Stop.CLOSE_INPUT) {
-        closeInput();
-      } else if (stop == Stop.TERMINATE) {
-        process.destroy();
-      }
+  public void stop() {
+    if (!isRunning()) {
+      return;
+    }
+    wasStopped = true;
+    if (stop == Stop.CLOSE_INPUT) {
+      sendAndClose(new byte[0]);
+    } else if (stop == Stop.TERMINATE) {
+      process.destroy();
     }
   }
 
@@ -178,7 +179,7 @@ public final class RunningProgram implements AutoCloseable {
    * workers have exited, even if this thread is interrupted, so that their files can be deleted.
    */
   @Override
-  public void close() throws IOException {
+  public void close() {
     stop();
     Deadline graceful = Deadline.after(stopTimeout);
     boolean interrupted = Thread.interrupted();

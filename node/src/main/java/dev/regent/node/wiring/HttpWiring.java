@@ -4,7 +4,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.concat;
 
 import dev.regent.node.addon.api.MemberExtension;
 import dev.regent.node.cli.ShortCommands;
-import dev.regent.node.cli.view.HistoryClient;
+import dev.regent.node.cli.command.HistoryClient;
 import dev.regent.node.core.coordinator.CurrentState;
 import dev.regent.node.http.ApiRoutes;
 import dev.regent.node.http.Authorization;

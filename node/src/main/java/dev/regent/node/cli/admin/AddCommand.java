@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
 import dev.regent.node.settings.NodeSettings;
@@ -147,10 +147,10 @@ public final class AddCommand extends ResultCommand {
       throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
     }
     NodeSettings settings = settingsIgnoringErrors();
-    LocalNodeClient node = new LocalNodeClient(settings);
-    RepeatedRequest repeated = new RepeatedRequest(node, new CommandClient(settings));
+    NodeClient node = new NodeClient(settings);
+
     Optional<String> failure =
-        repeated.send(
+        node.sendUntilRecorded(
             new OperatorCommand.Add(added), told -> isRecorded(told, added), RECORDING_TIMEOUT);
     if (failure.isPresent()) {
       return notDone(failure.get());
@@ -172,7 +172,7 @@ public final class AddCommand extends ResultCommand {
         .isPresent();
   }
 
-  private int recorded(LocalNodeClient node) throws InterruptedException {
+  private int recorded(NodeClient node) throws InterruptedException {
     boolean runs =
         node.status().flatMap(told -> told.member(name)).filter(MemberRow::reachable).isPresent();
     say(
@@ -183,7 +183,7 @@ public final class AddCommand extends ResultCommand {
     return ExitStatus.OK;
   }
 
-  private int await(LocalNodeClient node, Member added) throws InterruptedException {
+  private int await(NodeClient node, Member added) throws InterruptedException {
     Optional<ClusterStatus> complete =
         node.await(Duration.ofSeconds(timeout), told -> isComplete(told, added));
     if (complete.isEmpty()) {

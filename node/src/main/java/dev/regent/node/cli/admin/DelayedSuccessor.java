@@ -1,7 +1,7 @@
 package dev.regent.node.cli.admin;
 
-import dev.regent.node.cli.admin.CommandClient.Outcome;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.LegacyText;
@@ -26,10 +26,10 @@ final class DelayedSuccessor {
 
   private final MemberRow standby;
   private final MemberId name;
-  private final CommandClient client;
+  private final NodeClient client;
   private boolean catchesUp;
 
-  DelayedSuccessor(MemberRow standby, CommandClient client) {
+  DelayedSuccessor(MemberRow standby, NodeClient client) {
     this.standby = standby;
     this.name = new MemberId(standby.member());
     this.client = client;
@@ -78,7 +78,7 @@ final class DelayedSuccessor {
    *
    * @return what the switchover has changed nevertheless, as text that follows the error message
    */
-  String restore(LocalNodeClient node) throws InterruptedException {
+  String restore() throws InterruptedException {
     if (!catchesUp) {
       return "";
     }
@@ -90,7 +90,8 @@ final class DelayedSuccessor {
     // the delay suspended.
     boolean restored =
         accepted
-            && node.await(
+            && client
+                .await(
                     TIMEOUT,
                     status ->
                         status

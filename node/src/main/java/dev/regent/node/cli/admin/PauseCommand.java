@@ -3,7 +3,7 @@ package dev.regent.node.cli.admin;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
 import dev.regent.node.settings.NodeSettings;
@@ -83,8 +83,9 @@ public final class PauseCommand extends ResultCommand {
             ? new OperatorCommand.Pause()
             : new OperatorCommand.Resume(spec.findOption(IGNORE_OTHER_SITE).<Boolean>getValue());
     Optional<String> failure =
-        new RepeatedRequest(new LocalNodeClient(settings), new CommandClient(settings))
-            .send(request, told -> told.isPaused() == pause, Duration.ofSeconds(timeout));
+        new NodeClient(settings)
+            .sendUntilRecorded(
+                request, told -> told.isPaused() == pause, Duration.ofSeconds(timeout));
     if (failure.isPresent()) {
       return notDone(failure.get());
     }

@@ -4,7 +4,8 @@ import com.typesafe.config.Config;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
 import dev.regent.node.settings.NodeSettings;
@@ -112,7 +113,7 @@ public final class PromoteCommand extends ResultCommand {
           spec.commandLine(), "--accept-data-loss is required: this promotion may lose commits");
     }
     NodeSettings settings = settingsIgnoringErrors();
-    LocalNodeClient node = new LocalNodeClient(settings);
+    NodeClient node = new NodeClient(settings);
     Optional<ClusterStatus> before = node.status();
     if (before.isPresent() && off == null) {
       // The prompt must also name the members that failed just before this command began.
@@ -148,11 +149,10 @@ public final class PromoteCommand extends ResultCommand {
                   + "changed: --off must name exactly the members that do not answer")
               .formatted(names(confirmed.get()), names(silent)));
     }
-    CommandClient.Outcome outcome =
-        new CommandClient(settings).sendWithRetries(promotionCommand(confirmed.get()), TIMEOUT);
+    Outcome outcome = node.sendWithRetries(promotionCommand(confirmed.get()), TIMEOUT);
     return switch (outcome) {
-      case CommandClient.Outcome.Declined declined -> notDone(declined.reason());
-      case CommandClient.Outcome.Accepted(String sentence, var document) -> {
+      case Outcome.Declined declined -> notDone(declined.reason());
+      case Outcome.Accepted(String sentence, var document) -> {
         say(sentence);
         yield await(node, settings.replication().strict());
       }
@@ -223,7 +223,7 @@ public final class PromoteCommand extends ResultCommand {
                 .formatted(names(silent), name));
   }
 
-  private int await(LocalNodeClient node, boolean strict) throws InterruptedException {
+  private int await(NodeClient node, boolean strict) throws InterruptedException {
     Predicate<ClusterStatus> ready =
         told -> isPrimary(told) && (strict || told.servingPrimary().isPresent());
     Optional<ClusterStatus> done = node.await(TIMEOUT, ready);

@@ -3,7 +3,8 @@ package dev.regent.node.cli.admin;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.MoveRequest;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.core.witness.RecordedAddresses;
 import dev.regent.node.network.tls.Credentials;
@@ -49,7 +50,7 @@ public final class ReaddressCommand extends ResultCommand {
   public Integer call() throws InterruptedException {
     NodeSettings settings = settings();
     MemberId me = settings.me().name();
-    if (new LocalNodeClient(settings).status().isPresent()) {
+    if (new NodeClient(settings).status().isPresent()) {
       return notDone("the node of %s is running: stop it first".formatted(me));
     }
     Optional<String> unfit = unfitCertificate(settings);

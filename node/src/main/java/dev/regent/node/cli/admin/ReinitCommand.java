@@ -5,7 +5,8 @@ import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Terminal;
 import dev.regent.node.cli.command.Usage;
@@ -73,7 +74,7 @@ public final class ReinitCommand extends ResultCommand {
     Usage.checkSeconds(spec, "--timeout", timeout);
     OperatorCommand command = new OperatorCommand.Reinitialize(Usage.member(spec, name), force);
     NodeSettings settings = settingsIgnoringErrors();
-    LocalNodeClient node = new LocalNodeClient(settings);
+    NodeClient node = new NodeClient(settings);
     Optional<ClusterStatus> status = node.status();
     if (status.isEmpty()) {
       return nodeDoesNotAnswer(settings);
@@ -85,9 +86,9 @@ public final class ReinitCommand extends ResultCommand {
     if (!yes && !isConfirmed()) {
       return ExitStatus.USAGE;
     }
-    return switch (new CommandClient(settings).sendWithRetries(command, ORDER_TIMEOUT)) {
-      case CommandClient.Outcome.Declined declined -> notDone(declined.reason());
-      case CommandClient.Outcome.Accepted(String sentence, var document) -> {
+    return switch (node.sendWithRetries(command, ORDER_TIMEOUT)) {
+      case Outcome.Declined declined -> notDone(declined.reason());
+      case Outcome.Accepted(String sentence, var document) -> {
         say(sentence);
         yield await(node, before.get());
       }
@@ -107,7 +108,7 @@ public final class ReinitCommand extends ResultCommand {
     return typed.equals(name);
   }
 
-  private int await(LocalNodeClient node, String before) throws InterruptedException {
+  private int await(NodeClient node, String before) throws InterruptedException {
     Optional<MemberRow> done =
         node.await(Duration.ofSeconds(timeout), this::isOver).flatMap(told -> told.member(name));
     if (done.isEmpty()) {

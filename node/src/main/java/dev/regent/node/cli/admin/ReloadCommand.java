@@ -3,6 +3,8 @@ package dev.regent.node.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
@@ -41,10 +43,10 @@ public final class ReloadCommand extends ResultCommand {
   @Override
   public Integer call() throws InterruptedException {
     NodeSettings settings = settings();
-    return switch (new CommandClient(settings)
+    return switch (new NodeClient(settings)
         .sendWithRetries(new OperatorCommand.Reload(), Duration.ZERO)) {
-      case CommandClient.Outcome.Declined declined -> notDone(declined.reason());
-      case CommandClient.Outcome.Accepted(String sentence, JsonNode document) ->
+      case Outcome.Declined declined -> notDone(declined.reason());
+      case Outcome.Accepted(String sentence, JsonNode document) ->
           printChanges(document.path("changes"));
     };
   }

@@ -3,7 +3,7 @@ package dev.regent.node.cli.admin;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
 import dev.regent.node.settings.NodeSettings;
@@ -65,14 +65,13 @@ public final class RemoveCommand extends ResultCommand {
     if (settings.me().name().name().equals(name)) {
       return notDone("%s cannot remove itself: run this command on another member".formatted(name));
     }
-    LocalNodeClient node = new LocalNodeClient(settings);
+    NodeClient node = new NodeClient(settings);
     Predicate<ClusterStatus> gone = told -> told.member(name).isEmpty();
     if (node.status().filter(gone).isPresent()) {
       return notDone("%s is not a member: regent status lists the members".formatted(name));
     }
-    RepeatedRequest repeated = new RepeatedRequest(node, new CommandClient(settings));
     Optional<String> failure =
-        repeated.send(
+        node.sendUntilRecorded(
             new OperatorCommand.Remove(Usage.member(spec, name)),
             told -> told.member(name).filter(row -> !row.leaving()).isEmpty(),
             RECORDING_TIMEOUT);

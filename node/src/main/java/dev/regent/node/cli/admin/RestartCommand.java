@@ -4,7 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
 import dev.regent.node.settings.NodeSettings;
@@ -70,8 +71,8 @@ public final class RestartCommand extends ResultCommand {
     Usage.checkSeconds(spec, "--timeout", timeout);
     warmUp.check(spec);
     NodeSettings settings = settingsIgnoringErrors();
-    LocalNodeClient node = new LocalNodeClient(settings);
-    CommandClient commandClient = new CommandClient(settings);
+    NodeClient node = new NodeClient(settings);
+
     Optional<ClusterStatus> told = node.status();
     if (told.isEmpty()) {
       return nodeDoesNotAnswer(settings);
@@ -86,12 +87,11 @@ public final class RestartCommand extends ResultCommand {
     }
     if (pending) {
       Set<String> waiting = new TreeSet<>();
-      switch (commandClient.sendWithRetries(
-          new OperatorCommand.Reload(), RollingRestart.RETRY_TIMEOUT)) {
-        case CommandClient.Outcome.Declined declined -> {
+      switch (node.sendWithRetries(new OperatorCommand.Reload(), RollingRestart.RETRY_TIMEOUT)) {
+        case Outcome.Declined declined -> {
           return notDone(declined.reason());
         }
-        case CommandClient.Outcome.Accepted(String sentence, JsonNode document) -> {
+        case Outcome.Accepted(String sentence, JsonNode document) -> {
           for (JsonNode change : document.path("changes")) {
             String member = change.path("member").asText();
             if (change.path("setting").asText().isEmpty()) {
@@ -112,11 +112,7 @@ public final class RestartCommand extends ResultCommand {
     try {
       names =
           new RollingRestart(
-                  node,
-                  commandClient,
-                  Duration.ofSeconds(timeout),
-                  warmUp,
-                  json ? line -> {} : this::print)
+                  node, Duration.ofSeconds(timeout), warmUp, json ? line -> {} : this::print)
               .run(due);
     } catch (RollingRestart.Failure e) {
       return notDone(String.valueOf(e.getMessage()));

@@ -1,6 +1,7 @@
 package dev.regent.node.cli.admin;
 
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
@@ -29,8 +30,8 @@ final class RollingRestart {
   /** How long a command is sent again while it is rejected for a temporary reason. */
   static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
-  private final LocalNodeClient node;
-  private final CommandClient commandClient;
+  private final NodeClient node;
+
   private final Duration timeout;
   private final WarmUp warmUp;
   private final Consumer<String> progress;
@@ -40,14 +41,9 @@ final class RollingRestart {
    *
    * @param timeout how long to wait for each member
    */
-  RollingRestart(
-      LocalNodeClient node,
-      CommandClient commandClient,
-      Duration timeout,
-      WarmUp warmUp,
-      Consumer<String> progress) {
+  RollingRestart(NodeClient node, Duration timeout, WarmUp warmUp, Consumer<String> progress) {
+
     this.node = node;
-    this.commandClient = commandClient;
     this.timeout = timeout;
     this.warmUp = warmUp;
     this.progress = progress;
@@ -146,8 +142,7 @@ final class RollingRestart {
             ? new OperatorCommand.SwitchOver(
                 successor, Optional.of(new Epoch(before.recordedEpoch())))
             : new OperatorCommand.Restart(new MemberId(member), lowerLimits);
-    if (commandClient.sendWithRetries(command, RETRY_TIMEOUT)
-        instanceof CommandClient.Outcome.Declined declined) {
+    if (node.sendWithRetries(command, RETRY_TIMEOUT) instanceof Outcome.Declined declined) {
       throw new Failure(declined.reason());
     }
     RestartWatch watch = new RestartWatch(row, System::nanoTime);

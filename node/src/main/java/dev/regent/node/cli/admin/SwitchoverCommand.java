@@ -1,9 +1,11 @@
 package dev.regent.node.cli.admin;
 
 import com.typesafe.config.Config;
+import dev.regent.node.cli.command.Cancellation;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.StartTime;
 import dev.regent.node.cli.command.Usage;
@@ -114,7 +116,7 @@ public final class SwitchoverCommand extends ResultCommand {
       say("waiting until %s; Ctrl-C cancels it".formatted(begin));
       StartTime.await(begin);
     }
-    LocalNodeClient node = new LocalNodeClient(settings);
+    NodeClient node = new NodeClient(settings);
     Optional<ClusterStatus> status = node.status();
     Optional<PrimaryTerm> before = status.map(SwitchoverCommand::promotion);
     if (before.isEmpty()) {
@@ -135,20 +137,19 @@ public final class SwitchoverCommand extends ResultCommand {
     }
     // The request names the epoch from before this wait, so a failover meanwhile cancels it.
     warmUp.await(node, status.get(), Optional.ofNullable(to), this::say);
-    CommandClient client = new CommandClient(settings);
     Cancellation cancellation = new Cancellation(settings);
     delayed =
         Optional.ofNullable(to)
             .flatMap(status.get()::member)
             .filter(row -> row.replayDelayMillis().isPresent() || row.upstream().isPresent())
-            .map(row -> new DelayedSuccessor(row, client));
-    CommandClient.Outcome outcome =
+            .map(row -> new DelayedSuccessor(row, node));
+    Outcome outcome =
         delayed.isPresent()
             ? delayed.get().request(switchover(before.get()), this::say)
-            : client.sendWithRetries(switchover(before.get()), TIMEOUT);
+            : node.sendWithRetries(switchover(before.get()), TIMEOUT);
     return switch (outcome) {
-      case CommandClient.Outcome.Declined declined -> fail(declined.reason(), node);
-      case CommandClient.Outcome.Accepted(String sentence, var document) -> {
+      case Outcome.Declined declined -> fail(declined.reason());
+      case Outcome.Accepted(String sentence, var document) -> {
         say(sentence);
         yield await(node, before.get(), cancellation);
       }
@@ -161,8 +162,8 @@ public final class SwitchoverCommand extends ResultCommand {
         .anyMatch(row -> !row.reachable() && (row.member().equals(to) || row.site().equals(site)));
   }
 
-  private int fail(String reason, LocalNodeClient node) throws InterruptedException {
-    return notDone(reason + (delayed.isPresent() ? delayed.get().restore(node) : ""));
+  private int fail(String reason) throws InterruptedException {
+    return notDone(reason + (delayed.isPresent() ? delayed.get().restore() : ""));
   }
 
   private OperatorCommand switchover(PrimaryTerm before) {
@@ -171,7 +172,7 @@ public final class SwitchoverCommand extends ResultCommand {
     return new OperatorCommand.SwitchOver(successor, during);
   }
 
-  private int await(LocalNodeClient node, PrimaryTerm before, Cancellation cancellation)
+  private int await(NodeClient node, PrimaryTerm before, Cancellation cancellation)
       throws InterruptedException {
     Deadline.pause(FIRST_POLL_DELAY);
     Optional<ClusterStatus> told =
@@ -182,8 +183,7 @@ public final class SwitchoverCommand extends ResultCommand {
       return fail(
           ("accepted, but no new primary accepts clients after %d s: run regent"
                   + " status to see why")
-              .formatted(timeout),
-          node);
+              .formatted(timeout));
     }
     if (promotion(told.get()).epoch() <= before.epoch()) {
       return fail(
@@ -191,10 +191,9 @@ public final class SwitchoverCommand extends ResultCommand {
               .reason()
               .orElse(
                   "the switchover was cancelled: see the log of %s for the reason"
-                      .formatted(before.primary())),
-          node);
+                      .formatted(before.primary())));
     }
-    int result = printResult(told.get(), before, node);
+    int result = printResult(told.get(), before);
     boolean changedSite =
         told.get().member(before.primary()).filter(told.get()::isRemote).isPresent();
     return result == ExitStatus.OK && changedSite ? awaitVoters(node) : result;
@@ -204,7 +203,7 @@ public final class SwitchoverCommand extends ResultCommand {
    * Waits until all voters are in the new primary's site. Until then, the new primary may need
    * members of the old site for a majority, so the old site must keep running.
    */
-  private int awaitVoters(LocalNodeClient node) throws InterruptedException {
+  private int awaitVoters(NodeClient node) throws InterruptedException {
     say("waiting for the members of the new site to become the voters");
     if (node.await(Duration.ofSeconds(timeout), Site::isIndependent).isEmpty()) {
       return notDone(
@@ -224,8 +223,7 @@ public final class SwitchoverCommand extends ResultCommand {
             .isPresent();
   }
 
-  private int printResult(ClusterStatus status, PrimaryTerm before, LocalNodeClient node)
-      throws InterruptedException {
+  private int printResult(ClusterStatus status, PrimaryTerm before) throws InterruptedException {
     PrimaryTerm after = promotion(status);
     Optional<Long> outage = outage(status, before.primary(), after.primary());
     PrintWriter out = spec.commandLine().getOut();
@@ -246,13 +244,10 @@ public final class SwitchoverCommand extends ResultCommand {
       return fail(
           ("no standby took over, and %s is primary again: see the members' logs for"
                   + " the reason")
-              .formatted(after.primary()),
-          node);
+              .formatted(after.primary()));
     }
     boolean asRequested = to == null || to.equals(after.primary());
-    return asRequested
-        ? ExitStatus.OK
-        : fail("a member other than %s took over".formatted(to), node);
+    return asRequested ? ExitStatus.OK : fail("a member other than %s took over".formatted(to));
   }
 
   /**

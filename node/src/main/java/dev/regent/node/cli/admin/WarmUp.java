@@ -1,6 +1,6 @@
 package dev.regent.node.cli.admin;
 
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.protocol.status.CacheStatus;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
@@ -36,10 +36,7 @@ final class WarmUp {
    * @param successor the standby that will take over; empty if it may be any in-sync standby
    */
   void await(
-      LocalNodeClient node,
-      ClusterStatus now,
-      Optional<String> successor,
-      Consumer<String> progress)
+      NodeClient node, ClusterStatus now, Optional<String> successor, Consumer<String> progress)
       throws InterruptedException {
     Optional<MemberRow> cold = seconds == 0 ? Optional.empty() : coldest(now, successor);
     if (cold.isEmpty()) {

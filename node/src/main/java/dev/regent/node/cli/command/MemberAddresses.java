@@ -47,7 +47,7 @@ public final class MemberAddresses {
   }
 
   private static List<MemberRow> reportedMembers(NodeSettings settings) {
-    return new LocalNodeClient(settings)
+    return new NodeClient(settings)
         .status().stream()
             .flatMap(status -> status.members().stream())
             .filter(row -> !row.member().equals(settings.me().name().name()))
@@ -70,13 +70,13 @@ public final class MemberAddresses {
     List<String> silent = new ArrayList<>();
     for (Map.Entry<String, String> one : addresses.entrySet()) {
       switch (client.ask(one.getValue()).join()) {
-        case Answer.Missing<T>(String why) ->
+        case Answer.Missing<T>(String why, boolean isSlow) ->
             silent.add("%s at %s: %s".formatted(one.getKey(), one.getValue(), why));
         case Answer.Received<T> received -> {
           return received;
         }
       }
     }
-    return new Answer.Missing<>(String.join("; ", silent));
+    return new Answer.Missing<>(String.join("; ", silent), false);
   }
 }

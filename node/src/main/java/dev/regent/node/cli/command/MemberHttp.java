@@ -46,6 +46,13 @@ public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSL
         authenticates && settings.tls().enabled() ? tls(settings) : Optional.empty());
   }
 
+  /** Like {@link #of}, but only for the local node, so that no certificate has to be read. */
+  static MemberHttp ofLocalNode(NodeSettings settings) {
+    boolean authenticates = settings.management().reading() == Reading.TOKEN;
+    return new MemberHttp(
+        ownAddress(settings), authenticates ? token(settings) : Optional.empty(), Optional.empty());
+  }
+
   /** Returns the management address of the local node. */
   public static String ownAddress(NodeSettings settings) {
     String bound = settings.management().host();

@@ -4,9 +4,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
-import dev.regent.node.cli.admin.CommandClient;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.protocol.messages.SettingValue;
 import java.time.Duration;
@@ -52,13 +53,13 @@ abstract class ConfigRequest extends ResultCommand {
    * because the request may be the repair.
    */
   int send(Body request) {
-    return switch (new CommandClient(settingsIgnoringErrors())
+    return switch (new NodeClient(settingsIgnoringErrors())
         .post("config", Json.line(request), DEADLINE)) {
-      case CommandClient.Outcome.Declined declined ->
+      case Outcome.Declined declined ->
           notDone(
               declined.reason()
                   + (declined.hasTimedOut() ? ": check the result with regent config show" : ""));
-      case CommandClient.Outcome.Accepted accepted -> report(accepted.document().path("result"));
+      case Outcome.Accepted accepted -> report(accepted.document().path("result"));
     };
   }
 

@@ -3,7 +3,7 @@ package dev.regent.node.cli.config;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.disk.Ownership;
 import dev.regent.node.network.settings.SettingsReport;
 import dev.regent.node.settings.NodeSettings;
@@ -56,7 +56,7 @@ final class UnsetCommand extends ConfigRequest {
 
   private int removeFromFile(String name) throws IOException {
     NodeSettings settings = SettingsReader.readLeniently(configuration).settings();
-    if (new LocalNodeClient(settings).status().isPresent()) {
+    if (new NodeClient(settings).status().isPresent()) {
       return notDone("the node is running: stop it first, or run this command without --offline");
     }
     ClusterSettingsFile file = ClusterSettingsFile.in(settings.witnessDirectory());

@@ -1,5 +1,6 @@
 package dev.regent.node.cli.view;
 
+import dev.regent.node.cli.command.FindingText;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.observation.doctor.Report;
@@ -114,7 +115,8 @@ final class DoctorClient {
 
   private void addResponse(Response heard) {
     switch (heard.answer()) {
-      case MemberClient.Answer.Missing<Report>(String why) -> silent(heard.member(), why);
+      case MemberClient.Answer.Missing<Report>(String why, boolean isSlow) ->
+          silent(heard.member(), why);
       case MemberClient.Answer.Received<Report>(String text, Report report) ->
           answers.add(new Answer(report, heard.asked(), heard.came()));
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.HistoryClient;
 import dev.regent.node.http.TimeLineRoutes.TimeLine;
 import java.io.PrintWriter;
 import java.util.function.Supplier;

@@ -3,9 +3,9 @@ package dev.regent.node.cli.view;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.Terminal;
 import dev.regent.node.cli.command.Usage;
 import dev.regent.node.runtime.Deadline;
@@ -89,7 +89,7 @@ public class StatusCommand extends ConfiguredCommand {
       }
     }
     NodeSettings settings = settingsIgnoringErrors();
-    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(LocalNodeClient.DEADLINE);
+    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(NodeClient.DEADLINE);
     Map<String, String> asked = toAsk(settings);
     int status = show(MemberAddresses.first(client, asked));
     while (watch != null) {
@@ -139,7 +139,7 @@ public class StatusCommand extends ConfiguredCommand {
         err.flush();
         yield served ? ExitStatus.OK : ExitStatus.NO_PRIMARY;
       }
-      case Answer.Missing<ClusterStatus>(String why) -> {
+      case Answer.Missing<ClusterStatus>(String why, boolean isSlow) -> {
         err.println("regent: no member answers: " + why);
         err.println("Start the members if they are stopped; otherwise check their logs.");
         err.flush();

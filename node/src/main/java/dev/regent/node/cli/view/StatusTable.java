@@ -1,5 +1,6 @@
 package dev.regent.node.cli.view;
 
+import dev.regent.node.cli.command.FindingText;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.MemberRow;

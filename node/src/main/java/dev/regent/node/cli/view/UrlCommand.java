@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsReader;
@@ -185,7 +185,7 @@ public final class UrlCommand extends ConfiguredCommand {
   /** Returns the data members as the local node reports them, or as configured if it is down. */
   private static List<Host> members(NodeSettings settings) {
     List<Host> told =
-        new LocalNodeClient(settings)
+        new NodeClient(settings)
             .status().stream()
                 .flatMap(status -> status.members().stream())
                 .filter(row -> !row.leaving())

@@ -3,9 +3,10 @@ package dev.regent.node.cli.view;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ConfiguredCommand;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.HistoryClient;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.Terminal;
 import dev.regent.node.http.TimeLineRoutes.TimeLine;
 import dev.regent.node.runtime.Deadline;
@@ -49,7 +50,7 @@ public final class WatchCommand extends ConfiguredCommand {
 
   /** Shows the status until the process is interrupted. Never returns. */
   int watch(NodeSettings settings, PrintWriter out) throws InterruptedException {
-    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(LocalNodeClient.DEADLINE);
+    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(NodeClient.DEADLINE);
     Map<String, String> addresses = MemberAddresses.known(settings);
     Threads.platform("events", () -> follow(new HistoryClient(settings)));
     if (Terminal.isAttached()) {
@@ -84,7 +85,8 @@ public final class WatchCommand extends ConfiguredCommand {
         switch (answer) {
           case Answer.Received<ClusterStatus>(String text, ClusterStatus told) ->
               new StatusTable(told, colours).render();
-          case Answer.Missing<ClusterStatus>(String why) -> "No member answers: " + why + "\n";
+          case Answer.Missing<ClusterStatus>(String why, boolean isSlow) ->
+              "No member answers: " + why + "\n";
         };
     synchronized (events) {
       return status

@@ -94,7 +94,7 @@ public final class TemporaryServer implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     shell.close();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.core.report.Change;
+import dev.regent.node.cli.command.HistoryClient;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.http.HistoryRoutes;
 import dev.regent.node.http.Pages;

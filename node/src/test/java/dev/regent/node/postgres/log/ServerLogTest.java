@@ -2,7 +2,10 @@ package dev.regent.node.postgres.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.runtime.Program;
+import dev.regent.node.runtime.RunningProgram;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,9 +44,9 @@ class ServerLogTest {
     assertThat(reported).extracting(LogLine::message).containsExactly("starting PostgreSQL");
   }
 
-  private static Process exitedAfter(String line) throws IOException, InterruptedException {
-    Process server = new ProcessBuilder("echo", line).start();
-    assertThat(server.waitFor()).isZero();
+  private static RunningProgram exitedAfter(String line) throws IOException, InterruptedException {
+    RunningProgram server = Program.of("echo", line).output(Redirect.PIPE).start();
+    assertThat(server.awaitExit()).isZero();
     return server;
   }
 }

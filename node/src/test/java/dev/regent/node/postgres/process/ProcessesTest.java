@@ -100,7 +100,7 @@ class ProcessesTest {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      if (!name.startsWith("dev.regent.node.postgres.")) {
+      if (!name.startsWith("dev.regent.node.")) {
         return super.loadClass(name, resolve);
       }
       Class<?> loaded = findLoadedClass(name);

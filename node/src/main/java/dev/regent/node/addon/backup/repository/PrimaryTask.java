@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -83,33 +84,36 @@ public record PrimaryTask(String id, String kind, boolean expires, String argume
             },
             DEADLINE,
             State.class);
-    String reported = "";
+    AtomicReference<String> reported = new AtomicReference<>("");
     Deadline silence = Deadline.after(SILENCE);
-    while (true) {
-      switch (client.ask(primary.managementAddress().orElse("")).join()) {
-        case Answer.Received<State>(String text, State state) -> {
-          silence.renew();
-          if (!state.progress().equals(reported)) {
-            reported = state.progress();
-            progress.accept(reported);
-          }
-          if (state.error().isPresent()) {
-            throw BackupException.reported(
-                "on the primary %s: ".formatted(primary.member()), state.error().get());
-          } else if (state.done()) {
-            return state;
-          }
-        }
-        case Answer.Missing<State> missing -> {
-          if (!missing.isSlow() || silence.hasPassed()) {
-            throw new BackupException(
-                Kind.PRIMARY_UNANSWERED,
-                "the request to the primary %s failed (%s): see regent status, or run this command on the primary"
-                    .formatted(primary.member(), missing.reason()));
-          }
-        }
-      }
-      Deadline.pause(POLL_INTERVAL);
-    }
+    return Deadline.none()
+        .<State, BackupException>poll(
+            POLL_INTERVAL,
+            () -> {
+              switch (client.ask(primary.managementAddress().orElse("")).join()) {
+                case Answer.Received<State>(String text, State state) -> {
+                  silence.renew();
+                  if (!state.progress().equals(reported.getAndSet(state.progress()))) {
+                    progress.accept(state.progress());
+                  }
+                  if (state.error().isPresent()) {
+                    throw BackupException.reported(
+                        "on the primary %s: ".formatted(primary.member()), state.error().get());
+                  } else if (state.done()) {
+                    return Optional.of(state);
+                  }
+                }
+                case Answer.Missing<State> missing -> {
+                  if (!missing.isSlow() || silence.hasPassed()) {
+                    throw new BackupException(
+                        Kind.PRIMARY_UNANSWERED,
+                        "the request to the primary %s failed (%s): see regent status, or run this command on the primary"
+                            .formatted(primary.member(), missing.reason()));
+                  }
+                }
+              }
+              return Optional.empty();
+            })
+        .orElseThrow();
   }
 }

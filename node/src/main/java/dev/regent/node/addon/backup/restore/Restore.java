@@ -132,7 +132,6 @@ public final class Restore {
     requireEmpty(destination.directory());
     requireEmpty(destination.tablespaces());
     check(plan, destination);
-
     try {
       Watchdog diskSpace = destination.disks().watchdog(RESERVE);
       Watchdog watchdog =
@@ -143,7 +142,6 @@ public final class Restore {
       restoreFiles(plan.backup(), destination, scratch, watchdog);
       Recovery recovery = new Recovery(plan, destination.directory());
       TimelineHistory history = replay(plan, destination, recovery, watchdog);
-
       return new Restored(
           destination.directory(),
           plan.backup(),

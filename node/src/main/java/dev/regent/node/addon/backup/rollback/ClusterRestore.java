@@ -7,7 +7,7 @@ import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.addon.backup.restore.Disks;
-import dev.regent.node.cli.admin.Cancellation;
+import dev.regent.node.cli.command.Cancellation;
 import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;

@@ -2,8 +2,8 @@ package dev.regent.node.addon.backup.rollback;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.Progress;
-import dev.regent.node.cli.admin.CommandClient;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient.Answer;
@@ -13,7 +13,6 @@ import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.PhaseCode;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -32,7 +31,7 @@ final class ClusterWatch {
   private static final Duration STANDBY_SILENCE = Duration.ofSeconds(15);
 
   private final NodeSettings settings;
-  private final LocalNodeClient node;
+  private final NodeClient node;
   private final Dialog dialog;
   private final Duration restartTimeout;
   private boolean hasAnswered;
@@ -46,7 +45,7 @@ final class ClusterWatch {
   ClusterWatch(NodeSettings settings, Dialog dialog, Duration restartTimeout) {
     this.restartTimeout = restartTimeout;
     this.settings = settings;
-    this.node = new LocalNodeClient(settings);
+    this.node = new NodeClient(settings);
     this.dialog = dialog;
   }
 
@@ -73,27 +72,28 @@ final class ClusterWatch {
    * node that has answered before to restart.
    */
   ClusterStatus requireStatus() throws BackupException, InterruptedException {
-    long aliveAt = System.nanoTime();
+    Deadline restart = Deadline.after(restartTimeout);
     Progress progress = new Progress(dialog::tell);
-    while (true) {
-      Answer<ClusterStatus> answer = node.ask();
-      if (answer instanceof Answer.Received<ClusterStatus>(String text, ClusterStatus status)
-          && isOfThisCluster(status)) {
-        hasAnswered = true;
-        return status;
-      }
-      if (answer instanceof Answer.Missing<ClusterStatus> missing && missing.isSlow()) {
-        aliveAt = System.nanoTime();
-        progress.report(
-            "Waiting for the node of %s, which is slow to answer (see its log if this continues). %s."
-                .formatted(me(), state));
-      } else if (!hasAnswered || System.nanoTime() - aliveAt > restartTimeout.toNanos()) {
-        throw failure(
-            "the node of %s does not answer: start it if it is stopped, and run the same command again"
-                .formatted(me()));
-      }
-      Deadline.pause(POLL_INTERVAL);
+    return node.follow(Deadline.none(), POLL_INTERVAL, answer -> examine(answer, restart, progress))
+        .orElseThrow();
+  }
+
+  private Optional<ClusterStatus> examine(
+      Answer<ClusterStatus> answer, Deadline restart, Progress progress) throws BackupException {
+    Optional<ClusterStatus> status = answer.ifReceived().filter(this::isOfThisCluster);
+    if (status.isPresent()) {
+      hasAnswered = true;
+    } else if (answer instanceof Answer.Missing<ClusterStatus> missing && missing.isSlow()) {
+      restart.renew();
+      progress.report(
+          "Waiting for the node of %s, which is slow to answer (see its log if this continues). %s."
+              .formatted(me(), state));
+    } else if (!hasAnswered || restart.hasPassed()) {
+      throw failure(
+          "the node of %s does not answer: start it if it is stopped, and run the same command again"
+              .formatted(me()));
     }
+    return status;
   }
 
   /** Returns an error that also describes the state of the cluster. */
@@ -110,13 +110,12 @@ final class ClusterWatch {
   void send(OperatorCommand command, String requested)
       throws BackupException, InterruptedException {
     long epoch = requireStatus().recordedEpoch();
-    CommandClient.Outcome outcome =
-        new CommandClient(settings).sendWithRetries(command, COMMAND_TIMEOUT);
-    if (outcome instanceof CommandClient.Outcome.Declined declined && !declined.hasTimedOut()) {
+    Outcome outcome = node.sendWithRetries(command, COMMAND_TIMEOUT);
+    if (outcome instanceof Outcome.Declined declined && !declined.hasTimedOut()) {
       throw new BackupException(declined.reason());
     }
     reached(requested);
-    if (outcome instanceof CommandClient.Outcome.Declined
+    if (outcome instanceof Outcome.Declined
         && await(COMMAND_TIMEOUT, it -> it.recordedEpoch() > epoch || isSwitching(it)).isEmpty()) {
       throw failure(
           "the node of %s did not confirm the request: run the same command again".formatted(me()));
@@ -133,27 +132,28 @@ final class ClusterWatch {
    */
   Optional<ClusterStatus> await(Duration timeout, Predicate<ClusterStatus> condition)
       throws BackupException, InterruptedException {
-    long waitingSince = System.nanoTime();
-    long reportedAt = waitingSince;
-    while (System.nanoTime() - waitingSince < timeout.toNanos()) {
-      long askedAt = System.nanoTime();
-      ClusterStatus status = requireStatus();
-      if (condition.test(status)) {
-        return Optional.of(status);
-      }
-      long now = System.nanoTime();
-      if (now - askedAt > LocalNodeClient.DEADLINE.toNanos()) {
-        waitingSince += now - askedAt;
-      }
-      Optional<MemberRow> cloning = cloning(status);
-      if (cloning.isPresent() && now - reportedAt > PROGRESS_INTERVAL.toNanos()) {
-        waitingSince = now;
-        reportedAt = now;
-        dialog.tell("%s: %s".formatted(cloning.get().member(), cloning.get().phase()));
-      }
-      Deadline.pause(POLL_INTERVAL);
-    }
-    return Optional.empty();
+    Deadline deadline = Deadline.after(timeout);
+    Deadline nextReport = Deadline.after(PROGRESS_INTERVAL);
+    return deadline.poll(
+        POLL_INTERVAL,
+        () -> {
+          long askedAt = System.nanoTime();
+          ClusterStatus status = requireStatus();
+          if (condition.test(status)) {
+            return Optional.of(status);
+          }
+          Duration delay = Duration.ofNanos(System.nanoTime() - askedAt);
+          if (delay.compareTo(NodeClient.DEADLINE) > 0) {
+            deadline.extend(delay);
+          }
+          Optional<MemberRow> cloning = cloning(status);
+          if (cloning.isPresent() && nextReport.hasPassed()) {
+            deadline.renew();
+            nextReport.renew();
+            dialog.tell("%s: %s".formatted(cloning.get().member(), cloning.get().phase()));
+          }
+          return Optional.empty();
+        });
   }
 
   private static Optional<MemberRow> cloning(ClusterStatus status) {
@@ -180,16 +180,16 @@ final class ClusterWatch {
    * become one answers, the wait is short.
    */
   boolean awaitStandby() throws BackupException, InterruptedException {
-    AtomicLong seenAt = new AtomicLong(System.nanoTime());
+    Deadline silence = Deadline.after(STANDBY_SILENCE);
     return awaitPrimary(
             ELECTION_TIMEOUT,
             status -> {
               if (standbys(status).anyMatch(MemberRow::reachable)) {
-                seenAt.set(System.nanoTime());
+                silence.renew();
               }
               return !status.inSync().isEmpty()
                   || standbys(status).findAny().isEmpty()
-                  || System.nanoTime() - seenAt.get() > STANDBY_SILENCE.toNanos();
+                  || silence.hasPassed();
             })
         .filter(it -> !it.inSync().isEmpty())
         .isPresent();

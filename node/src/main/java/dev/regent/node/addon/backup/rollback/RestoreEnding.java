@@ -4,9 +4,7 @@ import static dev.regent.node.addon.backup.rollback.ClusterWatch.ELECTION_TIMEOU
 
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupSettings;
-import dev.regent.node.cli.admin.CommandClient;
-import dev.regent.node.cli.admin.RepeatedRequest;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.postgres.directory.RestoreFolder.Founding;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
@@ -81,8 +79,8 @@ public final class RestoreEnding {
   public boolean finish() throws IOException, InterruptedException {
     boolean isKept = ClusterWatch.hasUnfinishedRestore(cluster.requireStatus());
     Optional<String> failure =
-        new RepeatedRequest(new LocalNodeClient(settings), new CommandClient(settings))
-            .send(
+        new NodeClient(settings)
+            .sendUntilRecorded(
                 new OperatorCommand.FinishRestore(),
                 it -> it.clusterState().isPresent() && !ClusterWatch.hasUnfinishedRestore(it),
                 TIMEOUT);

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.fleet.cli;
 
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.FleetStatus;
 import java.net.InetSocketAddress;
@@ -30,7 +30,7 @@ public final class FleetClient {
             URI.create("http://%s/regent/clusters".formatted(to))
                 .toURL()
                 .openConnection(Proxy.NO_PROXY),
-        LocalNodeClient.DEADLINE.multipliedBy(2),
+        NodeClient.DEADLINE.multipliedBy(2),
         FleetStatus.class);
   }
 

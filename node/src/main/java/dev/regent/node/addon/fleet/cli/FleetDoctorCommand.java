@@ -33,7 +33,7 @@ public final class FleetDoctorCommand extends DoctorCommand {
     return switch (FleetClient.client().ask(all).join()) {
       case Answer.Received<FleetStatus>(String text, FleetStatus status) ->
           print(status.findings(), status.clusters().size() + " clusters");
-      case Answer.Missing<FleetStatus>(String why) ->
+      case Answer.Missing<FleetStatus>(String why, boolean isSlow) ->
           ExitStatus.notDone(spec, FleetClient.noAnswer(all, why));
     };
   }

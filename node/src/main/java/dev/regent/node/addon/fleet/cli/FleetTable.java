@@ -1,7 +1,7 @@
 package dev.regent.node.addon.fleet.cli;
 
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.view.FindingText;
+import dev.regent.node.cli.command.FindingText;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.FleetStatus;
@@ -31,7 +31,7 @@ record FleetTable(CommandSpec spec, boolean json, boolean colours) {
             ? ExitStatus.OK
             : ExitStatus.NO_PRIMARY;
       }
-      case Answer.Missing<FleetStatus>(String why) ->
+      case Answer.Missing<FleetStatus>(String why, boolean isSlow) ->
           ExitStatus.notDone(spec, FleetClient.noAnswer(address, why));
     };
   }

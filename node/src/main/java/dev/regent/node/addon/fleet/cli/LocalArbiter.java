@@ -3,7 +3,7 @@ package dev.regent.node.addon.fleet.cli;
 import dev.regent.node.addon.fleet.clusters.ClusterFile;
 import dev.regent.node.addon.fleet.clusters.ClusterFolder;
 import dev.regent.node.addon.fleet.clusters.MoveReceiver;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.FleetStatus;
@@ -51,7 +51,7 @@ record LocalArbiter(ClusterFolder folder, boolean portsAreFree) implements MoveR
   public Optional<String> trouble(ClusterFile cluster) {
     String me = cluster.settings().me().name().name();
     try {
-      return new LocalNodeClient(cluster.settings())
+      return new NodeClient(cluster.settings())
               .await(REACHABLE_TIMEOUT, told -> isReady(told, me))
               .isPresent()
           ? Optional.empty()

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.upgrade.cli;
 
-import dev.regent.node.cli.view.FindingText;
+import dev.regent.node.cli.command.FindingText;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;

@@ -89,7 +89,7 @@ public final class RollbackCheck {
         report.logicalSlots().forEach(name -> slots.putIfAbsent(name, name));
         subscriptions.addAll(report.subscriptions());
       }
-      case MemberClient.Answer.Missing<RollbackReport>(String why) -> {
+      case MemberClient.Answer.Missing<RollbackReport>(String why, boolean isSlow) -> {
         if (isHolder) {
           obstacles.add(
               "%s does not confirm that it has the old data (%s): start it, and update it if it"

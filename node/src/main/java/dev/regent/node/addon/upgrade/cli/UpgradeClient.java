@@ -1,9 +1,10 @@
 package dev.regent.node.addon.upgrade.cli;
 
 import dev.regent.node.addon.upgrade.report.UpgradeReport;
-import dev.regent.node.cli.admin.CommandClient;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
@@ -62,9 +63,9 @@ final class UpgradeClient {
       OperatorCommand command =
           new OperatorCommand.CheckUpgrade(
               new MemberId(row.member()), to, rehearsing.equals(Optional.of(row.member())));
-      switch (new CommandClient(settings).sendWithRetries(command, ORDER_TIMEOUT)) {
-        case CommandClient.Outcome.Accepted accepted -> asked.add(row.member());
-        case CommandClient.Outcome.Declined(String reason, boolean passing) ->
+      switch (new NodeClient(settings).sendWithRetries(command, ORDER_TIMEOUT)) {
+        case Outcome.Accepted accepted -> asked.add(row.member());
+        case Outcome.Declined(String reason, var kind) ->
             add(
                 ProblemCode.UPGRADE_CHECK_FAILED,
                 row.member(),
@@ -72,7 +73,7 @@ final class UpgradeClient {
                 "make sure that it is running, then check again");
       }
     }
-    await(asked, System.nanoTime() + timeout.toNanos());
+    await(asked, Deadline.after(timeout));
     reports.values().forEach(report -> findings.addAll(report.findings()));
     compare();
     return findings;
@@ -88,7 +89,7 @@ final class UpgradeClient {
         .forEach(
             (member, address) -> {
               switch (client.ask(address).join()) {
-                case MemberClient.Answer.Missing<ClusterStatus>(String why) ->
+                case MemberClient.Answer.Missing<ClusterStatus>(String why, boolean isSlow) ->
                     add(
                         ProblemCode.MEMBER_UNREACHABLE,
                         member,
@@ -126,31 +127,37 @@ final class UpgradeClient {
         .map(MemberRow::member);
   }
 
-  private void await(List<String> asked, long until) throws InterruptedException {
+  private void await(List<String> asked, Deadline deadline) throws InterruptedException {
     MemberClient<UpgradeReport> client =
         MemberHttp.of(settings).client("upgrade", ANSWER_TIMEOUT, UpgradeReport.class);
     Map<String, String> addresses = MemberAddresses.known(settings);
     List<String> waiting = new ArrayList<>(asked);
-    while (!waiting.isEmpty()) {
+    if (!waiting.isEmpty()) {
       Deadline.pause(POLL_INTERVAL);
-      waiting.removeIf(
-          member -> isOver(member, client.ask(addresses.getOrDefault(member, "")).join()));
-      progress.accept(
-          reports.values().stream()
-              .filter(report -> !report.done())
-              .map(report -> "%s: %s".formatted(report.member(), report.step()))
-              .collect(Collectors.joining(", ")));
-      if (System.nanoTime() > until) {
-        waiting.forEach(
-            member ->
-                add(
-                    ProblemCode.UPGRADE_CHECK_FAILED,
-                    member,
-                    "its check did not finish in time",
-                    "check again with a longer --timeout"));
-        return;
-      }
+      deadline.await(
+          POLL_INTERVAL,
+          () -> {
+            waiting.removeIf(
+                member -> isOver(member, client.ask(addresses.getOrDefault(member, "")).join()));
+            reportProgress();
+            return waiting.isEmpty();
+          });
     }
+    for (String member : waiting) {
+      add(
+          ProblemCode.UPGRADE_CHECK_FAILED,
+          member,
+          "its check did not finish in time",
+          "check again with a longer --timeout");
+    }
+  }
+
+  private void reportProgress() {
+    progress.accept(
+        reports.values().stream()
+            .filter(report -> !report.done())
+            .map(report -> "%s: %s".formatted(report.member(), report.step()))
+            .collect(Collectors.joining(", ")));
   }
 
   private boolean isOver(String member, MemberClient.Answer<UpgradeReport> answer) {
@@ -168,7 +175,7 @@ final class UpgradeClient {
         reports.put(member, report);
         yield report.done();
       }
-      case MemberClient.Answer.Missing<UpgradeReport>(String why) -> {
+      case MemberClient.Answer.Missing<UpgradeReport>(String why, boolean isSlow) -> {
         boolean gone = silent.merge(member, 1, Integer::sum) >= MAX_MISSED_POLLS;
         if (gone) {
           add(

@@ -1,16 +1,15 @@
 package dev.regent.node.addon.upgrade.cli;
 
 import com.typesafe.config.Config;
-import dev.regent.node.cli.admin.CommandClient;
-import dev.regent.node.cli.admin.RepeatedRequest;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.FindingText;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Terminal;
 import dev.regent.node.cli.command.Usage;
-import dev.regent.node.cli.view.FindingText;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.messages.OperatorCommand;
@@ -133,7 +132,7 @@ public final class UpgradeCommand extends ResultCommand {
           "--to: this version of Regent supports PostgreSQL %s".formatted(KnownVersions.RANGE));
     }
     NodeSettings settings = settingsIgnoringErrors();
-    Optional<ClusterStatus> status = new LocalNodeClient(settings).status();
+    Optional<ClusterStatus> status = new NodeClient(settings).status();
     if (status.isEmpty()) {
       return notDone(
           ("the node of %s does not answer: run this command on a member whose node"
@@ -179,7 +178,7 @@ public final class UpgradeCommand extends ResultCommand {
    */
   private Optional<ClusterStatus> statusAfterSlotCopies(NodeSettings settings)
       throws InterruptedException {
-    LocalNodeClient node = new LocalNodeClient(settings);
+    NodeClient node = new NodeClient(settings);
     Optional<ClusterStatus> status = node.status();
     if (status.map(ClusterObstacles::uncopiedSlots).orElse(List.of()).isEmpty()) {
       return status;
@@ -231,10 +230,10 @@ public final class UpgradeCommand extends ResultCommand {
       return notDone(objection.get());
     }
     rollback.consequences().ifPresent(this::say);
-    CommandClient.Outcome outcome =
-        new CommandClient(settings)
+    Outcome outcome =
+        new NodeClient(settings)
             .sendWithRetries(new OperatorCommand.UndoUpgrade(acceptDataLoss), ORDER_TIMEOUT);
-    if (outcome instanceof CommandClient.Outcome.Declined(String reason, boolean passing)) {
+    if (outcome instanceof Outcome.Declined(String reason, var kind)) {
       return notDone(
           reason
               + (acceptDataLoss || formerData(before).isEmpty()
@@ -242,7 +241,7 @@ public final class UpgradeCommand extends ResultCommand {
                   : ". To roll back anyway, add --accept-data-loss"));
     }
     Optional<ClusterStatus> after =
-        new LocalNodeClient(settings)
+        new NodeClient(settings)
             .await(
                 Duration.ofSeconds(timeout),
                 told ->
@@ -280,8 +279,8 @@ public final class UpgradeCommand extends ResultCommand {
 
   private int finish(NodeSettings settings) throws InterruptedException {
     Optional<String> failure =
-        new RepeatedRequest(new LocalNodeClient(settings), new CommandClient(settings))
-            .send(
+        new NodeClient(settings)
+            .sendUntilRecorded(
                 new OperatorCommand.FinishUpgrade(),
                 told -> told.clusterState().isPresent() && formerData(told).isEmpty(),
                 ORDER_TIMEOUT);

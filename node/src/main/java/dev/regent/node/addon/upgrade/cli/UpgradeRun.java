@@ -1,8 +1,8 @@
 package dev.regent.node.addon.upgrade.cli;
 
-import dev.regent.node.cli.admin.Cancellation;
-import dev.regent.node.cli.admin.CommandClient;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.Cancellation;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome.Declined;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
@@ -24,8 +24,11 @@ final class UpgradeRun {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
   private final NodeSettings settings;
-  private final LocalNodeClient node;
+  private final NodeClient node;
   private final Consumer<String> progress;
+
+  /** When clients were first seen to be blocked, by {@link System#nanoTime}; 0 until then. */
+  private long blockedAt;
 
   /**
    * Prepares the upgrade without starting it.
@@ -34,7 +37,7 @@ final class UpgradeRun {
    */
   UpgradeRun(NodeSettings settings, Consumer<String> progress) {
     this.settings = settings;
-    this.node = new LocalNodeClient(settings);
+    this.node = new NodeClient(settings);
     this.progress = progress;
   }
 
@@ -60,38 +63,37 @@ final class UpgradeRun {
   Outcome to(int version, Duration limit, Duration timeout) throws InterruptedException {
     Cancellation cancellation = new Cancellation(settings);
     OperatorCommand command = new OperatorCommand.Upgrade(version, limit.toMillis());
-    if (new CommandClient(settings).sendWithRetries(command, ORDER_TIMEOUT)
-        instanceof CommandClient.Outcome.Declined declined) {
+    if (node.sendWithRetries(command, ORDER_TIMEOUT) instanceof Declined declined) {
       return new Outcome.NotUpgraded(declined.reason());
     }
-    long until = System.nanoTime() + timeout.toNanos();
-    long blocked = 0;
-    while (System.nanoTime() < until) {
-      Deadline.pause(POLL_INTERVAL);
-      Optional<ClusterStatus> status = node.status();
-      Optional<MemberRow> serving = status.flatMap(ClusterStatus::servingPrimary);
-      if (status.isPresent() && serving.isEmpty() && blocked == 0) {
-        blocked = System.nanoTime();
-      }
-      status.ifPresent(this::reportProgress);
-      boolean over = serving.filter(row -> !isUpgrading(row)).isPresent();
-      if (over) {
-        MemberRow primary = serving.get();
-        return primary.majorVersion() == version
-            ? new Outcome.Upgraded(
-                primary, blocked == 0 ? 0 : (System.nanoTime() - blocked) / 1_000_000)
-            : new Outcome.NotUpgraded(
-                cancellation
-                    .reason()
-                    .orElse(
-                        ("PostgreSQL is not upgraded: %s serves clients with the previous version;"
-                                + " see the members' logs for the reason")
-                            .formatted(primary.member())));
-      }
+    Deadline deadline = Deadline.after(timeout);
+    Deadline.pause(POLL_INTERVAL); // The primary needs a moment to report that it is upgrading.
+    Optional<MemberRow> primary =
+        node.follow(deadline, POLL_INTERVAL, answer -> answer.ifReceived().flatMap(this::observe));
+    if (primary.isEmpty()) {
+      return new Outcome.NotUpgraded(
+          "the upgrade is still running after %d s: follow it with regent status"
+              .formatted(timeout.toSeconds()));
     }
-    return new Outcome.NotUpgraded(
-        "the upgrade is still running after %d s: follow it with regent status"
-            .formatted(timeout.toSeconds()));
+    return primary.get().majorVersion() == version
+        ? new Outcome.Upgraded(
+            primary.get(), blockedAt == 0 ? 0 : (System.nanoTime() - blockedAt) / 1_000_000)
+        : new Outcome.NotUpgraded(
+            cancellation
+                .reason()
+                .orElse(
+                    ("PostgreSQL is not upgraded: %s serves clients with the previous version;"
+                            + " see the members' logs for the reason")
+                        .formatted(primary.get().member())));
+  }
+
+  /** Records and reports the progress. Returns the primary once the upgrade is over. */
+  private Optional<MemberRow> observe(ClusterStatus status) {
+    if (status.servingPrimary().isEmpty() && blockedAt == 0) {
+      blockedAt = System.nanoTime();
+    }
+    reportProgress(status);
+    return status.servingPrimary().filter(row -> !isUpgrading(row));
   }
 
   /** Waits until a standby is in sync again. Returns false if the timeout expires first. */

@@ -1,10 +1,8 @@
-package dev.regent.node.cli.view;
+package dev.regent.node.cli.command;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.regent.node.cli.command.MemberAddresses;
-import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.http.TimeLineRoutes.TimeLine;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Threads;
@@ -59,7 +57,7 @@ public final class HistoryClient {
    *
    * @param deadline how long {@link #read} waits for a member
    */
-  HistoryClient(MemberHttp members, Map<String, String> addresses, Duration deadline) {
+  public HistoryClient(MemberHttp members, Map<String, String> addresses, Duration deadline) {
     this.members = members;
     this.addresses = addresses;
     this.deadline = deadline;
@@ -85,7 +83,7 @@ public final class HistoryClient {
   }
 
   /** Passes each member's new entries to the consumer, reconnecting as needed. Never returns. */
-  void follow(TimeLine known, Consumer<JsonNode> entries) throws InterruptedException {
+  public void follow(TimeLine known, Consumer<JsonNode> entries) throws InterruptedException {
     List<Thread> followers =
         addresses.entrySet().stream()
             .map(

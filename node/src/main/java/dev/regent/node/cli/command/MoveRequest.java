@@ -1,7 +1,5 @@
-package dev.regent.node.cli.admin;
+package dev.regent.node.cli.command;
 
-import dev.regent.node.cli.command.LocalNodeClient;
-import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
@@ -30,32 +28,29 @@ public final class MoveRequest {
   public static Optional<String> send(NodeSettings settings, String host)
       throws InterruptedException {
     MemberId me = settings.me().name();
-    LocalNodeClient own = new LocalNodeClient(settings);
+    NodeClient own = new NodeClient(settings);
     Optional<ClusterStatus> known = own.status();
     // Without TLS, members accept commands only from their own host.
     if (!settings.tls().enabled()) {
       return known.isEmpty() && host.equals(settings.me().host())
           ? Optional.empty() // The arbiter is not running, so the cluster does not depend on it.
-          : new RepeatedRequest(own, new CommandClient(settings))
-              .send(
-                  new OperatorCommand.Move(me, host),
-                  told -> isAt(told, me, host),
-                  RECORDING_TIMEOUT);
+          : send(own, me, host);
     }
     MemberHttp members = MemberHttp.ofOperator(settings);
-    Optional<String> other =
+    Optional<NodeClient> other =
         addresses(settings, known)
-            .filter(address -> new LocalNodeClient(members, address).status().isPresent())
+            .map(address -> NodeClient.to(address, members, settings))
+            .filter(node -> node.status().isPresent())
             .findFirst();
     return other.isEmpty()
         ? Optional.of("no other member of the cluster answers at its management port")
-        : new RepeatedRequest(
-                new LocalNodeClient(members, other.get()),
-                CommandClient.to(other.get(), members, settings))
-            .send(
-                new OperatorCommand.Move(me, host),
-                told -> isAt(told, me, host),
-                RECORDING_TIMEOUT);
+        : send(other.get(), me, host);
+  }
+
+  private static Optional<String> send(NodeClient node, MemberId me, String host)
+      throws InterruptedException {
+    return node.sendUntilRecorded(
+        new OperatorCommand.Move(me, host), told -> isAt(told, me, host), RECORDING_TIMEOUT);
   }
 
   private static Stream<String> addresses(NodeSettings settings, Optional<ClusterStatus> known) {

@@ -1,4 +1,4 @@
-package dev.regent.node.cli.view;
+package dev.regent.node.cli.command;
 
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;

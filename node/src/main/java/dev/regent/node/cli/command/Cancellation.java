@@ -1,7 +1,6 @@
-package dev.regent.node.cli.admin;
+package dev.regent.node.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.regent.node.cli.view.HistoryClient;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import java.time.Duration;

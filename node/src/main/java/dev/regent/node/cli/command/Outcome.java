@@ -1,0 +1,32 @@
+package dev.regent.node.cli.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/** A node's answer to a command. */
+public sealed interface Outcome {
+  /**
+   * The command was accepted and is in progress.
+   *
+   * @param document the complete response
+   */
+  record Accepted(String sentence, JsonNode document) implements Outcome {}
+
+  /** The command was not accepted, or that is unknown. */
+  record Declined(String reason, Kind kind) implements Outcome {
+    /** What a client can conclude from the answer. */
+    public enum Kind {
+      /** A retry is pointless. */
+      FINAL,
+
+      /** A retry may succeed. */
+      TEMPORARY,
+
+      /** The node did not answer in time, and may still carry out the command. */
+      TIMED_OUT
+    }
+
+    public boolean hasTimedOut() {
+      return kind == Kind.TIMED_OUT;
+    }
+  }
+}

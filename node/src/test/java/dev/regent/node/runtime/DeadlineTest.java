@@ -1,0 +1,45 @@
+package dev.regent.node.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class DeadlineTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  @Test
+  void aPassedDeadlineChecksItsConditionExactlyOnce() throws InterruptedException {
+    AtomicInteger checks = new AtomicInteger();
+
+    assertThat(Deadline.after(Duration.ZERO).await(HOUR, () -> checks.incrementAndGet() > 1))
+        .isFalse();
+    assertThat(checks).hasValue(1);
+    assertThat(Deadline.after(Duration.ZERO).await(HOUR, () -> true)).isTrue();
+  }
+
+  @Test
+  void pollingReturnsTheFirstResult() throws InterruptedException {
+    AtomicInteger attempts = new AtomicInteger();
+
+    assertThat(
+            Deadline.none()
+                .poll(
+                    Duration.ZERO,
+                    () -> Optional.of(attempts.incrementAndGet()).filter(it -> it > 2)))
+        .hasValue(3);
+  }
+
+  @Test
+  void renewingRestoresTheOriginalLimit() {
+    Deadline deadline = Deadline.after(Duration.ZERO);
+
+    deadline.extend(HOUR);
+    assertThat(deadline.hasPassed()).isFalse();
+    deadline.renew();
+    assertThat(deadline.hasPassed()).isTrue();
+    assertThat(deadline.remaining()).isZero();
+  }
+}
