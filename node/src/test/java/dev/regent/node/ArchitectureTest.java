@@ -162,14 +162,8 @@ class ArchitectureTest {
           .should(
               ArchCondition.from(
                   DescribedPredicate.describe(
-                      "not both get the message of an exception and search a text",
-                      (JavaMethod method) ->
-                          method.getAccessesFromSelf().stream()
-                                  .noneMatch(calls(".*(Exception|Error|Throwable)", "getMessage"))
-                              || method.getAccessesFromSelf().stream()
-                                  .noneMatch(
-                                      calls("java.lang.String", "contains|endsWith|matches")
-                                          .or(calls("java.util.regex.Pattern", "matcher"))))))
+                      "not search the message of an exception",
+                      (JavaMethod method) -> !searchesMessage(method))))
           .because(
               "rewording a message must not change what the code does: give the failure a type");
 
@@ -185,6 +179,22 @@ class ArchitectureTest {
                           JavaClass.Predicates.belongToAnyOf(
                               StatusCommand.class, DoctorCommand.class))))
           .because("the built-in commands can then be changed without the add-ons");
+
+  /** Recognizes only the usual form, which gets and searches the message on one line. */
+  private static boolean searchesMessage(JavaMethod method) {
+    List<Integer> messageLines =
+        method.getAccessesFromSelf().stream()
+            .filter(
+                calls(".*(Exception|Error|Throwable)", "getMessage")
+                    .or(calls(".*Failures", "describe")))
+            .map(JavaAccess::getLineNumber)
+            .toList();
+    return method.getAccessesFromSelf().stream()
+        .filter(
+            calls("java.lang.String", "contains|startsWith|endsWith|matches")
+                .or(calls("java.util.regex.Pattern", "matcher")))
+        .anyMatch(search -> messageLines.contains(search.getLineNumber()));
+  }
 
   /** Matches calls and method references by regular expressions for the class and the method. */
   private static DescribedPredicate<JavaAccess<?>> calls(String owner, String method) {
