@@ -1,7 +1,8 @@
 package dev.regent.node.cli.admin;
 
-import dev.regent.node.cli.admin.CommandClient.Outcome;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.NodeClient;
+import dev.regent.node.cli.command.Outcome;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.MemberRow;
@@ -25,10 +26,10 @@ final class DelayedSuccessor {
 
   private final MemberRow standby;
   private final MemberId name;
-  private final CommandClient client;
+  private final NodeClient client;
   private boolean catchesUp;
 
-  DelayedSuccessor(MemberRow standby, CommandClient client) {
+  DelayedSuccessor(MemberRow standby, NodeClient client) {
     this.standby = standby;
     this.name = new MemberId(standby.member());
     this.client = client;
@@ -57,12 +58,11 @@ final class DelayedSuccessor {
     if (first instanceof Outcome.Accepted) {
       return first;
     }
-    Thread onInterrupt = new Thread(this::cancel, "restore-delay");
-    Runtime.getRuntime().addShutdownHook(onInterrupt);
+    Runnable cancelHook = Threads.onShutdown("restore-delay", this::cancel);
     try {
       return client.sendWithRetries(switchover, CATCH_UP_TIMEOUT);
     } finally {
-      Runtime.getRuntime().removeShutdownHook(onInterrupt);
+      cancelHook.run();
     }
   }
 
@@ -78,7 +78,7 @@ final class DelayedSuccessor {
    *
    * @return what the switchover has changed nevertheless, as text that follows the error message
    */
-  String restore(LocalNodeClient node) throws InterruptedException {
+  String restore() throws InterruptedException {
     if (!catchesUp) {
       return "";
     }
@@ -90,7 +90,8 @@ final class DelayedSuccessor {
     // the delay suspended.
     boolean restored =
         accepted
-            && node.await(
+            && client
+                .await(
                     TIMEOUT,
                     status ->
                         status

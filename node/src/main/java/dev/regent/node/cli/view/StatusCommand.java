@@ -3,11 +3,12 @@ package dev.regent.node.cli.view;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.LocalNodeClient;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.Terminal;
 import dev.regent.node.cli.command.Usage;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
@@ -88,11 +89,11 @@ public class StatusCommand extends ConfiguredCommand {
       }
     }
     NodeSettings settings = settingsIgnoringErrors();
-    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(LocalNodeClient.DEADLINE);
+    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(NodeClient.DEADLINE);
     Map<String, String> asked = toAsk(settings);
     int status = show(MemberAddresses.first(client, asked));
     while (watch != null) {
-      Thread.sleep(Duration.ofSeconds(watch));
+      Deadline.pause(Duration.ofSeconds(watch));
       status = show(MemberAddresses.first(client, asked));
     }
     return status;
@@ -138,7 +139,7 @@ public class StatusCommand extends ConfiguredCommand {
         err.flush();
         yield served ? ExitStatus.OK : ExitStatus.NO_PRIMARY;
       }
-      case Answer.Missing<ClusterStatus>(String why) -> {
+      case Answer.Missing<ClusterStatus>(String why, boolean isSlow) -> {
         err.println("regent: no member answers: " + why);
         err.println("Start the members if they are stopped; otherwise check their logs.");
         err.flush();

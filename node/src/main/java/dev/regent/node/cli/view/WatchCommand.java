@@ -3,11 +3,14 @@ package dev.regent.node.cli.view;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ConfiguredCommand;
-import dev.regent.node.cli.command.LocalNodeClient;
+import dev.regent.node.cli.command.HistoryClient;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.Terminal;
 import dev.regent.node.http.TimeLineRoutes.TimeLine;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
@@ -47,14 +50,14 @@ public final class WatchCommand extends ConfiguredCommand {
 
   /** Shows the status until the process is interrupted. Never returns. */
   int watch(NodeSettings settings, PrintWriter out) throws InterruptedException {
-    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(LocalNodeClient.DEADLINE);
+    MemberClient<ClusterStatus> client = MemberHttp.of(settings).status(NodeClient.DEADLINE);
     Map<String, String> addresses = MemberAddresses.known(settings);
-    Thread.ofPlatform().daemon().start(() -> follow(new HistoryClient(settings)));
+    Threads.platform("events", () -> follow(new HistoryClient(settings)));
     if (Terminal.isAttached()) {
       Terminal terminal = Terminal.take(out);
       while (true) {
         terminal.draw(render(MemberAddresses.first(client, addresses), Terminal.colours()));
-        Thread.sleep(PERIOD);
+        Deadline.pause(PERIOD);
       }
     }
     List<?> shown = List.of();
@@ -66,7 +69,7 @@ public final class WatchCommand extends ConfiguredCommand {
         out.flush();
         shown = next;
       }
-      Thread.sleep(PERIOD);
+      Deadline.pause(PERIOD);
     }
   }
 
@@ -82,7 +85,8 @@ public final class WatchCommand extends ConfiguredCommand {
         switch (answer) {
           case Answer.Received<ClusterStatus>(String text, ClusterStatus told) ->
               new StatusTable(told, colours).render();
-          case Answer.Missing<ClusterStatus>(String why) -> "No member answers: " + why + "\n";
+          case Answer.Missing<ClusterStatus>(String why, boolean isSlow) ->
+              "No member answers: " + why + "\n";
         };
     synchronized (events) {
       return status

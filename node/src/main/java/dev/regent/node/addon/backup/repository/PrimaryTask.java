@@ -1,7 +1,9 @@
 package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.MemberRow;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -41,8 +44,6 @@ public record PrimaryTask(String id, String kind, boolean expires, String argume
   public static final List<String> KINDS =
       List.of("full", "diff", "incr", ARCHIVE, EXPIRE, ANNOTATE, INIT);
 
-  private static final String UNANSWERED = "the request to the primary ";
-
   private static final Duration DEADLINE = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -60,11 +61,6 @@ public record PrimaryTask(String id, String kind, boolean expires, String argume
 
   public PrimaryTask(String kind, String argument) {
     this(UUID.randomUUID().toString(), kind, false, argument);
-  }
-
-  /** Whether the primary did not answer, or runs a version that does not know the task. */
-  static boolean isUnanswered(BackupException failure) {
-    return String.valueOf(failure.getMessage()).startsWith(UNANSWERED);
   }
 
   /** Starts the task on the primary, and waits until it has succeeded. */
@@ -88,33 +84,36 @@ public record PrimaryTask(String id, String kind, boolean expires, String argume
             },
             DEADLINE,
             State.class);
-    String reported = "";
-    long answeredAt = System.nanoTime();
-    while (true) {
-      switch (client.ask(primary.managementAddress().orElse("")).join()) {
-        case Answer.Received<State>(String text, State state) -> {
-          answeredAt = System.nanoTime();
-          if (!state.progress().equals(reported)) {
-            reported = state.progress();
-            progress.accept(reported);
-          }
-          if (state.error().isPresent()) {
-            throw new BackupException(
-                "on the primary %s: %s".formatted(primary.member(), state.error().get()));
-          } else if (state.done()) {
-            return state;
-          }
-        }
-        case Answer.Missing<State> missing -> {
-          if (!missing.isSlow() || System.nanoTime() - answeredAt > SILENCE.toNanos()) {
-            throw new BackupException(
-                UNANSWERED
-                    + "%s failed (%s): see regent status, or run this command on the primary"
-                        .formatted(primary.member(), missing.reason()));
-          }
-        }
-      }
-      Thread.sleep(POLL_INTERVAL);
-    }
+    AtomicReference<String> reported = new AtomicReference<>("");
+    Deadline silence = Deadline.after(SILENCE);
+    return Deadline.none()
+        .<State, BackupException>poll(
+            POLL_INTERVAL,
+            () -> {
+              switch (client.ask(primary.managementAddress().orElse("")).join()) {
+                case Answer.Received<State>(String text, State state) -> {
+                  silence.renew();
+                  if (!state.progress().equals(reported.getAndSet(state.progress()))) {
+                    progress.accept(state.progress());
+                  }
+                  if (state.error().isPresent()) {
+                    throw BackupException.reported(
+                        "on the primary %s: ".formatted(primary.member()), state.error().get());
+                  } else if (state.done()) {
+                    return Optional.of(state);
+                  }
+                }
+                case Answer.Missing<State> missing -> {
+                  if (!missing.isSlow() || silence.hasPassed()) {
+                    throw new BackupException(
+                        Kind.PRIMARY_UNANSWERED,
+                        "the request to the primary %s failed (%s): see regent status, or run this command on the primary"
+                            .formatted(primary.member(), missing.reason()));
+                  }
+                }
+              }
+              return Optional.empty();
+            })
+        .orElseThrow();
   }
 }
