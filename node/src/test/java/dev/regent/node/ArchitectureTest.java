@@ -21,24 +21,29 @@ import dev.regent.node.addon.pooler.filter.FilterMain;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.cli.view.DoctorCommand;
 import dev.regent.node.cli.view.StatusCommand;
+import dev.regent.node.core.witness.Bookmark;
+import dev.regent.node.core.witness.Checksum;
+import dev.regent.node.core.witness.DurableRecord;
+import dev.regent.node.core.witness.RecordFile;
+import dev.regent.node.core.witness.RecordFormat;
+import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.network.pekko.ControlProvider;
 import dev.regent.node.network.pekko.RingProvider;
 import dev.regent.node.network.pekko.SharedCbor;
 import dev.regent.node.network.pekko.SharedTransport;
+import dev.regent.node.observation.environment.Environment;
+import dev.regent.node.observation.hooks.Systemd;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.adopt.AdoptionRequest;
-import dev.regent.node.postgres.catalog.Extensions;
 import dev.regent.node.postgres.directory.DataMove;
-import dev.regent.node.postgres.directory.Placement;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.process.SignalShell;
-import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.postgres.server.TriggerFile;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.Program;
 import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.ConfigurationText;
+import dev.regent.node.wiring.Node;
+import dev.regent.node.wiring.ProcessServices;
 import dev.regent.testing.SharedRules;
 import java.time.Clock;
 import java.time.Instant;
@@ -46,6 +51,7 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.Date;
 import java.util.List;
+import java.util.stream.Stream;
 
 @AnalyzeClasses(packages = "dev.regent.node", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -62,7 +68,7 @@ class ArchitectureTest {
                   .matches(
                       "dev\\.regent\\.node\\.(fencing\\.(GuardMain|LeaseWatch|GuardLine)"
                           + "|runtime\\.(Program|RunningProgram|Output|Workers|ProcessStat|Unprivileged|Deadline|Threads)"
-                          + "|postgres\\.(process\\.(Processes|SignalShell)|api\\.PostgresException))(\\$.*)?"));
+                          + "|database\\.(programs\\.(Processes|SignalShell)|values\\.PostgresException))(\\$.*)?"));
 
   /** The classes of the PostgreSQL implementation that other packages may use directly. */
   private static final DescribedPredicate<JavaClass> ENTRY_POINTS =
@@ -70,12 +76,7 @@ class ArchitectureTest {
           JdbcPostgres.class, // The wiring creates this class.
           AdoptionRequest.class, // A command uses this while no node runs.
           DataMove.class, // A command uses this, and the node completes an interrupted move.
-          Placement.class, // The node checks this at its start and in the doctor.
-          Passwords.class, // A command uses this.
-          Extensions.class, // The doctor lists the installed extensions.
-          TriggerFile.class, // Operators request promotions through this file.
-          SignalShell.class, // The guard suspends PostgreSQL with this.
-          Processes.class); // The guard kills PostgreSQL with this.
+          TriggerFile.class); // Operators request promotions through this file.
 
   /** The code that works with PostgreSQL and blocks. The actors call it through its interface. */
   private static final DescribedPredicate<JavaClass> POSTGRES_IMPLEMENTATION =
@@ -85,28 +86,88 @@ class ArchitectureTest {
   private static final DescribedPredicate<JavaClass> ADD_ONS =
       JavaClass.Predicates.resideInAPackage("..node.addon..");
 
-  private static final DescribedPredicate<JavaClass> ADD_ON_API =
-      JavaClass.Predicates.resideInAPackage("..node.api");
+  /** The folders that know nothing about a running member. */
+  private static final DescribedPredicate<JavaClass> LIBRARIES =
+      folders("addresses", "certificates", "database", "disk", "jobs", "runtime", "settings");
+
+  /** The member's own code. The package {@code cli.command} is the API for commands. */
+  private static final DescribedPredicate<JavaClass> OF_THE_MEMBER =
+      JavaClass.Predicates.resideInAPackage("dev.regent.node..")
+          .and(not(LIBRARIES.or(folders("api", "addon", "cli.command"))));
+
+  /** The classes with which the shared arbiter runs members, stores their votes and lists them. */
+  private static final DescribedPredicate<JavaClass> FOR_THE_SHARED_ARBITER =
+      JavaClass.Predicates.belongToAnyOf(
+          Node.class,
+          ProcessServices.class,
+          ActorSystems.class,
+          Environment.class,
+          Systemd.class,
+          DurableRecord.class,
+          RecordFile.class,
+          RecordFormat.class,
+          Bookmark.class,
+          Checksum.class,
+          Regent.class,
+          StatusCommand.class,
+          DoctorCommand.class);
+
+  private static DescribedPredicate<JavaClass> folders(String... names) {
+    return JavaClass.Predicates.resideInAnyPackage(
+        Stream.of(names).map("dev.regent.node.%s.."::formatted).toArray(String[]::new));
+  }
+
+  @ArchTest
+  static final ArchRule topLevelFoldersHaveNoCycles =
+      slices()
+          .matching("dev.regent.node.(*)..")
+          .should()
+          .beFreeOfCycles()
+          .because("a reader of one folder then needs only the folders below it");
+
+  @ArchTest
+  static final ArchRule librariesAndTheAddOnApiDoNotKnowTheMember =
+      noClasses()
+          .that(are(LIBRARIES.or(folders("api"))))
+          .should()
+          .dependOnClassesThat(are(OF_THE_MEMBER))
+          .because("add-ons use them, and must not reach a running member through them");
+
+  @ArchTest
+  static final ArchRule addOnsReachTheMemberOnlyThroughTheApi =
+      noClasses()
+          .that(are(ADD_ONS.and(not(folders("addon.fleet")))))
+          .should()
+          .dependOnClassesThat(are(OF_THE_MEMBER))
+          .because("the member can then be changed without reading the add-ons");
+
+  @ArchTest
+  static final ArchRule theSharedArbiterUsesOnlyListedClassesOfTheMember =
+      noClasses()
+          .that(are(folders("addon.fleet")))
+          .should()
+          .dependOnClassesThat(are(OF_THE_MEMBER.and(not(FOR_THE_SHARED_ARBITER))))
+          .because("it runs members instead of extending one, so the API is not enough for it");
 
   @ArchTest
   static final ArchRule onlyPostgresKnowsJdbc =
       noClasses()
-          .that(are(not(POSTGRES_IMPLEMENTATION.or(ADD_ONS))))
+          .that(are(not(POSTGRES_IMPLEMENTATION.or(folders("database", "addon")))))
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("java.sql..", "javax.sql..", "org.postgresql..")
-          .because("a JDBC call blocks, and only that package has threads for it");
+          .because("a JDBC call blocks, so no actor may make one");
 
   @ArchTest
-  static final ArchRule othersSeeTheInterfaceOfPostgres =
+  static final ArchRule otherPackagesUseOnlyThePostgresApi =
       noClasses()
-          .that(are(not(POSTGRES_IMPLEMENTATION.or(ADD_ONS))))
+          .that(are(not(POSTGRES_IMPLEMENTATION)))
           .should()
           .dependOnClassesThat(
               POSTGRES_IMPLEMENTATION
                   .and(not(JavaClass.Predicates.resideInAPackage("..node.postgres.api..")))
                   .and(not(ENTRY_POINTS)))
-          .because("how a server is run may change without those who give it orders");
+          .because("the way in which the server is run can then change without its callers");
 
   @ArchTest static final ArchRule packagesHaveNoCycles = SharedRules.packagesHaveNoCycles();
   @ArchTest static final ArchRule classesHaveNoCycles = SharedRules.classesHaveNoCycles();
@@ -167,19 +228,6 @@ class ArchitectureTest {
           .because(
               "rewording a message must not change what the code does: give the failure a type");
 
-  @ArchTest
-  static final ArchRule addOnsShareOnlyTheClientOfCommands =
-      noClasses()
-          .that(are(ADD_ONS))
-          .should()
-          .dependOnClassesThat(
-              JavaClass.Predicates.resideInAnyPackage("..cli.admin..", "..cli.view..")
-                  .and(
-                      not(
-                          JavaClass.Predicates.belongToAnyOf(
-                              StatusCommand.class, DoctorCommand.class))))
-          .because("the built-in commands can then be changed without the add-ons");
-
   /** Recognizes only the usual form, which gets and searches the message on one line. */
   private static boolean searchesMessage(JavaMethod method) {
     List<Integer> messageLines =
@@ -227,7 +275,7 @@ class ArchitectureTest {
           .because("its class path is this module's own classes: a library would not be found");
 
   @ArchTest
-  static final ArchRule onlyMembershipAndTheWiringKnowTheRing =
+  static final ArchRule onlyGossipAndTheWiringUsePekkoCluster =
       noClasses()
           .that()
           .resideOutsideOfPackages(
@@ -238,7 +286,7 @@ class ArchitectureTest {
           .because("gossip may suspect, and nothing else: no decision counts its members (S1, S3)");
 
   @ArchTest
-  static void sensorsAndActuatorsAreStrangers(JavaClasses classes) {
+  static void sensorsAndActuatorsDoNotDependOnEachOther(JavaClasses classes) {
     for (String each : SENSORS_AND_ACTUATORS) {
       String[] others =
           SENSORS_AND_ACTUATORS.stream()
@@ -258,11 +306,11 @@ class ArchitectureTest {
   }
 
   @ArchTest
-  static final ArchRule nobodyDecidesByTheClockOnTheWall =
+  static final ArchRule noDecisionUsesTheWallClock =
       noClasses()
           .that()
           .resideOutsideOfPackages(
-              "dev.regent.node.network.certificates..", // Certificates have a validity period.
+              "dev.regent.node.certificates..", // Certificates have a validity period.
               "dev.regent.node.cli..",
               "dev.regent.node.addon.backup..", // Schedules and restore targets are times of day.
               "dev.regent.node.addon.setup..", // It issues certificates and compares clocks.
@@ -286,7 +334,7 @@ class ArchitectureTest {
           .because("it may be stepped by an hour, and no lease may notice");
 
   @ArchTest
-  static final ArchRule whatWatchesDecidesNothing =
+  static final ArchRule decidingCodeDoesNotDependOnObservation =
       noClasses()
           .that()
           .resideInAnyPackage(
@@ -309,11 +357,11 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule onlyMainKnowsTheAddOns =
       noClasses()
-          .that(are(not(ADD_ONS.and(not(ADD_ON_API)))))
+          .that(are(not(ADD_ONS)))
           .and()
           .doNotBelongToAnyOf(Main.class)
           .should()
-          .dependOnClassesThat(ADD_ONS.and(not(ADD_ON_API)))
+          .dependOnClassesThat(ADD_ONS)
           .because("a member can then be read and changed without knowing any optional feature");
 
   @ArchTest
@@ -322,7 +370,6 @@ class ArchitectureTest {
           .matching("dev.regent.node.addon.(*)..")
           .should()
           .notDependOnEachOther()
-          .ignoreDependency(DescribedPredicate.alwaysTrue(), ADD_ON_API)
           .because("each can then be changed or removed without the others");
 
   @ArchTest
@@ -337,7 +384,7 @@ class ArchitectureTest {
           .because("an ordinary member uses Pekko's own transport");
 
   @ArchTest
-  static final ArchRule nodeAndWriterAreStrangers =
+  static final ArchRule theNodeDoesNotDependOnTheWriter =
       noClasses()
           .should()
           .dependOnClassesThat()

@@ -90,7 +90,7 @@ class ExhaustiveSearchTest {
                 found ->
                     """
                     %s
-                    replay: mvn -B test -pl protocol,node -Dtest=ExhaustiveSearchTest -Dsurefire.failIfNoSpecifiedTests=false -Dexhaustive.states=%d "-Dexhaustive.journey=%s"
+                    replay: mvn -B test -pl protocol,core -Dtest=ExhaustiveSearchTest -Dsurefire.failIfNoSpecifiedTests=false -Dexhaustive.states=%d "-Dexhaustive.journey=%s"
                     """
                         .formatted(search.replay(found.path()), STATES, journey.name()));
     return new Outcome(journey.name() + ": " + search, search.states(), violation);

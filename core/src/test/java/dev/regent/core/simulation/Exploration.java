@@ -104,7 +104,7 @@ final class Exploration {
         %s
         %s
         commit %s
-        replay: mvn -B test -pl protocol,node -Dtest=SimulatorTest -Dsurefire.failIfNoSpecifiedTests=false -Dsimulation.scenario=%s -Dsimulation.seed=%d
+        replay: mvn -B test -pl protocol,core -Dtest=SimulatorTest -Dsurefire.failIfNoSpecifiedTests=false -Dsimulation.scenario=%s -Dsimulation.seed=%d
         """
         .formatted(trace, setting, again, commit(), setting.scenario(), failure.seed());
   }

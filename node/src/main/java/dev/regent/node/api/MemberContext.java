@@ -1,43 +1,73 @@
 package dev.regent.node.api;
 
 import com.typesafe.config.Config;
-import dev.regent.core.decision.state.Event;
-import dev.regent.core.report.Change;
-import dev.regent.node.core.coordinator.CurrentState;
-import dev.regent.node.network.gossip.CurrentMembers;
-import dev.regent.node.postgres.extension.ServerContext;
 import dev.regent.node.settings.NodeSettings;
-import dev.regent.node.settings.SettingsInForce;
+import dev.regent.node.settings.WrittenSettings;
+import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.MemberList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
-/**
- * The parts of a member that an add-on may use. All of them are thread-safe.
- *
- * @param settings the settings at startup
- * @param inForce the current value of every setting, including changes by {@code regent reload}
- * @param timing the current timing, including changes by {@code regent reload}
- * @param configuration reads the configuration file again; blocks, and throws if it is invalid
- * @param state the member's current role and cluster state
- * @param server this member's PostgreSQL; empty on an arbiter
- * @param clusterStatus asks all members for their status
- * @param events passes an event to the failover policy
- * @param history adds an entry to the log and to the event history
- * @param isShared whether this member runs in a shared arbiter, together with the arbiters of other
- *     clusters
- */
-public record MemberContext(
-    NodeSettings settings,
-    SettingsInForce inForce,
-    Supplier<NodeSettings.Timing> timing,
-    Supplier<Config> configuration,
-    CurrentMembers members,
-    CurrentState state,
-    Optional<ServerContext> server,
-    Supplier<CompletionStage<ClusterStatus>> clusterStatus,
-    Consumer<Event> events,
-    Consumer<Change> history,
-    boolean isShared) {}
+/** A running member, as an add-on sees it. Thread-safe. A method blocks only if it says so. */
+public interface MemberContext {
+  /** Returns the settings at startup. */
+  NodeSettings settings();
+
+  /** Returns the current value of every setting. Each reload creates a new object. */
+  WrittenSettings settingsInForce();
+
+  /** Returns the current timing, including changes by {@code regent reload}. */
+  NodeSettings.Timing timing();
+
+  /** Reads the configuration file again. Blocks, and throws if it is invalid. */
+  Config readConfiguration();
+
+  /** Returns the current member list. */
+  MemberList memberList();
+
+  /** Returns this member's entry in the current member list. */
+  Optional<Member> me();
+
+  /** Returns the other members. */
+  List<Member> others();
+
+  /**
+   * Returns this member's status, without the details that PostgreSQL and the add-ons contribute.
+   */
+  MemberStatus status();
+
+  /** Asks all members for their status. */
+  CompletionStage<ClusterStatus> clusterStatus();
+
+  /** Whether this member is the primary and accepts clients. */
+  boolean serves();
+
+  /** Whether this member accepts clients and is not about to hand over. */
+  boolean admitsPoolers();
+
+  /** Whether the primary is upgrading PostgreSQL, as far as this member knows. */
+  boolean isUpgrading();
+
+  /**
+   * Returns the cluster state that this member's forced promotion replaces, while that promotion
+   * runs.
+   */
+  Optional<ClusterState> beforeForcedPromotion();
+
+  /** Tells the failover logic whether a pooler has paused its clients. */
+  void reportPooler(String name, boolean isPaused);
+
+  /** Reports the members whose firewalls block this port, even if nothing listens there. Blocks. */
+  List<Finding> checkPort(List<Member> members, int port);
+
+  /** Returns this member's PostgreSQL; empty on an arbiter. */
+  Optional<ServerContext> server();
+
+  /** Whether this member runs in a shared arbiter, together with the arbiters of other clusters. */
+  boolean isShared();
+}

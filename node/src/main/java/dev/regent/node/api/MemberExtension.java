@@ -3,8 +3,6 @@ package dev.regent.node.api;
 import com.typesafe.config.Config;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.node.jobs.PeriodicJob;
-import dev.regent.node.observation.doctor.Check;
-import dev.regent.node.postgres.extension.ServerExtension;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.OperatorCommand;

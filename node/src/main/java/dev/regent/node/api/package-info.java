@@ -1,6 +1,6 @@
 /**
- * The interfaces through which an optional feature extends the command line and a member. They are
- * the only part of the add-ons that other packages know.
+ * The only way in which an add-on reaches a running member, and in which a member reaches an
+ * add-on.
  */
 @NullMarked
 package dev.regent.node.api;

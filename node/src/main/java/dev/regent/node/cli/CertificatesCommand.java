@@ -1,9 +1,9 @@
 package dev.regent.node.cli;
 
+import dev.regent.node.certificates.Authority;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
-import dev.regent.node.network.certificates.Authority;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;

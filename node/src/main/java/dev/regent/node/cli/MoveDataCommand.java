@@ -5,7 +5,7 @@ import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
-import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.directory.DataMove;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;

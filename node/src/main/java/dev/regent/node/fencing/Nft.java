@@ -116,7 +116,7 @@ final class Nft {
   private Running running() throws IOException, InterruptedException {
     Running current = running;
     boolean works = current != null && current.process().isRunning();
-    if (current != null && works && (++calls <= MAX_CALLS || !successorAnswers())) {
+    if (current != null && works && (++calls <= MAX_CALLS || !probeSuccessor())) {
       return current;
     }
     Running next = successor;
@@ -137,7 +137,7 @@ final class Nft {
    * is kept until then, because the start can fail while a package update is replacing {@code nft}.
    * Without a working process, the lease would expire.
    */
-  private boolean successorAnswers() {
+  private boolean probeSuccessor() {
     Running next = successor;
     if (next == null || !next.process().isRunning()) {
       try {

@@ -3,6 +3,7 @@ package dev.regent.node.http;
 import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
 import static org.apache.pekko.http.javadsl.server.Directives.mapRequest;
 
+import dev.regent.node.api.JsonResponse;
 import dev.regent.node.http.port.Connection;
 import dev.regent.node.network.tls.CertificateName;
 import dev.regent.node.runtime.OncePerMinute;
@@ -70,7 +71,7 @@ public final class Authorization {
             Operator operator = new Operator(proof.get(), connection.from());
             return mapRequest(operator::mark, () -> routes);
           }
-          if (order && refused.isDue(connection.network(), System.nanoTime())) {
+          if (order && refused.tryAcquire(connection.network(), System.nanoTime())) {
             LOG.warn(
                 "rejected an unauthorized command from {}", connection.from().getHostAddress());
           }

@@ -30,7 +30,7 @@ public final class CommandAudit {
 
   void add(String command, Operator operator) {
     String sentence = "command: %s (%s)".formatted(command, operator);
-    if (!isRepeated(sentence, System.nanoTime())) {
+    if (!recordAndCheckRepeat(sentence, System.nanoTime())) {
       history.accept(
           new Change(
               Change.Kind.ORDER,
@@ -42,7 +42,7 @@ public final class CommandAudit {
     }
   }
 
-  private synchronized boolean isRepeated(String sentence, long now) {
+  private synchronized boolean recordAndCheckRepeat(String sentence, long now) {
     boolean repeated = sentence.equals(last) && now - at < REPEAT_WINDOW_NANOS;
     last = sentence;
     at = now;

@@ -7,6 +7,7 @@ import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.node.api.JsonResponse;
 import dev.regent.node.network.settings.SettingsCommand;
 import dev.regent.node.network.settings.SettingsReport;
 import dev.regent.node.runtime.Failures;

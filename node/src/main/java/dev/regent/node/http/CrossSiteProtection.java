@@ -4,6 +4,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
 import static org.apache.pekko.http.javadsl.server.Directives.optionalHeaderValueByName;
 import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeaders;
 
+import dev.regent.node.api.JsonResponse;
 import dev.regent.node.http.port.Connection;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.settings.NodeSettings.Management;

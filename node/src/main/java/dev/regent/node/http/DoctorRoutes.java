@@ -5,6 +5,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
+import dev.regent.node.api.JsonResponse;
 import dev.regent.node.observation.doctor.Examination;
 import dev.regent.node.observation.doctor.Report;
 import java.util.function.Supplier;

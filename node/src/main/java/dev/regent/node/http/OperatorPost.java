@@ -6,6 +6,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.handleRejections;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.post;
 
+import dev.regent.node.api.JsonResponse;
 import dev.regent.node.settings.syntax.ValueLimits;
 import java.util.function.BiFunction;
 import org.apache.pekko.http.javadsl.model.StatusCodes;

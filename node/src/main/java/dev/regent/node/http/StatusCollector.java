@@ -42,7 +42,7 @@ public final class StatusCollector implements StatusSource {
         .thenCombine(
             statusOf(missed, LOST_STATUS_TIMEOUT),
             (here, back) ->
-                answers.with(Stream.concat(here.stream(), back.stream()).toList(), all));
+                answers.merge(Stream.concat(here.stream(), back.stream()).toList(), all));
   }
 
   private CompletionStage<List<MemberStatus>> statusOf(Set<MemberId> recipients, Duration within) {

@@ -5,6 +5,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.onComplete;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
+import dev.regent.node.api.JsonResponse;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.observation.status.StatusDocument;
 import dev.regent.node.runtime.Failures;

@@ -6,6 +6,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.node.api.JsonResponse;
 import dev.regent.node.runtime.Threads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

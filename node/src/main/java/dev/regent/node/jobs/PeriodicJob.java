@@ -114,7 +114,7 @@ public final class PeriodicJob {
       try {
         runOn(Thread.currentThread());
         plan.job().action().run();
-      } catch (Throwable e) { // Even an Error must not end the job for good.
+      } catch (Throwable e) { // The job must run again even after an Error.
         failure = Optional.of(e);
       }
       runOn(null);

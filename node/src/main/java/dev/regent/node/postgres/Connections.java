@@ -1,11 +1,11 @@
 package dev.regent.node.postgres;
 
-import dev.regent.node.postgres.catalog.Databases;
-import dev.regent.node.postgres.config.Conninfo;
-import dev.regent.node.postgres.process.ServerSocketFolder;
-import dev.regent.node.postgres.sql.OwnTransactions;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.database.catalog.Databases;
+import dev.regent.node.database.config.Conninfo;
+import dev.regent.node.database.programs.ServerSocketFolder;
+import dev.regent.node.database.sql.OwnTransactions;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Sessions;
 import java.time.Duration;
 
 /**

@@ -1,19 +1,19 @@
 package dev.regent.node.postgres;
 
 import dev.regent.core.values.Health;
+import dev.regent.node.api.ServerExtension;
+import dev.regent.node.database.config.MainFile;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.Upstream;
+import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.postgres.api.Diagnostics;
-import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.postgres.catalog.Caveats;
 import dev.regent.node.postgres.catalog.DamagedFiles;
 import dev.regent.node.postgres.catalog.MissingLocales;
-import dev.regent.node.postgres.config.MainFile;
-import dev.regent.node.postgres.extension.ServerExtension;
 import dev.regent.node.postgres.health.Probes;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.replication.ArchiveCheck;
 import dev.regent.node.postgres.roles.PasswordCheck;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.wal.SavedWal;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
@@ -78,7 +78,7 @@ final class DiagnosticOperations implements Diagnostics {
           if (!process.isRunning()) {
             return all;
           }
-          all.addAll(damagedFiles.caveats(sql.sessions()));
+          all.addAll(damagedFiles.recheck(sql.sessions()));
           all.addAll(caveats.now());
           all.addAll(new MainFile(files.data()).caveats());
           all.addAll(archiveCheck.caveats());

@@ -1,15 +1,15 @@
 package dev.regent.node.postgres;
 
-import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.Secrets;
-import dev.regent.node.postgres.directory.DataFolder;
-import dev.regent.node.postgres.extension.ServerExtension;
-import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.api.ServerExtension;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.Secrets;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.InstalledVersions;
+import dev.regent.node.database.programs.SingleUser;
+import dev.regent.node.database.roles.RolesAndDatabases;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.process.Initdb;
-import dev.regent.node.postgres.process.InstalledVersions;
-import dev.regent.node.postgres.process.SingleUser;
-import dev.regent.node.postgres.roles.RolesAndDatabases;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;

@@ -1,5 +1,8 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.api.ServerContext;
+import dev.regent.node.api.ServerExtension;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.postgres.api.Diagnostics;
 import dev.regent.node.postgres.api.Directory;
@@ -7,9 +10,6 @@ import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.api.Replication;
 import dev.regent.node.postgres.api.Server;
 import dev.regent.node.postgres.api.Settings;
-import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.extension.ServerContext;
-import dev.regent.node.postgres.extension.ServerExtension;
 import dev.regent.node.postgres.server.OwnSessions;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.MemberId;
@@ -67,17 +67,7 @@ public final class JdbcPostgres implements Postgres {
 
   /** Returns the parts of this server that add-ons may use. */
   public ServerContext context() {
-    return new ServerContext(
-        diagnostics,
-        files.folder(),
-        files.versions(),
-        files.configuration(),
-        process.postmaster(),
-        process.admission(),
-        sql.sessions(),
-        sql.questions(),
-        sql.maintenance(),
-        sql.ownTransactions());
+    return new AddOnAccess(files, sql, process, diagnostics);
   }
 
   /** Registers an add-on's extension of this server. Call this before the server is started. */

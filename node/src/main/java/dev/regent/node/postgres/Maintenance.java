@@ -1,7 +1,7 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.jobs.JobHealth;
-import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.postgres.process.Calls;
 import java.time.Duration;
 import java.util.HashMap;

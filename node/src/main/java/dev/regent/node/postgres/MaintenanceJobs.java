@@ -1,17 +1,18 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.database.config.FormerConfiguration;
+import dev.regent.node.database.config.MainFile;
+import dev.regent.node.database.directory.SideFolder;
+import dev.regent.node.database.roles.SupervisorRole;
+import dev.regent.node.database.sorting.TextIndexes;
+import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.postgres.Maintenance.Job;
-import dev.regent.node.postgres.config.FormerConfiguration;
-import dev.regent.node.postgres.config.MainFile;
-import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.postgres.replication.AbandonedSlots;
 import dev.regent.node.postgres.replication.LastBackup;
 import dev.regent.node.postgres.roles.MemberRoles;
-import dev.regent.node.postgres.roles.SupervisorRole;
-import dev.regent.node.postgres.sorting.TextIndexes;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,18 +123,17 @@ final class MaintenanceJobs {
   }
 
   private static void deleteReplacedInBackground(SideFolder side) {
-    Thread.ofVirtual()
-        .name("postgres: deleting replaced data")
-        .start(
-            () -> {
-              try {
-                side.deleteReplaced();
-              } catch (IOException e) {
-                LOG.warn(
-                    "cannot delete the data that an upgrade replaced, so it still uses disk space"
-                        + " until a later attempt succeeds: {}",
-                    Failures.describe(e));
-              }
-            });
+    Threads.virtual(
+        "postgres: deleting replaced data",
+        () -> {
+          try {
+            side.deleteReplaced();
+          } catch (IOException e) {
+            LOG.warn(
+                "cannot delete the data that an upgrade replaced, so it still uses disk space"
+                    + " until a later attempt succeeds: {}",
+                Failures.describe(e));
+          }
+        });
   }
 }

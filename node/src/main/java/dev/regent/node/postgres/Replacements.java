@@ -1,8 +1,8 @@
 package dev.regent.node.postgres;
 
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.extension.ServerExtension;
+import dev.regent.node.api.ServerExtension;
+import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.database.values.PostgresException;
 import java.util.List;
 import java.util.Optional;
 

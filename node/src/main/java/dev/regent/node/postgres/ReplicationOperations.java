@@ -3,9 +3,10 @@ package dev.regent.node.postgres;
 import dev.regent.core.values.FetchedWal;
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.core.values.ReplicationView;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.api.Replication;
-import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessWatch;
@@ -24,7 +25,6 @@ import dev.regent.node.postgres.server.FullReplay;
 import dev.regent.node.postgres.server.ReplayConflicts;
 import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.postgres.server.Walsenders;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.ArchivedWal;
 import dev.regent.node.postgres.wal.WalFetch;
 import dev.regent.protocol.values.InSyncSet;
@@ -162,7 +162,7 @@ final class ReplicationOperations implements Replication {
   }
 
   void reportFailure(ProcessFailure said) {
-    ProcessFailure classified = classified(said);
+    ProcessFailure classified = recordFailure(said);
     complaintListeners.forEach(each -> each.accept(classified));
   }
 
@@ -171,7 +171,7 @@ final class ReplicationOperations implements Replication {
     process.postmaster().onReplicationLogLine(listener);
   }
 
-  private synchronized ProcessFailure classified(ProcessFailure said) {
+  private synchronized ProcessFailure recordFailure(ProcessFailure said) {
     boolean archived = said.isWalRemoved() && archivedWal.isConfigured();
     upstreamLackingWal = archived ? upstream : Optional.empty();
     ProcessFailure told = said.isWalRemoved() ? said.withLimit() : said;
@@ -376,7 +376,7 @@ final class ReplicationOperations implements Replication {
     if (query.takeNewSubscriptions()) {
       var unused = Calls.run("checking subscriptions", Timeouts.SHORT, subscriptions::keep);
     }
-    return replayWait.seen(view, query.commits());
+    return replayWait.recordPoll(view, query.commits());
   }
 
   @Override

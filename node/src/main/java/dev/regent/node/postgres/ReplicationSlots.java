@@ -1,11 +1,11 @@
 package dev.regent.node.postgres;
 
-import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.replication.SlotCopies;
 import dev.regent.node.postgres.replication.SlotCreationPause;
 import dev.regent.node.postgres.replication.SlotRecord;
 import dev.regent.node.postgres.replication.Slots;
-import dev.regent.node.postgres.sql.Sessions;
 import java.util.List;
 
 /**

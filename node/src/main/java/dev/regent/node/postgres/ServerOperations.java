@@ -1,13 +1,15 @@
 package dev.regent.node.postgres;
 
 import dev.regent.core.values.ProcessFailure;
-import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.api.ServerExtension;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.sql.Checkpoints;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.api.Running;
 import dev.regent.node.postgres.api.Server;
-import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.directory.ConfirmedWal;
-import dev.regent.node.postgres.extension.ServerExtension;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.InternalWriters;
 import dev.regent.node.postgres.process.Postmaster;
@@ -16,9 +18,8 @@ import dev.regent.node.postgres.server.Promotion;
 import dev.regent.node.postgres.server.Shutdown;
 import dev.regent.node.postgres.server.Startup;
 import dev.regent.node.postgres.server.TriggerFile;
-import dev.regent.node.postgres.sql.Checkpoints;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.WalBeginning;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
@@ -284,7 +285,7 @@ final class ServerOperations implements Server {
 
   @Override
   public void recordConfirmed(Position position) {
-    Thread.ofVirtual().name("confirmed-wal").start(() -> confirmedWal.write(position));
+    Threads.virtual("confirmed-wal", () -> confirmedWal.write(position));
   }
 
   @Override

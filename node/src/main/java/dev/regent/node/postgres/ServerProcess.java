@@ -1,7 +1,7 @@
 package dev.regent.node.postgres;
 
-import dev.regent.node.postgres.config.MainFile;
-import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.database.config.MainFile;
+import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.postgres.process.ConnectionCheck;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.server.HbaClientAccess;

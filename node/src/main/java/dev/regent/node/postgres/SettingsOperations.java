@@ -1,9 +1,9 @@
 package dev.regent.node.postgres;
 
+import dev.regent.node.database.programs.Commands;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.postgres.api.Settings;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.server.Reconfiguration;
 import dev.regent.node.settings.PostgresSettings;
 import java.util.List;

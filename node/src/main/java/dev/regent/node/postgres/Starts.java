@@ -1,6 +1,6 @@
 package dev.regent.node.postgres;
 
-import dev.regent.node.postgres.api.SupersededException;
+import dev.regent.node.database.values.SupersededException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;

@@ -18,7 +18,7 @@ public final class OncePerMinute<K> {
    *
    * @param now the current {@link System#nanoTime}
    */
-  public synchronized boolean isDue(K key, long now) {
+  public synchronized boolean tryAcquire(K key, long now) {
     loggedAt.values().removeIf(at -> now - at > INTERVAL.toNanos());
     return !loggedAt.containsKey(key)
         && loggedAt.size() < MAX_KEYS

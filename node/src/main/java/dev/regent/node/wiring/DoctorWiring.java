@@ -1,13 +1,16 @@
 package dev.regent.node.wiring;
 
 import dev.regent.core.report.Observation;
+import dev.regent.node.api.Check;
 import dev.regent.node.api.MemberExtension;
+import dev.regent.node.database.catalog.Extensions;
+import dev.regent.node.database.directory.Placement;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.fencing.ProcessFence;
 import dev.regent.node.http.DoctorRoutes;
 import dev.regent.node.network.gossip.CurrentMembers;
-import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.observation.doctor.Examination;
 import dev.regent.node.observation.doctor.Report;
 import dev.regent.node.observation.doctor.SharedSettings;
@@ -48,9 +51,6 @@ import dev.regent.node.observation.doctor.slots.SlotConsumers;
 import dev.regent.node.observation.doctor.slots.UnreadSlots;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.postgres.api.Diagnostics;
-import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.catalog.Extensions;
-import dev.regent.node.postgres.directory.Placement;
 import dev.regent.node.runtime.OwnAddress;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.PostgresSettings;

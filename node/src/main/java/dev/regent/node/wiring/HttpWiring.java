@@ -2,10 +2,12 @@ package dev.regent.node.wiring;
 
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
 
+import dev.regent.node.api.Check;
 import dev.regent.node.api.MemberExtension;
 import dev.regent.node.cli.ShortCommands;
 import dev.regent.node.cli.command.HistoryClient;
 import dev.regent.node.core.coordinator.CurrentState;
+import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.http.ApiRoutes;
 import dev.regent.node.http.Authorization;
 import dev.regent.node.http.CommandAudit;
@@ -31,12 +33,10 @@ import dev.regent.node.jobs.Poller;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.tls.CertificateName;
 import dev.regent.node.network.tls.HttpTls;
-import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.history.LastHour;
 import dev.regent.node.observation.metrics.Metrics;
 import dev.regent.node.observation.status.FindingsWatch;
-import dev.regent.node.postgres.api.WalUsage;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.ClusterStatus;

@@ -32,18 +32,7 @@ final class MemberAddOns {
       DecisionObservers observers,
       CompletionStage<Handles> started) {
     MemberContext member =
-        new MemberContext(
-            node.settings(),
-            node.inForce(),
-            () -> node.settingsWithCurrentTiming().timing(),
-            node.services().configuration(),
-            node.currentMembers(),
-            observers.state(),
-            data.map(it -> it.postgres().context()),
-            () -> started.thenCompose(handles -> handles.status().get()),
-            event -> started.thenAccept(handles -> handles.coordinator().tell(event)),
-            observers::record,
-            node.services().isShared());
+        new MemberAccess(node, observers.state(), data.map(it -> it.postgres().context()), started);
     List<MemberExtension> all =
         node.services().addOns().stream().map(addOn -> addOn.extend(member)).toList();
     data.ifPresent(it -> all.forEach(each -> it.postgres().extend(each.server())));

@@ -1,9 +1,9 @@
 package dev.regent.node.wiring;
 
+import dev.regent.node.certificates.Credentials;
 import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.pekko.ActorSystems;
-import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.network.tls.CredentialsFolder;
 import dev.regent.node.network.tls.MemberTls;
 import dev.regent.node.settings.NodeSettings;

@@ -7,7 +7,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.regent.node.network.certificates.Authority;
+import dev.regent.node.certificates.Authority;
 import dev.regent.node.network.tls.CertificateName;
 import dev.regent.node.network.tls.CredentialsFolder;
 import dev.regent.node.network.tls.HttpTls;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.process.ServerVersion;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.ServerVersion;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.protocol.KnownVersions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -3,8 +3,8 @@ package dev.regent.node.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.MemberJvm;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.FileCommand;
 import dev.regent.node.postgres.process.Postmaster;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package dev.regent.node.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.Processes;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.process.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

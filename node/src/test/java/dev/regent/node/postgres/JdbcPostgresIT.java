@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.core.values.Health;
 import dev.regent.core.values.ReplicationView;
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.wal.WalTail;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;

@@ -3,7 +3,7 @@ package dev.regent.node.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.values.Health;
-import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.database.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;

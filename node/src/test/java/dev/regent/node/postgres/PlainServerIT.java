@@ -2,7 +2,7 @@ package dev.regent.node.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.database.programs.Commands;
 import dev.regent.node.postgres.process.TemporaryServer;
 import dev.regent.protocol.FreePorts;
 import dev.regent.testing.Area;

@@ -2,7 +2,7 @@ package dev.regent.node.postgres;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.postgres.api.SupersededException;
+import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.postgres.process.Calls;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;

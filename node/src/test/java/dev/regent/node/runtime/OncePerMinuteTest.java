@@ -14,16 +14,16 @@ class OncePerMinuteTest {
 
   @Test
   void eachNameIsDueOnceAMinute() {
-    assertThat(said.isDue(D, 0)).isTrue();
-    assertThat(said.isDue(D, MINUTE)).isFalse();
-    assertThat(said.isDue("e", MINUTE)).isTrue();
-    assertThat(said.isDue(D, MINUTE + 1)).isTrue();
+    assertThat(said.tryAcquire(D, 0)).isTrue();
+    assertThat(said.tryAcquire(D, MINUTE)).isFalse();
+    assertThat(said.tryAcquire("e", MINUTE)).isTrue();
+    assertThat(said.tryAcquire(D, MINUTE + 1)).isTrue();
   }
 
   @Test
   void theNumberOfRememberedNamesIsBounded() {
-    IntStream.range(0, 1000).forEach(i -> said.isDue("x" + i, 0));
-    assertThat(said.isDue(D, 0)).isFalse();
-    assertThat(said.isDue(D, MINUTE + 1)).isTrue();
+    IntStream.range(0, 1000).forEach(i -> said.tryAcquire("x" + i, 0));
+    assertThat(said.tryAcquire(D, 0)).isFalse();
+    assertThat(said.tryAcquire(D, MINUTE + 1)).isTrue();
   }
 }

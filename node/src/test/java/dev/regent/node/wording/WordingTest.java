@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -60,15 +59,6 @@ class WordingTest {
           "writer/src/test/java",
           "playground/src/test/java",
           "docker/src");
-
-  /** Rules in the node's {@code ArchitectureTest} that have yet to be renamed. Add no others. */
-  private static final Set<String> OLD_RULE_NAMES =
-      Set.of(
-          "onlyMembershipAndTheWiringKnowTheRing",
-          "sensorsAndActuatorsAreStrangers",
-          "nobodyDecidesByTheClockOnTheWall",
-          "whatWatchesDecidesNothing",
-          "nodeAndWriterAreStrangers");
 
   private static final List<Paraphrase> AVOIDED_IN_NAMES =
       Stream.concat(Paraphrase.ALL.stream(), TestNames.DIALECT.stream()).toList();
@@ -146,9 +136,7 @@ class WordingTest {
       for (Path file : files(tree, Integer.MAX_VALUE)) {
         for (String name : TestNames.in(read(file))) {
           names.add(name);
-          if (!OLD_RULE_NAMES.contains(name)) {
-            nameFindings(name).forEach(it -> findings.add(ROOT.relativize(file) + ": " + it));
-          }
+          nameFindings(name).forEach(it -> findings.add(ROOT.relativize(file) + ": " + it));
         }
       }
     }

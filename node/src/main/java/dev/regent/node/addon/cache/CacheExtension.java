@@ -2,10 +2,10 @@ package dev.regent.node.addon.cache;
 
 import dev.regent.node.api.MemberContext;
 import dev.regent.node.api.MemberExtension;
+import dev.regent.node.api.ServerContext;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.PeriodicJob.Plan;
-import dev.regent.node.postgres.extension.ServerContext;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.protocol.messages.MemberStatus;
@@ -59,7 +59,7 @@ final class CacheExtension implements MemberExtension {
     this.member = member;
     this.server = server;
     this.data = member.settings().postgres().dataDirectory();
-    this.written = member.inForce().now();
+    this.written = member.settingsInForce();
     this.settings = CacheSettings.of(written);
   }
 
@@ -71,7 +71,7 @@ final class CacheExtension implements MemberExtension {
 
   private void tick() throws InterruptedException {
     applySettings();
-    Role role = role(member.state().observe().status());
+    Role role = role(member.status());
     if (role == Role.NONE) {
       current = Optional.empty();
       return;
@@ -117,7 +117,7 @@ final class CacheExtension implements MemberExtension {
 
   @SuppressWarnings("ReferenceEquality") // Each reload creates a new object.
   private void applySettings() {
-    WrittenSettings now = member.inForce().now();
+    WrittenSettings now = member.settingsInForce();
     if (now != written) {
       written = now;
       settings = CacheSettings.of(now);
@@ -146,7 +146,7 @@ final class CacheExtension implements MemberExtension {
 
   private long readRate() {
     applySettings();
-    return role(member.state().observe().status()) == Role.STANDBY ? settings.readRate() : 0;
+    return role(member.status()) == Role.STANDBY ? settings.readRate() : 0;
   }
 
   private boolean isDiskBusy() {
@@ -202,7 +202,7 @@ final class CacheExtension implements MemberExtension {
         .help(help)
         .callback(
             gauge ->
-                status(member.state().observe().status())
+                status(member.status())
                     .filter(it -> it.version() != 0)
                     .ifPresent(it -> gauge.call((double) value.applyAsLong(it))))
         .register(registry);

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.cache;
 
+import dev.regent.node.runtime.Deadline;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -31,7 +32,7 @@ final class ReadPace implements WarmingPlan.Pace {
     }
 
     default void sleep(long nanos) throws InterruptedException {
-      Thread.sleep(Duration.ofNanos(nanos));
+      Deadline.pause(Duration.ofNanos(nanos));
     }
   }
 

@@ -11,11 +11,12 @@ import dev.regent.node.addon.upgrade.server.UpgradeCheck;
 import dev.regent.node.addon.upgrade.server.UpgradeSteps;
 import dev.regent.node.api.MemberContext;
 import dev.regent.node.api.MemberExtension;
+import dev.regent.node.api.ServerContext;
+import dev.regent.node.api.ServerExtension;
 import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.PeriodicJob.Plan;
-import dev.regent.node.postgres.extension.ServerContext;
-import dev.regent.node.postgres.extension.ServerExtension;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
@@ -54,7 +55,7 @@ final class UpgradeExtension implements MemberExtension {
   private UpgradeExamination examination(ServerContext server) {
     UpgradeCheck check =
         new UpgradeCheck(
-            () -> SettingsReader.read(member.configuration().get()).postgres(), server.sessions());
+            () -> SettingsReader.read(member.readConfiguration()).postgres(), server.sessions());
     return new UpgradeExamination(me.name(), check::run);
   }
 
@@ -99,7 +100,7 @@ final class UpgradeExtension implements MemberExtension {
   }
 
   private MemberStatus ownStatus() {
-    return member.state().observe().status();
+    return member.status();
   }
 
   @Override
@@ -107,17 +108,16 @@ final class UpgradeExtension implements MemberExtension {
     if (command instanceof OperatorCommand.ForcePromotion force && force.member().equals(me)) {
       // If the node restarts during the promotion, only the mark shows that it is a rollback.
       return CompletableFuture.supplyAsync(
-          () -> markReplacedData(ownStatus()), Thread::startVirtualThread);
+          () -> markReplacedData(ownStatus()), Threads.virtualPerTask("checking a command"));
     }
     if (!(command instanceof OperatorCommand.UndoUpgrade(boolean force))) {
       return CompletableFuture.completedStage(Optional.empty());
     }
     return member
         .clusterStatus()
-        .get()
         .thenApplyAsync(
             status -> RollbackCheck.run(member.settings(), status).objection(force),
-            Thread::startVirtualThread);
+            Threads.virtualPerTask("checking a command"));
   }
 
   @Override
@@ -147,6 +147,6 @@ final class UpgradeExtension implements MemberExtension {
         me,
         member.settings().postgres(),
         member.server().orElseThrow(),
-        member.state()::beforeForcedPromotion);
+        member::beforeForcedPromotion);
   }
 }

@@ -8,7 +8,7 @@ import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import dev.regent.node.addon.upgrade.report.RollbackReport;
 import dev.regent.node.addon.upgrade.report.UpgradeReport;
-import dev.regent.node.http.JsonResponse;
+import dev.regent.node.api.JsonResponse;
 import dev.regent.node.runtime.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -185,7 +185,7 @@ public final class AddCommand extends ResultCommand {
 
   private int await(NodeClient node, Member added) throws InterruptedException {
     Optional<ClusterStatus> complete =
-        node.await(Duration.ofSeconds(timeout), told -> isComplete(told, added));
+        node.await(Duration.ofSeconds(timeout), told -> printAndCheckEnd(told, added));
     if (complete.isEmpty()) {
       return notDone(
           ("%s is a member, but still %s after %d s: check regent status and the log"
@@ -198,7 +198,7 @@ public final class AddCommand extends ResultCommand {
   }
 
   /** Whether the member has finished joining. Until then, this also prints each new phase. */
-  private boolean isComplete(ClusterStatus told, Member added) {
+  private boolean printAndCheckEnd(ClusterStatus told, Member added) {
     Optional<MemberRow> row = told.member(name);
     boolean complete =
         row.filter(it -> it.ready() && (it.inSync() || it.isPrimary() || !mayBeInSync(told, added)))

@@ -1,13 +1,13 @@
 package dev.regent.node.cli.admin;
 
 import com.typesafe.config.Config;
+import dev.regent.node.certificates.Credentials;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.MoveRequest;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.core.witness.RecordedAddresses;
-import dev.regent.node.network.tls.Credentials;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.values.Member;

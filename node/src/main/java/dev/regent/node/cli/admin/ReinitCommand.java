@@ -110,7 +110,8 @@ public final class ReinitCommand extends ResultCommand {
 
   private int await(NodeClient node, String before) throws InterruptedException {
     Optional<MemberRow> done =
-        node.await(Duration.ofSeconds(timeout), this::isOver).flatMap(told -> told.member(name));
+        node.await(Duration.ofSeconds(timeout), this::printAndCheckEnd)
+            .flatMap(told -> told.member(name));
     if (done.isEmpty()) {
       return notDone(
           ("accepted, but %s is not rebuilt after %d s. The rebuild continues in the"
@@ -134,7 +135,7 @@ public final class ReinitCommand extends ResultCommand {
    * Whether the standby is streaming again, or has taken over. Until then, this also prints each
    * new phase.
    */
-  private boolean isOver(ClusterStatus told) {
+  private boolean printAndCheckEnd(ClusterStatus told) {
     Optional<MemberRow> row = told.member(name);
     boolean over =
         row.filter(

@@ -35,7 +35,7 @@ final class RestartWatch {
   }
 
   /** Whether the member is back, or has kept running for so long that it will not restart. */
-  boolean isOver(ClusterStatus status) {
+  boolean recordAndCheckEnd(ClusterStatus status) {
     if (status.member(before.member()).filter(this::isStillRunning).isEmpty()) {
       runningSince = OptionalLong.empty();
       return isBack(status);

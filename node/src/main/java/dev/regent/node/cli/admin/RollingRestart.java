@@ -147,7 +147,7 @@ final class RollingRestart {
     }
     RestartWatch watch = new RestartWatch(row, System::nanoTime);
     ClusterStatus after =
-        node.await(timeout, watch::isOver)
+        node.await(timeout, watch::recordAndCheckEnd)
             .orElseThrow(
                 () ->
                     new Failure(

@@ -1,7 +1,7 @@
 package dev.regent.node.cli.command;
 
 import com.typesafe.config.Config;
-import dev.regent.node.network.addresses.AddressFile;
+import dev.regent.node.addresses.AddressFile;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import java.io.PrintWriter;

@@ -11,7 +11,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.pathEndOrSingleSla
 import static org.apache.pekko.http.javadsl.server.Directives.reject;
 
 import dev.regent.core.report.Observation;
-import dev.regent.node.http.JsonResponse;
+import dev.regent.node.api.JsonResponse;
 import dev.regent.node.settings.FormerNames;
 import java.util.Set;
 import java.util.function.Supplier;

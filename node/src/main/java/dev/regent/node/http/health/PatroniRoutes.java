@@ -12,7 +12,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import dev.regent.core.report.Observation;
-import dev.regent.node.http.JsonResponse;
+import dev.regent.node.api.JsonResponse;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;

@@ -15,7 +15,7 @@ final class RejectedSenders {
   }
 
   void report(Logger log, Envelope envelope) {
-    if (!logged.isDue(envelope.from(), System.nanoTime())) {
+    if (!logged.tryAcquire(envelope.from(), System.nanoTime())) {
       return;
     }
     if (!envelope.cluster().equals(peers.cluster())) {

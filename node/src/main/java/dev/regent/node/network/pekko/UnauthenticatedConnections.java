@@ -76,20 +76,20 @@ public final class UnauthenticatedConnections {
     }
     if (connections.size() >= MAX_UNAUTHENTICATED) {
       connections.removeFirst().close();
-      if (logLimit.isDue(MAX_UNAUTHENTICATED, System.nanoTime())) {
+      if (logLimit.tryAcquire(MAX_UNAUTHENTICATED, System.nanoTime())) {
         LOG.warn(
             "more than {} incoming connections are not authenticated: closing the oldest ones",
             MAX_UNAUTHENTICATED);
       }
     }
     connections.addLast(latest);
-    if (isBurst(System.nanoTime())) {
+    if (countAndCheckBurst(System.nanoTime())) {
       EventLoop.expectBurst();
     }
   }
 
   /** Counts a new connection, and returns whether there were too many in the current second. */
-  private boolean isBurst(long now) {
+  private boolean countAndCheckBurst(long now) {
     if (now - countedSince > TimeUnit.SECONDS.toNanos(1)) {
       countedSince = now;
       counted = 0;

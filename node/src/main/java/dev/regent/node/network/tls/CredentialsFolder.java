@@ -1,5 +1,6 @@
 package dev.regent.node.network.tls;
 
+import dev.regent.node.certificates.Credentials;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.OncePerMinute;
 import dev.regent.node.runtime.Threads;
@@ -78,7 +79,7 @@ public final class CredentialsFolder {
         LOG.info("new certificates from {} are in use", folder);
       }
     } catch (IOException | GeneralSecurityException e) {
-      if (logLimit.isDue(folder, System.nanoTime())) {
+      if (logLimit.tryAcquire(folder, System.nanoTime())) {
         // The operator may still be replacing the files, so the next check tries again.
         LOG.warn(
             "cannot load the certificates in {}: {}; still using the previous certificates",

@@ -1,5 +1,6 @@
 package dev.regent.node.network.tls;
 
+import dev.regent.node.certificates.Credentials;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;

@@ -1,5 +1,6 @@
 package dev.regent.node.network.tls;
 
+import dev.regent.node.certificates.Credentials;
 import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;

@@ -1,5 +1,6 @@
 package dev.regent.node.network.tls;
 
+import dev.regent.node.certificates.Credentials;
 import dev.regent.node.network.pekko.UnauthenticatedConnections;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;

@@ -1,5 +1,6 @@
 package dev.regent.node.observation.doctor;
 
+import dev.regent.node.api.Check;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.status.Finding;

@@ -87,7 +87,7 @@ public final class LastAnswers {
    * Stores the fresh answers and returns them, together with the cached status of each member that
    * did not answer this time.
    */
-  public synchronized Answers with(List<MemberStatus> fresh, Set<MemberId> all) {
+  public synchronized Answers merge(List<MemberStatus> fresh, Set<MemberId> all) {
     long now = clock.getAsLong();
     Set<MemberId> missing = new HashSet<>(all);
     for (MemberStatus status : fresh) {

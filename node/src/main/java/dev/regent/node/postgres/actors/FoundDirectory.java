@@ -1,7 +1,7 @@
 package dev.regent.node.postgres.actors;
 
 import dev.regent.core.decision.state.Event;
-import dev.regent.node.postgres.api.DataDirectory;
+import dev.regent.node.database.values.DataDirectory;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,7 @@
 package dev.regent.node.postgres.actors;
 
 import dev.regent.core.decision.state.Event;
-import dev.regent.node.postgres.api.SupersededException;
+import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.runtime.Failures;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;

@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.actors;
 
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.jobs.Poller;
 import dev.regent.node.postgres.api.Postgres;
-import dev.regent.node.postgres.api.Upstream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,16 +1,16 @@
 package dev.regent.node.postgres.adopt;
 
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.RuntimeSettings;
+import dev.regent.node.database.directory.AdoptionMark;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.CopyFile;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.roles.RolesAndDatabases;
+import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.RuntimeSettings;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.CopyFile;
-import dev.regent.node.postgres.directory.DataFolder;
-import dev.regent.node.postgres.inspection.AdoptionMark;
 import dev.regent.node.postgres.inspection.Inspection;
-import dev.regent.node.postgres.roles.RolesAndDatabases;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.adopt;
 
+import dev.regent.node.database.directory.Placement;
+import dev.regent.node.database.directory.Tablespaces;
 import dev.regent.node.disk.Ownership;
 import dev.regent.node.disk.VersionFile;
-import dev.regent.node.postgres.directory.Placement;
-import dev.regent.node.postgres.directory.Tablespaces;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;

@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.adopt;
 
+import dev.regent.node.database.config.FormerConfiguration;
+import dev.regent.node.database.directory.AdoptionMark;
+import dev.regent.node.database.roles.RolesAndDatabases;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.config.FormerConfiguration;
-import dev.regent.node.postgres.inspection.AdoptionMark;
 import dev.regent.node.postgres.inspection.AdoptionObstacles;
-import dev.regent.node.postgres.roles.RolesAndDatabases;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.adopt;
 
-import dev.regent.node.postgres.config.ArchiveCommand;
-import dev.regent.node.postgres.config.FormerConfiguration;
-import dev.regent.node.postgres.config.FormerSettings;
-import dev.regent.node.postgres.config.HostAuthentication;
-import dev.regent.node.postgres.config.OfflineSettings;
+import dev.regent.node.database.config.ArchiveCommand;
+import dev.regent.node.database.config.FormerConfiguration;
+import dev.regent.node.database.config.FormerSettings;
+import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.database.config.OfflineSettings;
 import dev.regent.node.settings.SecretSettings;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;

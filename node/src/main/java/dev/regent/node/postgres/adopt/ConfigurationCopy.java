@@ -1,11 +1,11 @@
 package dev.regent.node.postgres.adopt;
 
+import dev.regent.node.database.config.FormerConfiguration;
+import dev.regent.node.database.config.OfflineSettings;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.ProgramFailedException;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.FormerConfiguration;
-import dev.regent.node.postgres.config.OfflineSettings;
-import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.process.ProgramFailedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.adopt;
 
-import dev.regent.node.postgres.catalog.DatabaseLocale;
+import dev.regent.node.database.catalog.DatabaseLocale;
 import dev.regent.protocol.text.Names;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.regent.node.postgres.adopt;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.FormerConfiguration;
-import dev.regent.node.postgres.config.FormerSettings;
-import dev.regent.node.postgres.config.OfflineSettings;
-import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.FormerConfiguration;
+import dev.regent.node.database.config.FormerSettings;
+import dev.regent.node.database.config.OfflineSettings;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.inspection.Inspection;
-import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.server.SettingsTrial;
 import java.io.IOException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.adopt;
 
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.copy.Cloning;
-import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.protocol.status.Finding;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package dev.regent.node.postgres.adopt;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.catalog.DatabaseLocale;
-import dev.regent.node.postgres.catalog.Extensions;
-import dev.regent.node.postgres.config.FormerSettings;
-import dev.regent.node.postgres.log.LastLines;
-import dev.regent.node.postgres.process.ProgramFailedException;
-import dev.regent.node.postgres.process.ScratchServer;
+import dev.regent.node.database.catalog.DatabaseLocale;
+import dev.regent.node.database.catalog.Extensions;
+import dev.regent.node.database.config.FormerSettings;
+import dev.regent.node.database.programs.LastLines;
+import dev.regent.node.database.programs.ProgramFailedException;
+import dev.regent.node.database.programs.ScratchServer;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,8 @@
 package dev.regent.node.postgres.api;
 
 import dev.regent.core.values.Health;
+import dev.regent.node.database.values.Upstream;
+import dev.regent.node.database.values.WalUsage;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
 import java.util.List;

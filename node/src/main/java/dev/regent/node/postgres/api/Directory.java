@@ -1,5 +1,7 @@
 package dev.regent.node.postgres.api;
 
+import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Lsn;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.api;
 
+import dev.regent.node.database.values.PostgresException;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -3,6 +3,7 @@ package dev.regent.node.postgres.api;
 import dev.regent.core.values.FetchedWal;
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.core.values.ReplicationView;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;

@@ -1,7 +1,4 @@
-/**
- * The interface to PostgreSQL for the rest of the node, with its parameters, results and
- * exceptions.
- */
+/** The interfaces through which the rest of the node uses its PostgreSQL server. */
 @NullMarked
 package dev.regent.node.postgres.api;
 

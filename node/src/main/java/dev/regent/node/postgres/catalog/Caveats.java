@@ -1,7 +1,7 @@
 package dev.regent.node.postgres.catalog;
 
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;

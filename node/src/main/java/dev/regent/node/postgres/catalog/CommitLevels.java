@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.catalog;
 
-import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.database.catalog.CatalogFile;
+import dev.regent.node.database.sql.Session;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.catalog;
 
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public final class DamagedFiles {
   }
 
   /** Describes the damaged relations, except those that have been rewritten since the clone. */
-  public List<Finding> caveats(Sessions sessions) throws SQLException, IOException {
+  public List<Finding> recheck(Sessions sessions) throws SQLException, IOException {
     if (!Files.exists(list)) {
       return List.of();
     }

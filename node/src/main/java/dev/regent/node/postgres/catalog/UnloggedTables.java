@@ -1,5 +1,7 @@
 package dev.regent.node.postgres.catalog;
 
+import dev.regent.node.database.catalog.CatalogFile;
+import dev.regent.node.database.catalog.Databases;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;

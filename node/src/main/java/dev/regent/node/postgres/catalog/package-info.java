@@ -1,7 +1,4 @@
-/**
- * Reads system catalogs, through a session or directly from their files, to find locales,
- * extensions, and data that a failover may lose.
- */
+/** Finds problems in the running database, such as data that a failover may lose. */
 @NullMarked
 package dev.regent.node.postgres.catalog;
 

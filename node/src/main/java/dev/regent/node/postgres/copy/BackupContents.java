@@ -1,7 +1,7 @@
 package dev.regent.node.postgres.copy;
 
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.Tablespaces;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.Tablespaces;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

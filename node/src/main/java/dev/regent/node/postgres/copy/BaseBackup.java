@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.copy;
 
-import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.database.values.Upstream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.regent.node.postgres.copy;
 
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.RuntimeSettings;
+import dev.regent.node.database.directory.AdoptionMark;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.CopyFile;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.directory.PromotionMark;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.RuntimeSettings;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.CopyFile;
-import dev.regent.node.postgres.directory.DataFolder;
-import dev.regent.node.postgres.inspection.AdoptionMark;
-import dev.regent.node.postgres.inspection.PromotionMark;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.copy;
 
+import dev.regent.node.database.sql.RemoteFiles;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
-import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.nio.ByteBuffer;

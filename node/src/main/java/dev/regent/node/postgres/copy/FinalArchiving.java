@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.copy;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.OfflineSettings;
-import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.database.config.OfflineSettings;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.wal.ArchiveStatus;
 import dev.regent.node.postgres.process.FileCommand;
-import dev.regent.node.postgres.wal.ArchiveStatus;
 import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.copy;
 
+import dev.regent.node.database.config.LogicalSlots;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.config.LogicalSlots;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.ByteBuffer;

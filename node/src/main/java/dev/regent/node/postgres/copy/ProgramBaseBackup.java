@@ -1,17 +1,17 @@
 package dev.regent.node.postgres.copy;
 
+import dev.regent.node.database.config.Conninfo;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.InstalledVersions;
+import dev.regent.node.database.programs.ProgramFailedException;
+import dev.regent.node.database.sql.RemoteFiles;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.catalog.DamagedFiles;
-import dev.regent.node.postgres.config.Conninfo;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.process.InstalledVersions;
-import dev.regent.node.postgres.process.ProgramFailedException;
-import dev.regent.node.postgres.sql.RemoteFiles;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.WalCopy;
 import java.io.IOException;
 import java.nio.file.Path;

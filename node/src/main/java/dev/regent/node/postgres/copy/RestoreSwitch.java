@@ -1,14 +1,14 @@
 package dev.regent.node.postgres.copy;
 
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.CopyFile;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.directory.Placement;
+import dev.regent.node.database.directory.RestoreFolder;
+import dev.regent.node.database.directory.RestoreMark;
+import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.CopyFile;
-import dev.regent.node.postgres.directory.DataFolder;
-import dev.regent.node.postgres.directory.Placement;
-import dev.regent.node.postgres.directory.RestoreFolder;
-import dev.regent.node.postgres.directory.RestoreMark;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;

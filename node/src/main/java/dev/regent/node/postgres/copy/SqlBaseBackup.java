@@ -1,16 +1,16 @@
 package dev.regent.node.postgres.copy;
 
+import dev.regent.node.database.directory.BackupLabel;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.WalFolder;
+import dev.regent.node.database.sql.Interruptible;
+import dev.regent.node.database.sql.RemoteFiles;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.catalog.DamagedFiles;
-import dev.regent.node.postgres.directory.BackupLabel;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.WalFolder;
-import dev.regent.node.postgres.sql.Interruptible;
-import dev.regent.node.postgres.sql.RemoteFiles;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.WalCopy;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Lsn;

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.directory;
 
+import dev.regent.node.database.directory.CopyFile;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Lsn;

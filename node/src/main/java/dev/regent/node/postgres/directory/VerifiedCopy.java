@@ -2,9 +2,9 @@ package dev.regent.node.postgres.directory;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
-import dev.regent.node.postgres.api.PostgresException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

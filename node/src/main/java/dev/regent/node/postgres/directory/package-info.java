@@ -1,7 +1,4 @@
-/**
- * Manages the data directory, and the workspace next to it in which new data directories are
- * created.
- */
+/** Moves the member's data directory, and watches its disk space and its confirmed WAL. */
 @NullMarked
 package dev.regent.node.postgres.directory;
 

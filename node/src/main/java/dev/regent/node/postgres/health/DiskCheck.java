@@ -25,7 +25,7 @@ final class DiskCheck {
    * Returns whether a test write succeeds before the deadline. If the write hangs, the next call
    * waits for the same write instead of starting another.
    */
-  boolean acceptsWrites(Duration deadline) throws InterruptedException {
+  boolean testWrite(Duration deadline) throws InterruptedException {
     if (write.isDone()) {
       write = Calls.run("testing writes to the WAL disk", TIMEOUT, () -> Durable.write(file, ""));
     }

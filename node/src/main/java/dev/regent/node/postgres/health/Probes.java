@@ -1,13 +1,13 @@
 package dev.regent.node.postgres.health;
 
 import dev.regent.core.values.Health;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.HostAuthentication;
-import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.ConnectionCheck;
 import dev.regent.node.postgres.process.ConnectionCheck.Outcome;
 import dev.regent.node.postgres.process.Postmaster;
-import dev.regent.node.postgres.sql.Sessions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -155,7 +155,7 @@ public final class Probes {
             .formatted(deadline.toMillis());
     try {
       if (!secondSession.answers(deadline)) {
-        return waitsForLock() && disk.acceptsWrites(deadline)
+        return waitsForLock() && disk.testWrite(deadline)
             ? new Health.Busy("its sessions wait for a lock on a system catalog")
             : new Health.Unresponsive(silence + " in either of two sessions");
       }

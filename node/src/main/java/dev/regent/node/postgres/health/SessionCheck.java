@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.health;
 
-import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.sql.WalWrite;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Sessions;
-import dev.regent.node.postgres.sql.WalWrite;
 import dev.regent.node.runtime.Timings;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;

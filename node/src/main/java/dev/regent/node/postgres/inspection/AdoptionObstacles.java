@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.inspection;
 
+import dev.regent.node.database.config.FormerConfiguration;
+import dev.regent.node.database.directory.BackupLabel;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.Tablespaces;
 import dev.regent.node.disk.VersionFile;
-import dev.regent.node.postgres.config.FormerConfiguration;
-import dev.regent.node.postgres.directory.BackupLabel;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.Tablespaces;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,16 +1,18 @@
 package dev.regent.node.postgres.inspection;
 
+import dev.regent.node.database.config.FormerConfiguration;
+import dev.regent.node.database.directory.AdoptionMark;
+import dev.regent.node.database.directory.BackupLabel;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.directory.PromotionMark;
+import dev.regent.node.database.directory.RestoreFolder;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.disk.StoredFormat;
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.FormerConfiguration;
-import dev.regent.node.postgres.directory.BackupLabel;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.DataFolder;
-import dev.regent.node.postgres.directory.RestoreFolder;
-import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.postgres.wal.Replay;
-import dev.regent.node.postgres.wal.Timelines;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

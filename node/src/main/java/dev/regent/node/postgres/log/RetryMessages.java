@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.log;
 
+import dev.regent.node.database.programs.LogLine;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -19,7 +20,7 @@ final class RetryMessages {
   private boolean repeated;
 
   /** Whether this line belongs to a message that was logged a moment ago. */
-  boolean isRepeated(String line, long nowNanos) {
+  boolean recordAndCheckRepeat(String line, long nowNanos) {
     if (line.startsWith("\t")) {
       return repeated;
     }

@@ -1,5 +1,7 @@
 package dev.regent.node.postgres.log;
 
+import dev.regent.node.database.programs.LastLines;
+import dev.regent.node.database.programs.LogLine;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.runtime.RunningProgram;
 import dev.regent.node.runtime.Threads;
@@ -84,7 +86,7 @@ public final class ServerLog {
     RetryMessages retries = new RetryMessages();
     try (BoundedLines lines = new BoundedLines(output, MAX_LINE_BYTES)) {
       for (String line = lines.next(); line != null; line = lines.next()) {
-        if (!retries.isRepeated(line, System.nanoTime())) {
+        if (!retries.recordAndCheckRepeat(line, System.nanoTime())) {
           SERVER_LOG.info("{}", KnownSecrets.hideInOutput(line));
         }
         add(lines.last(BoundedLines.MAX_LINE_LENGTH));

@@ -1,7 +1,7 @@
 package dev.regent.node.postgres.process;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.api.SupersededException;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.FrequentCalls;
 import dev.regent.node.runtime.Threads;

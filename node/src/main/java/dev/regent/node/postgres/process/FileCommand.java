@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.process;
 
+import dev.regent.node.database.programs.Commands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,8 @@
 package dev.regent.node.postgres.process;
 
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.PostgresException;
 import dev.regent.node.settings.ImageVariables;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,8 @@
 package dev.regent.node.postgres.process;
 
-import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.ProgramFailedException;
+import dev.regent.node.database.values.PostgresException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.process;
 
+import dev.regent.node.database.programs.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

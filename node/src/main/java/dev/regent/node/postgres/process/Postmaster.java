@@ -1,9 +1,12 @@
 package dev.regent.node.postgres.process;
 
 import dev.regent.core.values.ProcessFailure;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.api.SupersededException;
-import dev.regent.node.postgres.log.LogLine;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.LogLine;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.programs.SignalShell;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.postgres.log.ServerLog;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.Program;

@@ -1,7 +1,8 @@
 package dev.regent.node.postgres.process;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.log.LastLines;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.LastLines;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.RunningProgram;
 import java.io.IOException;

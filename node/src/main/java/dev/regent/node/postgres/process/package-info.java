@@ -1,4 +1,4 @@
-/** Runs and watches PostgreSQL's processes: the server and its programs. */
+/** Runs and watches the postmaster and its processes. */
 @NullMarked
 package dev.regent.node.postgres.process;
 

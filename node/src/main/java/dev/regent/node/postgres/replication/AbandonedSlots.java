@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.runtime.Deadline;
 import java.nio.ByteBuffer;
 import java.time.Duration;

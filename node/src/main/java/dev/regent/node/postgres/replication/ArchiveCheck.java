@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.postgres.config.ArchiveCommand;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.database.config.ArchiveCommand;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.settings.SecretSettings;
 import dev.regent.protocol.status.Finding;

@@ -1,12 +1,12 @@
 package dev.regent.node.postgres.replication;
 
 import dev.regent.core.values.ReplicationView;
-import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.values.Lsn;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -125,7 +125,7 @@ public final class FailoverSlots {
       return;
     }
     for (List<String> row : session.poll(STANDBY, Session.Reader::texts)) {
-      if (walReceiver.needSlotSynchronization(row.get(0).equals("t"))) {
+      if (walReceiver.recordFailoverSlots(row.get(0).equals("t"))) {
         correctUpstream.run();
       }
       if (row.get(1).isEmpty()) {

@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.MemberId;
 import java.sql.SQLException;
 import java.time.Duration;

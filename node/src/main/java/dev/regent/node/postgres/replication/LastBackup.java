@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.postgres.sql.OwnTransactions;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.database.sql.OwnTransactions;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;

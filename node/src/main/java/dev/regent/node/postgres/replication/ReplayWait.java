@@ -2,7 +2,7 @@ package dev.regent.node.postgres.replication;
 
 import dev.regent.core.replication.ReplayLag;
 import dev.regent.core.values.ReplicationView;
-import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.database.config.Configuration;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.Reload;
 import dev.regent.node.runtime.Failures;
@@ -55,7 +55,7 @@ public final class ReplayWait {
    * Records a poll, starts a change of the level if one is due, and returns the view with the
    * positions that commits wait for. Does not block.
    */
-  public synchronized ReplicationView seen(ReplicationView view, ReplayLag.Commits commits) {
+  public synchronized ReplicationView recordPoll(ReplicationView view, ReplayLag.Commits commits) {
     isPrimary = !view.inRecovery();
     PostgresSettings settings = configuration.settings();
     ReplicationView result = view;
@@ -98,7 +98,7 @@ public final class ReplayWait {
   }
 
   private void report(@Nullable Throwable failure) {
-    if (failure != null && isPrimary && failures.isDue("", System.nanoTime())) {
+    if (failure != null && isPrimary && failures.tryAcquire("", System.nanoTime())) {
       LOG.warn("{}; Regent tries again", Failures.describe(failure));
     }
   }

@@ -2,11 +2,11 @@ package dev.regent.node.postgres.replication;
 
 import dev.regent.core.replication.ReplayLag;
 import dev.regent.core.values.ReplicationView;
-import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.ServerWatch;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Lsn;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.postgres.config.LogicalSlots;
-import dev.regent.node.postgres.sql.OwnTransactions;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.database.config.LogicalSlots;
+import dev.regent.node.database.sql.OwnTransactions;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
 import dev.regent.protocol.values.Epoch;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.postgres.config.LogicalSlots;
+import dev.regent.node.database.config.LogicalSlots;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.protocol.messages.MemberStatus;
 import java.nio.file.Path;

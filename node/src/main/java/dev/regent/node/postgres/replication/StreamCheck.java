@@ -2,11 +2,11 @@ package dev.regent.node.postgres.replication;
 
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.core.values.ReplicationView;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;

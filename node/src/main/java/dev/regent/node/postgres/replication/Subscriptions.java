@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.replication;
 
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.catalog.CommitLevels;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;

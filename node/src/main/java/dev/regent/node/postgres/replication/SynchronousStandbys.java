@@ -1,19 +1,19 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.api.SupersededException;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.SynchronousNames;
-import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.SynchronousNames;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.WalWrite;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.Checkpointer;
 import dev.regent.node.postgres.server.Progress;
 import dev.regent.node.postgres.server.Reload;
 import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.postgres.server.Walsenders;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.WalWrite;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;

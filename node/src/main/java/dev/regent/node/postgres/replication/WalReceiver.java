@@ -1,20 +1,20 @@
 package dev.regent.node.postgres.replication;
 
 import dev.regent.core.values.ReplicationView;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.Conninfo;
-import dev.regent.node.postgres.config.RuntimeSettings;
-import dev.regent.node.postgres.directory.CopyFile;
-import dev.regent.node.postgres.directory.DataFolder;
-import dev.regent.node.postgres.inspection.AdoptionMark;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.Conninfo;
+import dev.regent.node.database.config.RuntimeSettings;
+import dev.regent.node.database.directory.AdoptionMark;
+import dev.regent.node.database.directory.CopyFile;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.Upstream;
+import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.Reload;
 import dev.regent.node.postgres.server.ServerWatch;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.wal.Timelines;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Copy;
@@ -237,7 +237,7 @@ public final class WalReceiver {
    * Notes whether failover slots exist, and returns whether slot synchronization must now be turned
    * on or off.
    */
-  boolean needSlotSynchronization(boolean needed) {
+  boolean recordFailoverSlots(boolean needed) {
     slotsExist = needed;
     return configuration.synchronizesSlots(needed) != synchronizesSlots;
   }

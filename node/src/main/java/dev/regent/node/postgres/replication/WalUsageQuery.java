@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.replication;
 
-import dev.regent.node.postgres.api.WalUsage;
-import dev.regent.node.postgres.api.WalUsage.Archive;
-import dev.regent.node.postgres.api.WalUsage.Slot;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.WalUsage;
+import dev.regent.node.database.values.WalUsage.Archive;
+import dev.regent.node.database.values.WalUsage.Slot;
 import dev.regent.protocol.messages.MemberStatus;
 import java.io.IOException;
 import java.sql.ResultSet;

@@ -1,9 +1,10 @@
 package dev.regent.node.postgres.roles;
 
-import static dev.regent.node.postgres.config.HostAuthentication.MEMBERS_DATABASE;
+import static dev.regent.node.database.config.HostAuthentication.MEMBERS_DATABASE;
 
-import dev.regent.node.postgres.config.HostAuthentication;
-import dev.regent.node.postgres.process.SingleUser;
+import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.database.programs.SingleUser;
+import dev.regent.node.database.roles.ScramVerifier;
 import dev.regent.node.settings.ImageVariables;
 import java.io.IOException;
 import java.nio.file.Path;

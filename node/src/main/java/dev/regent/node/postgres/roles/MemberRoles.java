@@ -1,12 +1,16 @@
 package dev.regent.node.postgres.roles;
 
-import static dev.regent.node.postgres.config.HostAuthentication.MEMBERS_DATABASE;
+import static dev.regent.node.database.config.HostAuthentication.MEMBERS_DATABASE;
 
-import dev.regent.node.postgres.config.Secrets;
-import dev.regent.node.postgres.sql.OwnTransactions;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.database.config.Secrets;
+import dev.regent.node.database.roles.RewindRights;
+import dev.regent.node.database.roles.RolesAndDatabases;
+import dev.regent.node.database.roles.ScramVerifier;
+import dev.regent.node.database.roles.WithdrawnPasswords;
+import dev.regent.node.database.sql.OwnTransactions;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
 import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -111,7 +115,7 @@ public final class MemberRoles {
     if (fits && role.sound()) {
       return;
     }
-    if (!fits && isWithdrawn(name, role.stored(), password)) {
+    if (!fits && checkWithdrawn(name, role.stored(), password)) {
       if (!role.sound()) {
         session.run(RolesAndDatabases.roleWithoutPassword(name, exists));
       }
@@ -133,7 +137,7 @@ public final class MemberRoles {
     lastMatching.put(name, password.hashCode());
   }
 
-  private boolean isWithdrawn(String name, String stored, String password) throws SQLException {
+  private boolean checkWithdrawn(String name, String stored, String password) throws SQLException {
     String both = stored + password.hashCode();
     if (both.equals(outdated.get(name))) {
       return true;

@@ -1,8 +1,11 @@
 package dev.regent.node.postgres.roles;
 
-import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.config.Secrets;
-import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.database.config.Secrets;
+import dev.regent.node.database.roles.RolesAndDatabases;
+import dev.regent.node.database.roles.ScramVerifier;
+import dev.regent.node.database.roles.WithdrawnPasswords;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-/** The roles that Regent needs in a database, with their rights and passwords. */
+/** Creates the image's user, and checks and repairs the roles of the running server. */
 @NullMarked
 package dev.regent.node.postgres.roles;
 

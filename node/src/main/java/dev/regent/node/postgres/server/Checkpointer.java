@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.server;
 
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.process.ProcessWatch;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
 import java.io.IOException;
 import java.sql.SQLException;
 import org.slf4j.Logger;

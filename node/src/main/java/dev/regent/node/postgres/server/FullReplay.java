@@ -1,11 +1,11 @@
 package dev.regent.node.postgres.server;
 
 import dev.regent.core.values.FetchedWal;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.api.Upstream;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.process.Postmaster;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.wal.WalFetch;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Lsn;

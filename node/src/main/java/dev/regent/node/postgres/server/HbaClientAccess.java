@@ -1,16 +1,16 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.api.SupersededException;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.HostAuthentication;
-import dev.regent.node.postgres.config.RuntimeSettings;
-import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.database.config.RuntimeSettings;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessTitles;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.LogicalSlots;
-import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.LogicalSlots;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.process.Postmaster;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;

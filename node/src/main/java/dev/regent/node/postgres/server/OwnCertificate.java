@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.network.tls.Credentials;
+import dev.regent.node.certificates.Credentials;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.settings.PostgresSettings;
 import java.io.IOException;

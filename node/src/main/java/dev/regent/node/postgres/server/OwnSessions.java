@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.postgres.process.Postmaster;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Deadline;
 import java.time.Duration;
 import java.util.List;

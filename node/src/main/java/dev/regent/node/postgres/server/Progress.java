@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.ProcessWatch;
 import java.time.Duration;
 import org.slf4j.Logger;

@@ -1,15 +1,15 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.RuntimeSettings;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.CopyFile;
-import dev.regent.node.postgres.inspection.AdoptionMark;
-import dev.regent.node.postgres.inspection.PromotionMark;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.RuntimeSettings;
+import dev.regent.node.database.directory.AdoptionMark;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.CopyFile;
+import dev.regent.node.database.directory.PromotionMark;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.wal.ArchiveStatus;
+import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.postgres.process.Postmaster;
-import dev.regent.node.postgres.wal.ArchiveStatus;
-import dev.regent.node.postgres.wal.Timelines;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;

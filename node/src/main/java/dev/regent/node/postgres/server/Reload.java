@@ -1,14 +1,14 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.OfflineSettings;
-import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.database.config.OfflineSettings;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.ConnectionCheck;
 import dev.regent.node.postgres.process.Postmaster;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;

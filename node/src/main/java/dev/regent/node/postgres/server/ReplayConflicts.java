@@ -1,12 +1,12 @@
 package dev.regent.node.postgres.server;
 
 import dev.regent.core.values.ReplicationView;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessTitles;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainText;

@@ -1,14 +1,14 @@
 package dev.regent.node.postgres.server;
 
 import dev.regent.core.values.ReplicationView;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessWatch;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.wal.WalSegment;
-import dev.regent.node.postgres.wal.WalTail;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;

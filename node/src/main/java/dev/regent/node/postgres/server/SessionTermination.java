@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.ProcessTitles;
 import dev.regent.node.postgres.process.ProcessTitles.Kind;
-import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.time.Duration;

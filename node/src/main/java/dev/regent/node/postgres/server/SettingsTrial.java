@@ -1,14 +1,14 @@
 package dev.regent.node.postgres.server;
 
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.OfflineSettings;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.LastLines;
+import dev.regent.node.database.programs.ProgramFailedException;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.VersionFile;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.OfflineSettings;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.log.LastLines;
-import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.process.ProgramFailedException;
 import dev.regent.node.postgres.process.SharedMemory;
 import dev.regent.node.settings.PostgresSettings;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.postgres.process.Postmaster;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.wal.WalEnd;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Position;

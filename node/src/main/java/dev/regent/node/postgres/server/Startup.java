@@ -1,21 +1,21 @@
 package dev.regent.node.postgres.server;
 
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.LastStart;
+import dev.regent.node.database.config.RuntimeSettings;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.programs.ServerSocketFolder;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.api.SupersededException;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.LastStart;
-import dev.regent.node.postgres.config.RuntimeSettings;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Postmaster;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.process.ServerSocketFolder;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.wal.RecoveryTarget;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
@@ -157,7 +157,7 @@ public final class Startup {
     configuration.changeRuntime(data, old -> old.detached().admitting("").delayed(keptDelay(old)));
     RecoveryTarget.prepare(data);
     sockets.renew();
-    List<Path> administrators = socketFolders();
+    List<Path> administrators = prepareSocketFolders();
     try {
       admission.start(
           () -> {
@@ -245,7 +245,7 @@ public final class Startup {
    * another server has a socket for the same port is left out, because PostgreSQL would not start.
    * A socket lock file left by a crash is deleted, because its process id may have been reused.
    */
-  private List<Path> socketFolders() throws IOException {
+  private List<Path> prepareSocketFolders() throws IOException {
     List<Path> free = new ArrayList<>();
     for (Path folder : configuration.socketFolders()) {
       Path lock = folder.resolve(".s.PGSQL." + configuration.port() + ".lock");

@@ -1,11 +1,11 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.directory.CopyFile;
-import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.database.directory.CopyFile;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.process.Postmaster;
-import dev.regent.node.postgres.process.Processes;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.Postmaster;
-import dev.regent.node.postgres.process.Processes;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
 import java.time.Duration;

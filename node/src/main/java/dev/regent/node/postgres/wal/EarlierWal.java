@@ -1,9 +1,10 @@
 package dev.regent.node.postgres.wal;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.sql.RemoteFiles;
-import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.sql.RemoteFiles;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.wal.WalSegment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -1,7 +1,9 @@
 package dev.regent.node.postgres.wal;
 
-import dev.regent.node.postgres.sql.RemoteFiles;
-import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.database.sql.RemoteFiles;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.wal.Timelines;
+import dev.regent.node.database.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,8 @@
 package dev.regent.node.postgres.wal;
 
-import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.wal.Timelines;
+import dev.regent.node.database.wal.WalTail;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;

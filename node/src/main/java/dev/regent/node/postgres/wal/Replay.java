@@ -1,13 +1,13 @@
 package dev.regent.node.postgres.wal;
 
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.RuntimeSettings;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.ProgramFailedException;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.RuntimeSettings;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.DataFolder;
-import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.process.ProgramFailedException;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;

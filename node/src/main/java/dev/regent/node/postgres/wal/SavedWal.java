@@ -1,9 +1,12 @@
 package dev.regent.node.postgres.wal;
 
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.wal.Timelines;
+import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;

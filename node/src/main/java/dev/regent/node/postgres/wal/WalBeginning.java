@@ -1,7 +1,8 @@
 package dev.regent.node.postgres.wal;
 
-import dev.regent.node.postgres.directory.BackupLabel;
-import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.database.directory.BackupLabel;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.wal.WalSegment;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,10 +1,11 @@
 package dev.regent.node.postgres.wal;
 
+import dev.regent.node.database.sql.RemoteFiles;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.sql.RemoteFiles;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,8 @@
 package dev.regent.node.postgres.wal;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;

@@ -1,17 +1,21 @@
 package dev.regent.node.postgres.wal;
 
 import dev.regent.core.values.FetchedWal;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.sql.RemoteFiles;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.SupersededException;
+import dev.regent.node.database.values.Upstream;
+import dev.regent.node.database.wal.ArchiveStatus;
+import dev.regent.node.database.wal.Timelines;
+import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.api.SupersededException;
-import dev.regent.node.postgres.api.Upstream;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.process.Commands;
 import dev.regent.node.postgres.process.FileCommand;
-import dev.regent.node.postgres.sql.RemoteFiles;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
@@ -145,7 +149,7 @@ public final class WalFetch {
       candidates.putAll(histories);
       chooseTarget(candidates);
       long number = WalSegment.at(timeline, end.lsn(), control.segmentSize()).number();
-      while (hasSpace() && fetch(number)) {
+      while (checkSpace() && fetch(number)) {
         number++;
       }
       if (end.isAfter(before)) {
@@ -177,7 +181,7 @@ public final class WalFetch {
       }
     }
 
-    private boolean hasSpace() throws IOException {
+    private boolean checkSpace() throws IOException {
       long free = Files.getFileStore(data.resolve("pg_wal")).getUsableSpace();
       boolean enough = free >= (RESERVED_SEGMENTS + 1L) * control.segmentSize();
       if (!enough) {

@@ -1,8 +1,10 @@
 package dev.regent.node.postgres.wal;
 
+import dev.regent.node.database.programs.ProgramFailedException;
+import dev.regent.node.database.sql.RemoteFiles;
+import dev.regent.node.database.wal.Timelines;
+import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.postgres.process.FileCommand;
-import dev.regent.node.postgres.process.ProgramFailedException;
-import dev.regent.node.postgres.sql.RemoteFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

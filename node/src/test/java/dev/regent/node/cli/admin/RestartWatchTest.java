@@ -25,11 +25,11 @@ class RestartWatchTest {
       throws IOException {
     RestartWatch watch = watch(before);
     ClusterStatus running = status(role, phase, true, 1);
-    assertThat(watch.isOver(running)).isFalse();
+    assertThat(watch.recordAndCheckEnd(running)).isFalse();
     elapse(4);
-    assertThat(watch.isOver(running)).isFalse();
+    assertThat(watch.recordAndCheckEnd(running)).isFalse();
     elapse(1);
-    assertThat(watch.isOver(running)).isTrue();
+    assertThat(watch.recordAndCheckEnd(running)).isTrue();
     assertThat(watch.isBack(running)).isFalse();
   }
 
@@ -38,15 +38,15 @@ class RestartWatchTest {
   void aSlowRestartIsNotTakenForACancelledOne(String role, String phase) throws IOException {
     RestartWatch watch = watch(role);
     ClusterStatus running = status("standby", "FOLLOWING", true, 1);
-    assertThat(watch.isOver(running)).isFalse();
+    assertThat(watch.recordAndCheckEnd(running)).isFalse();
     for (int minute = 0; minute < 2; minute++) {
       elapse(60);
-      assertThat(watch.isOver(status(role, phase, false, 1))).isFalse();
+      assertThat(watch.recordAndCheckEnd(status(role, phase, false, 1))).isFalse();
     }
-    assertThat(watch.isOver(running)).isFalse();
+    assertThat(watch.recordAndCheckEnd(running)).isFalse();
 
     ClusterStatus back = status("standby", "FOLLOWING", true, 2);
-    assertThat(watch.isOver(back)).isTrue();
+    assertThat(watch.recordAndCheckEnd(back)).isTrue();
     assertThat(watch.isBack(back)).isTrue();
   }
 
@@ -57,7 +57,8 @@ class RestartWatchTest {
 
   @Test
   void aFormerPrimaryIsBackOnlyWhenItIsReady() throws IOException {
-    assertThat(watch("primary").isOver(status("standby", "FOLLOWING", false, 2))).isFalse();
+    assertThat(watch("primary").recordAndCheckEnd(status("standby", "FOLLOWING", false, 2)))
+        .isFalse();
   }
 
   private void elapse(int seconds) {

@@ -2,6 +2,7 @@ package dev.regent.node.network.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.certificates.Credentials;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
 import java.time.Duration;

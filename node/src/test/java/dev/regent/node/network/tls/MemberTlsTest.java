@@ -3,7 +3,8 @@ package dev.regent.node.network.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.regent.node.network.certificates.Pem;
+import dev.regent.node.certificates.Credentials;
+import dev.regent.node.certificates.Pem;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import dev.regent.protocol.values.MemberId;

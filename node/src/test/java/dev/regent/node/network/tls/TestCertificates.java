@@ -1,6 +1,6 @@
 package dev.regent.node.network.tls;
 
-import dev.regent.node.network.certificates.Authority;
+import dev.regent.node.certificates.Authority;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;

@@ -2,6 +2,7 @@ package dev.regent.node.observation.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.api.Check;
 import dev.regent.node.observation.doctor.check.WithLogin;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;

@@ -24,7 +24,7 @@ class LastAnswersTest {
 
   private Answers after(int seconds, MemberStatus... fresh) {
     now += Duration.ofSeconds(seconds).toNanos();
-    return answers.with(List.of(fresh), ALL);
+    return answers.merge(List.of(fresh), ALL);
   }
 
   @Test

@@ -2,9 +2,9 @@ package dev.regent.node.postgres.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.jobs.Poller;
 import dev.regent.node.network.messaging.MessagingFixture;
-import dev.regent.node.postgres.api.Upstream;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.List;

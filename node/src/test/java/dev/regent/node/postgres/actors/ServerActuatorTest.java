@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.api.Replication;
 import dev.regent.node.postgres.api.Server;
-import dev.regent.node.postgres.api.Upstream;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;

@@ -3,11 +3,11 @@ package dev.regent.node.postgres.adopt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.OddBinaries;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.DataDirectory;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;

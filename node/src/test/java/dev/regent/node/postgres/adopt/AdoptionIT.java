@@ -3,14 +3,14 @@ package dev.regent.node.postgres.adopt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.database.directory.AdoptionMark;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.OddBinaries;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.inspection.AdoptionMark;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.testing.Area;

@@ -3,10 +3,10 @@ package dev.regent.node.postgres.adopt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.database.directory.AdoptionMark;
+import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.inspection.AdoptionMark;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;

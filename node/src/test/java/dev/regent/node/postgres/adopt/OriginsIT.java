@@ -2,11 +2,11 @@ package dev.regent.node.postgres.adopt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.copy.ProgramBaseBackup;
-import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.core.values.ProcessFailure;
+import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;

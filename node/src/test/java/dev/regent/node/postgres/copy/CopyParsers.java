@@ -1,6 +1,6 @@
 package dev.regent.node.postgres.copy;
 
-import dev.regent.node.postgres.config.LogicalSlots;
+import dev.regent.node.database.config.LogicalSlots;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.fuzz.Parser;
 import java.nio.ByteBuffer;

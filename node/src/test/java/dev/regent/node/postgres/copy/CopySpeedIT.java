@@ -2,11 +2,11 @@ package dev.regent.node.postgres.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.database.config.Conninfo;
+import dev.regent.node.database.config.Secrets;
+import dev.regent.node.database.programs.Commands;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.config.Conninfo;
-import dev.regent.node.postgres.config.Secrets;
-import dev.regent.node.postgres.process.Commands;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.directory.DataMove;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;

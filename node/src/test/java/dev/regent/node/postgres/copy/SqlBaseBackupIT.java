@@ -3,14 +3,14 @@ package dev.regent.node.postgres.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Lsn;

@@ -3,10 +3,10 @@ package dev.regent.node.postgres.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;

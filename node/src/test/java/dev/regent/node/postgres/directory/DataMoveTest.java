@@ -3,6 +3,8 @@ package dev.regent.node.postgres.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.database.directory.UnitSandbox;
+import dev.regent.node.database.directory.WalFolder;
 import dev.regent.node.disk.DataLocation;
 import java.io.IOException;
 import java.io.UncheckedIOException;

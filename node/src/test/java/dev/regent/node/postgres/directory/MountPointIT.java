@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.node.database.directory.Placement;
+import dev.regent.node.database.directory.SideFolder;
+import dev.regent.node.database.directory.UnitSandbox;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.testing.NeedsRoot;
 import java.nio.charset.StandardCharsets;

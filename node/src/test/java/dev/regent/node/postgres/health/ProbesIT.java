@@ -3,12 +3,12 @@ package dev.regent.node.postgres.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.values.Health;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.WalWrite;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.WalWrite;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.SQLException;

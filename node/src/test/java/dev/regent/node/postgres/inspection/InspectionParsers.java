@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.inspection;
 
-import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.database.directory.PromotionMark;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.testing.fuzz.Parser;
 import java.io.IOException;
 import java.nio.file.Path;

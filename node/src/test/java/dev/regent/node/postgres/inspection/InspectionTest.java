@@ -3,9 +3,9 @@ package dev.regent.node.postgres.inspection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.directory.DataFolder;
-import dev.regent.node.postgres.process.InstalledVersions;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.programs.InstalledVersions;
+import dev.regent.node.database.values.DataDirectory;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Files;
 import java.nio.file.Path;

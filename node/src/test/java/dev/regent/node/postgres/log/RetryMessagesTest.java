@@ -14,17 +14,18 @@ class RetryMessagesTest {
 
   @Test
   void aFailedAttemptIsLoggedOnceInFiveSeconds() {
-    assertThat(retries.isRepeated(REFUSED.formatted(7), 0)).isFalse();
-    assertThat(retries.isRepeated(HINT, 0)).isFalse();
-    assertThat(retries.isRepeated(REFUSED.formatted(8), 1)).isTrue();
-    assertThat(retries.isRepeated(HINT, 1)).isTrue();
-    assertThat(retries.isRepeated(REFUSED.formatted(9), Duration.ofSeconds(5).toNanos())).isFalse();
+    assertThat(retries.recordAndCheckRepeat(REFUSED.formatted(7), 0)).isFalse();
+    assertThat(retries.recordAndCheckRepeat(HINT, 0)).isFalse();
+    assertThat(retries.recordAndCheckRepeat(REFUSED.formatted(8), 1)).isTrue();
+    assertThat(retries.recordAndCheckRepeat(HINT, 1)).isTrue();
+    assertThat(retries.recordAndCheckRepeat(REFUSED.formatted(9), Duration.ofSeconds(5).toNanos()))
+        .isFalse();
   }
 
   @Test
   void everyMessageOfAClientIsLogged() {
     String failed = "[7] client backend FATAL:  password authentication failed for user \"app\"";
-    assertThat(retries.isRepeated(failed, 0)).isFalse();
-    assertThat(retries.isRepeated(failed, 1)).isFalse();
+    assertThat(retries.recordAndCheckRepeat(failed, 0)).isFalse();
+    assertThat(retries.recordAndCheckRepeat(failed, 1)).isFalse();
   }
 }

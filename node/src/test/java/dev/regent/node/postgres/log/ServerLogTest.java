@@ -2,6 +2,7 @@ package dev.regent.node.postgres.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.database.programs.LogLine;
 import dev.regent.node.runtime.Program;
 import dev.regent.node.runtime.RunningProgram;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package dev.regent.node.postgres.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.database.programs.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

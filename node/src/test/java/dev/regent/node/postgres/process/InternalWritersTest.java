@@ -2,6 +2,7 @@ package dev.regent.node.postgres.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.database.programs.Processes;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

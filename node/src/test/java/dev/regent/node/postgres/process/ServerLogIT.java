@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import dev.regent.node.database.programs.Processes;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;

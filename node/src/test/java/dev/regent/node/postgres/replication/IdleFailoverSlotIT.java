@@ -2,11 +2,11 @@ package dev.regent.node.postgres.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.database.config.LogicalSlots;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.observation.doctor.slots.MissingSlots;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.config.LogicalSlots;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;

@@ -3,12 +3,12 @@ package dev.regent.node.postgres.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Epoch;

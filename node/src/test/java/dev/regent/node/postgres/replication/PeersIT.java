@@ -3,8 +3,8 @@ package dev.regent.node.postgres.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.Area;

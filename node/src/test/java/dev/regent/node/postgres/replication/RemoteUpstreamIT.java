@@ -3,10 +3,10 @@ package dev.regent.node.postgres.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.values.ReplicationView;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Epoch;

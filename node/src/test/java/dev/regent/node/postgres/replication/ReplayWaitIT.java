@@ -3,9 +3,9 @@ package dev.regent.node.postgres.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.values.ReplicationView;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.testing.Area;

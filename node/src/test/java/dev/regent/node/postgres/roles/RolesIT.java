@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.core.values.Health;
+import dev.regent.node.database.config.Secrets;
+import dev.regent.node.database.directory.CopyFile;
+import dev.regent.node.database.roles.Passwords;
+import dev.regent.node.database.roles.RewindRights;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.config.Secrets;
-import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;

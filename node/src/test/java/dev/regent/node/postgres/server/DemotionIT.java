@@ -3,11 +3,11 @@ package dev.regent.node.postgres.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.values.Health;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.OddBinaries;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
 import dev.regent.testing.NeedsPostgres;

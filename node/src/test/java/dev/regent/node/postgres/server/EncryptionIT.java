@@ -3,12 +3,12 @@ package dev.regent.node.postgres.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.network.tls.Credentials;
+import dev.regent.node.certificates.Credentials;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.network.tls.TestCertificates;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.Upstream;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.MemberId;

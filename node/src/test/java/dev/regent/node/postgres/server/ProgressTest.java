@@ -2,7 +2,7 @@ package dev.regent.node.postgres.server;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.postgres.api.PostgresException;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.ProcessWatch;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.core.values.Health;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.api.SupersededException;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.process.Processes;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
 import dev.regent.testing.NeedsPostgres;

@@ -3,10 +3,10 @@ package dev.regent.node.postgres.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.values.FetchedWal;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.values.WalUsage.Archive;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.api.WalUsage.Archive;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;

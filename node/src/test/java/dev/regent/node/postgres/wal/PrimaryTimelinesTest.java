@@ -2,6 +2,7 @@ package dev.regent.node.postgres.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.database.wal.Timelines;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.util.Map;

@@ -2,8 +2,9 @@ package dev.regent.node.postgres.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.postgres.directory.BackupLabel;
-import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.database.directory.BackupLabel;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.core.values.Health;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.wal.Timelines;
+import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.directory.ConfirmedWal;
-import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;

@@ -3,7 +3,7 @@ package dev.regent.node.postgres.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.database.directory.ControlFile;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;

@@ -2,9 +2,12 @@ package dev.regent.node.postgres.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.directory.BackupLabel;
-import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.database.directory.BackupLabel;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.wal.Timelines;
+import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.database.wal.WalTail;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import dev.regent.testing.fuzz.Parser;

@@ -17,15 +17,16 @@ import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.addon.backup.rollback.UndoCheck;
+import dev.regent.node.api.Check;
 import dev.regent.node.api.MemberContext;
 import dev.regent.node.api.MemberExtension;
+import dev.regent.node.api.ServerExtension;
+import dev.regent.node.database.programs.InstalledVersions;
+import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.PeriodicJob.Plan;
-import dev.regent.node.observation.doctor.Check;
-import dev.regent.node.postgres.api.WalUsage;
-import dev.regent.node.postgres.extension.ServerExtension;
-import dev.regent.node.postgres.process.InstalledVersions;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.WrittenSettings;
@@ -82,7 +83,7 @@ public final class BackupExtension implements MemberExtension {
         new RepositoryWatch(problems, member.settings().postgres().dataDirectory(), member::server);
     this.work = new ScheduledWork(member, watch, problems);
     this.report = new BackupReport(watch, problems);
-    this.written = member.inForce().now();
+    this.written = member.settingsInForce();
     this.settings = read(written, member);
     openRepository(); // PostgreSQL may need the configuration file as soon as it starts.
   }
@@ -116,10 +117,9 @@ public final class BackupExtension implements MemberExtension {
     return command instanceof OperatorCommand.UndoRestore
         ? member
             .clusterStatus()
-            .get()
             .thenApplyAsync(
                 status -> UndoCheck.objection(member.settings(), status),
-                Thread::startVirtualThread)
+                Threads.virtualPerTask("checking a command"))
         : CompletableFuture.completedStage(Optional.empty());
   }
 
@@ -154,7 +154,8 @@ public final class BackupExtension implements MemberExtension {
   @Override
   public List<Check> checks() {
     return List.of(
-        new IgnoredOptions(() -> repository), new BackupPort(this::servers, () -> settings.port()));
+        new IgnoredOptions(() -> repository),
+        new BackupPort(member, this::servers, () -> settings.port()));
   }
 
   @Override
@@ -174,7 +175,7 @@ public final class BackupExtension implements MemberExtension {
 
   @SuppressWarnings("ReferenceEquality") // Even an unchanged reload must reread the secrets.
   private void applySettings() throws IOException, InterruptedException {
-    WrittenSettings now = member.inForce().now();
+    WrittenSettings now = member.settingsInForce();
     if (now != written) {
       BackupSettings next = read(now, member);
       written = now;
@@ -187,13 +188,13 @@ public final class BackupExtension implements MemberExtension {
     } else if (repository.isEmpty() || !serverHosts().equals(openedFor)) {
       openRepository();
     }
-    List<MemberId> clients = member.members().memberList().names(Member.Role.DATA);
+    List<MemberId> clients = member.memberList().names(Member.Role.DATA);
     server.update(settings, clients.stream().map(MemberId::name).toList());
   }
 
   private List<Member> servers() {
     return member.server().isPresent()
-        ? PgBackRestNetwork.servers(settings, member.members().others())
+        ? PgBackRestNetwork.servers(settings, member.others())
         : List.of();
   }
 
@@ -222,7 +223,7 @@ public final class BackupExtension implements MemberExtension {
   private void readRepository() throws InterruptedException {
     Optional<Repository> current = repository;
     if (current.isPresent()) {
-      watch.poll(current.get(), member.state().observe().status());
+      watch.poll(current.get(), member.status());
     }
   }
 
@@ -247,7 +248,7 @@ public final class BackupExtension implements MemberExtension {
   private Optional<String> runForStandby(PrimaryTask task, Consumer<String> progress)
       throws IOException, InterruptedException {
     Optional<Repository> current = repository;
-    if (current.isEmpty() || !member.state().observe().serves()) {
+    if (current.isEmpty() || !member.serves()) {
       throw new BackupException(
           "this member does not accept clients, or has no backup repository: see regent status");
     }
@@ -257,7 +258,7 @@ public final class BackupExtension implements MemberExtension {
       case PrimaryTask.ARCHIVE -> cluster.archiveNow();
       case PrimaryTask.EXPIRE -> writer.expire(progress);
       case PrimaryTask.ANNOTATE -> writer.annotate(task.argument(), progress);
-      case PrimaryTask.INIT -> watch.startAgain(current.get(), member.state().observe().status());
+      case PrimaryTask.INIT -> watch.startAgain(current.get(), member.status());
       default -> {
         Backup backup = cluster.backUp(task.kind(), progress);
         if (task.expires()) {
@@ -281,9 +282,7 @@ public final class BackupExtension implements MemberExtension {
       @Override
       public WalUsage.Archive describe(WalUsage.Archive archive) {
         BackupSettings now = settings;
-        return now.takesBackups()
-            ? report.describe(archive, member.state().observe().status(), now)
-            : archive;
+        return now.takesBackups() ? report.describe(archive, member.status(), now) : archive;
       }
     };
   }

@@ -1,7 +1,7 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.observation.doctor.Check;
-import dev.regent.node.observation.doctor.check.Ports;
+import dev.regent.node.api.Check;
+import dev.regent.node.api.MemberContext;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Member;
 import java.util.List;
@@ -11,9 +11,10 @@ import java.util.function.Supplier;
 /**
  * Checks that this member reaches the pgBackRest servers that it needs, now or after a failover.
  */
-record BackupPort(Supplier<List<Member>> servers, IntSupplier port) implements Check {
+record BackupPort(MemberContext member, Supplier<List<Member>> servers, IntSupplier port)
+    implements Check {
   @Override
   public List<Finding> findings() {
-    return Ports.blocked(servers.get(), port.getAsInt());
+    return member.checkPort(servers.get(), port.getAsInt());
   }
 }

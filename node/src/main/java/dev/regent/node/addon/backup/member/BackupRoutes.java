@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
 import dev.regent.node.addon.backup.restore.Capacity;
-import dev.regent.node.http.JsonResponse;
+import dev.regent.node.api.JsonResponse;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.text.PlainJson;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.api.Check;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import dev.regent.node.addon.backup.repository.PrimaryTask;
 import dev.regent.node.addon.backup.repository.PrimaryTask.State;
-import dev.regent.node.http.JsonResponse;
+import dev.regent.node.api.JsonResponse;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.Threads;
 import java.io.IOException;
@@ -63,12 +63,12 @@ final class PrimaryTaskRoutes {
           "the request needs an id, and one of the kinds " + String.join(", ", PrimaryTask.KINDS),
           false);
     }
-    return find(task)
+    return findOrStart(task)
         .map(state -> JsonResponse.of(StatusCodes.OK, state))
         .orElseGet(() -> JsonResponse.unavailable("too many pgBackRest commands are running"));
   }
 
-  private synchronized Optional<State> find(PrimaryTask task) {
+  private synchronized Optional<State> findOrStart(PrimaryTask task) {
     if (!tasks.containsKey(task) && tasks.size() >= MAX_TASKS) {
       Optional<PrimaryTask> finished =
           tasks.entrySet().stream()

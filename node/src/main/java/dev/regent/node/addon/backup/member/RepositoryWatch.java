@@ -8,7 +8,7 @@ import dev.regent.node.addon.backup.member.Problems.Activity;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
-import dev.regent.node.postgres.extension.ServerContext;
+import dev.regent.node.api.ServerContext;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;

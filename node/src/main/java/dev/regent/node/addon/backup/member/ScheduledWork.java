@@ -116,7 +116,7 @@ final class ScheduledWork {
   private void backUpIfChosen(Repository repository)
       throws InterruptedException, ExecutionException {
     waiting.postpone();
-    ClusterStatus cluster = member.clusterStatus().get().toCompletableFuture().get();
+    ClusterStatus cluster = member.clusterStatus().toCompletableFuture().get();
     // Without TLS, a standby cannot reach the primary's pgBackRest.
     boolean standbysCan = member.settings().tls().enabled() && !repository.settings().isOnArbiter();
     boolean isChosen =
@@ -204,7 +204,7 @@ final class ScheduledWork {
   private void verifyIfChosen(Repository repository)
       throws InterruptedException, ExecutionException {
     waiting.postpone();
-    if (!isWorker(member.clusterStatus().get().toCompletableFuture().get())) {
+    if (!isWorker(member.clusterStatus().toCompletableFuture().get())) {
       return;
     }
     if (current(repository).filter(it -> isVerificationDue(repository, it.catalog())).isEmpty()) {
@@ -271,7 +271,6 @@ final class ScheduledWork {
   private Optional<ClusterStatus> clusterStatus() {
     return member
         .clusterStatus()
-        .get()
         .handle((status, failure) -> Optional.ofNullable(status))
         .toCompletableFuture()
         .join();
@@ -282,6 +281,6 @@ final class ScheduledWork {
   }
 
   private MemberStatus status() {
-    return member.state().observe().status();
+    return member.status();
   }
 }

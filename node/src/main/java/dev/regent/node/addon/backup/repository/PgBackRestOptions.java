@@ -1,9 +1,9 @@
 package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.addon.backup.repository.BackupSettings.Location;
-import dev.regent.node.network.tls.Credentials;
-import dev.regent.node.postgres.config.ArchiveCommand;
-import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.certificates.Credentials;
+import dev.regent.node.database.config.ArchiveCommand;
+import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.runtime.SecretFile;
 import dev.regent.node.settings.NodeSettings;
 import java.io.IOException;

@@ -7,10 +7,10 @@ import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.catalog.WalFiles;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
-import dev.regent.node.postgres.sql.Sessions;
-import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Lines;
 import dev.regent.protocol.text.BoundedText;
@@ -73,14 +73,14 @@ public final class Repository {
    */
   public static Repository of(BackupSettings settings) throws IOException {
     return settings.repository().isPresent()
-        ? managed(settings, makeFolder(settings).resolve("command.conf"))
+        ? configureManaged(settings, makeFolder(settings).resolve("command.conf"))
         : handWritten(settings);
   }
 
   /** Opens the repository for the node, and writes the file that {@code archive_command} uses. */
   public static Repository ofNode(BackupSettings settings) throws IOException {
     makeFolder(settings);
-    return managed(settings, settings.configurationFile());
+    return configureManaged(settings, settings.configurationFile());
   }
 
   /** Creates the directory for pgBackRest's files and for restored copies, and returns it. */
@@ -91,7 +91,8 @@ public final class Repository {
     return folder;
   }
 
-  private static Repository managed(BackupSettings settings, Path file) throws IOException {
+  private static Repository configureManaged(BackupSettings settings, Path file)
+      throws IOException {
     BackupSettings.Location location = settings.repository().orElseThrow();
     String text = new PgBackRestOptions(settings).ofClient(location);
     if (!Files.exists(file) || !Files.readString(file).equals(text)) {

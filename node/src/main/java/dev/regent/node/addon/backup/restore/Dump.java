@@ -40,7 +40,8 @@ public record Dump(String database, List<String> tables) {
         }
       }
       try (SideServer server =
-          SideServer.forReading(restore.binaries(plan.backup()), restored.directory())) {
+          SideServer.startWithoutPreparedTransactions(
+              restore.binaries(plan.backup()), restored.directory())) {
         server.awaitReady(() -> {});
         copy(server.client(), plan.backup().system().major(), out);
       }

@@ -3,12 +3,12 @@ package dev.regent.node.addon.backup.restore;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
+import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.programs.LastLines;
+import dev.regent.node.database.programs.ServerSocketFolder;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.VersionFile;
-import dev.regent.node.postgres.config.HostAuthentication;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.log.LastLines;
-import dev.regent.node.postgres.process.ServerSocketFolder;
 import dev.regent.node.runtime.Lines;
 import dev.regent.node.runtime.Output;
 import dev.regent.node.runtime.RunningProgram;
@@ -94,7 +94,7 @@ final class SideServer implements AutoCloseable {
    * transactions are discarded first, because a reader would wait for their locks forever.
    * PostgreSQL treats a transaction without its state file as aborted.
    */
-  static SideServer forReading(Path binaries, Path directory)
+  static SideServer startWithoutPreparedTransactions(Path binaries, Path directory)
       throws IOException, InterruptedException {
     for (Path file : Durable.contents(directory.resolve("pg_twophase"))) {
       Files.delete(file);

@@ -116,7 +116,7 @@ public final class Verifier {
    */
   private void check(Path binaries, Path directory, Watchdog watchdog)
       throws IOException, InterruptedException {
-    try (SideServer server = SideServer.forReading(binaries, directory)) {
+    try (SideServer server = SideServer.startWithoutPreparedTransactions(binaries, directory)) {
       server.awaitReady(watchdog);
       SideClient client = server.client();
       if (!Files.isExecutable(binaries.resolve("pg_amcheck")) || !hasAmcheck(client)) {

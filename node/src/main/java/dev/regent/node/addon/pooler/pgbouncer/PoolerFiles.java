@@ -73,7 +73,7 @@ final class PoolerFiles {
             effective.sslMode().equals("verify-full")
                 ? server
                 : new Endpoint(address, server.postgresPort(), server.managementPort()));
-    String destination = usesFilter() ? throughFilter(server, address) : direct;
+    String destination = usesFilter() ? writeFilterSettings(server, address) : direct;
     StringBuilder text =
         new StringBuilder(
             "; The primary is at %s\n[databases]\n* = %s\n"
@@ -91,7 +91,7 @@ final class PoolerFiles {
    * in the string contains a hash of the settings. When the settings change, PgBouncer therefore
    * sees a different host at the next reload, and replaces its server connections.
    */
-  private String throughFilter(Endpoint server, String address) throws IOException {
+  private String writeFilterSettings(Endpoint server, String address) throws IOException {
     String text =
         effective
             .asRunning(settings)

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.pooler.polling;
 
-import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.api.Check;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;

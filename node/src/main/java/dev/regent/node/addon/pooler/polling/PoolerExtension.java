@@ -1,9 +1,8 @@
 package dev.regent.node.addon.pooler.polling;
 
-import dev.regent.core.decision.state.Event;
+import dev.regent.node.api.Check;
 import dev.regent.node.api.MemberContext;
 import dev.regent.node.api.MemberExtension;
-import dev.regent.node.observation.doctor.Check;
 import java.time.Duration;
 import java.util.List;
 
@@ -16,7 +15,7 @@ public record PoolerExtension(MemberContext member, KnownPoolers known) implemen
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(4);
 
   public PoolerExtension(MemberContext member) {
-    this(member, new KnownPoolers(member.state()::admitsPoolers, CHECK_TIMEOUT));
+    this(member, new KnownPoolers(member::admitsPoolers, CHECK_TIMEOUT));
   }
 
   @Override
@@ -26,14 +25,6 @@ public record PoolerExtension(MemberContext member, KnownPoolers known) implemen
 
   @Override
   public List<org.apache.pekko.http.javadsl.server.Route> openRoutes() {
-    return List.of(
-        new PoolerRoutes(
-                member.state()::admitsPoolers,
-                member.state()::isUpgrading,
-                (pooler, paused) -> member.events().accept(new Event.PoolerSeen(pooler, paused)),
-                member.members(),
-                known,
-                () -> member.timing().get().connections())
-            .routes());
+    return List.of(new PoolerRoutes(member, known).routes());
   }
 }

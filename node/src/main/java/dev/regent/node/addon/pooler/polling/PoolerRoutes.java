@@ -7,7 +7,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.parameterMap;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeaders;
 
-import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.api.MemberContext;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
@@ -16,8 +16,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -49,7 +47,7 @@ public final class PoolerRoutes {
   static final String CHECK = "Regent-Check";
 
   /**
-   * If a pooler's state (paused or not) has not changed, it is passed to {@link Reports} at most
+   * If a pooler's state (paused or not) has not changed, it is passed to the failover logic at most
    * once in this interval.
    */
   private static final long REPEAT_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
@@ -57,41 +55,15 @@ public final class PoolerRoutes {
   private static final int MAX_POOLERS = 100;
   private static final String NAME = "[\\w.:-]{1,80}";
 
-  private final BooleanSupplier admits;
-  private final BooleanSupplier upgrades;
-  private final Reports reports;
-  private final CurrentMembers members;
+  private final MemberContext member;
   private final KnownPoolers known;
-  private final Supplier<ConnectionTimeouts> timeouts;
   private final Map<String, Report> last = new LinkedHashMap<>();
-
-  /** Receives the state that each pooler reports. Must not block. */
-  @FunctionalInterface
-  public interface Reports {
-    void seen(String pooler, boolean paused);
-  }
 
   private record Report(boolean paused, long at) {}
 
-  /**
-   * Creates the route of one member.
-   *
-   * @param admits whether this member serves clients and is not about to stop doing so
-   * @param upgrades whether a major upgrade is running on any member
-   */
-  PoolerRoutes(
-      BooleanSupplier admits,
-      BooleanSupplier upgrades,
-      Reports reports,
-      CurrentMembers members,
-      KnownPoolers known,
-      Supplier<ConnectionTimeouts> timeouts) {
-    this.timeouts = timeouts;
+  PoolerRoutes(MemberContext member, KnownPoolers known) {
+    this.member = member;
     this.known = known;
-    this.admits = admits;
-    this.upgrades = upgrades;
-    this.reports = reports;
-    this.members = members;
   }
 
   public Route routes() {
@@ -114,26 +86,25 @@ public final class PoolerRoutes {
                               headers,
                               () ->
                                   complete(
-                                      admits.getAsBoolean()
+                                      member.admitsPoolers()
                                           ? StatusCodes.OK
                                           : StatusCodes.SERVICE_UNAVAILABLE));
                         })));
   }
 
   private List<HttpHeader> headers() {
-    String own =
-        members.member(members.me()).stream().map(PoolerRoutes::address).collect(joining());
+    String own = member.me().stream().map(PoolerRoutes::address).collect(joining());
     String all =
-        members.memberList().members().stream()
-            .filter(member -> member.role() == Role.DATA)
+        member.memberList().members().stream()
+            .filter(it -> it.role() == Role.DATA)
             .map(PoolerRoutes::address)
             .collect(joining(", "));
     List<HttpHeader> headers =
         new ArrayList<>(List.of(RawHeader.create(MEMBER, own), RawHeader.create(MEMBERS, all)));
-    ConnectionTimeouts current = timeouts.get();
+    ConnectionTimeouts current = member.timing().connections();
     headers.add(RawHeader.create(LEASE, Long.toString(current.lease().toMillis())));
     headers.add(RawHeader.create(HOLD, Long.toString(current.hold().toMillis())));
-    if (upgrades.getAsBoolean()) {
+    if (member.isUpgrading()) {
       headers.add(RawHeader.create(UPGRADE, "yes"));
     }
     return headers;
@@ -158,6 +129,6 @@ public final class PoolerRoutes {
         last.remove(last.keySet().iterator().next());
       }
     }
-    reports.seen(name, paused);
+    member.reportPooler(name, paused);
   }
 }

@@ -8,7 +8,7 @@ import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.Programs;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.Units;
-import dev.regent.node.postgres.config.FormerConfiguration;
+import dev.regent.node.database.config.FormerConfiguration;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;

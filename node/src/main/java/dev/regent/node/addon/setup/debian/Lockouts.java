@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
-import dev.regent.node.postgres.roles.ScramVerifier;
+import dev.regent.node.database.roles.ScramVerifier;
 import dev.regent.node.settings.PostgresSettings.Certificate;
 import dev.regent.protocol.text.PasswordText;
 import java.io.IOException;

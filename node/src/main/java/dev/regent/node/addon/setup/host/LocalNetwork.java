@@ -1,6 +1,6 @@
 package dev.regent.node.addon.setup.host;
 
-import dev.regent.node.network.addresses.PathProbe;
+import dev.regent.node.addresses.PathProbe;
 import dev.regent.node.runtime.Deadline;
 import java.io.Closeable;
 import java.io.IOException;

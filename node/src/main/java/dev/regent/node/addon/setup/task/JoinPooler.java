@@ -5,7 +5,7 @@ import dev.regent.node.addon.setup.bundle.MemberFiles;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.Units;
-import dev.regent.node.network.tls.Credentials;
+import dev.regent.node.certificates.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

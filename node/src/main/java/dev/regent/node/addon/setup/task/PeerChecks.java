@@ -7,7 +7,7 @@ import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.Network;
 import dev.regent.node.addon.setup.host.SetupException;
-import dev.regent.node.network.addresses.PathProbe;
+import dev.regent.node.addresses.PathProbe;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
 import dev.regent.protocol.values.Member;

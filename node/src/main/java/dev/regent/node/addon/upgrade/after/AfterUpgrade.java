@@ -1,13 +1,14 @@
 package dev.regent.node.addon.upgrade.after;
 
+import dev.regent.node.api.ServerContext;
+import dev.regent.node.database.sql.AllDatabases;
+import dev.regent.node.database.sql.OwnTransactions;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.extension.ServerContext;
-import dev.regent.node.postgres.sql.AllDatabases;
-import dev.regent.node.postgres.sql.OwnTransactions;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,9 +60,10 @@ public final class AfterUpgrade {
         || maintenanceSession.ask("select pg_is_in_recovery()", Session.Reader::text).equals("t")) {
       return;
     }
-    var unused = firstWrite.hasNotHappened(); // Scan the WAL now, before PostgreSQL recycles it.
+    var unused =
+        firstWrite.scanAndCheckUnwritten(); // Scan the WAL now, before PostgreSQL recycles it.
     if (marked && working.compareAndSet(false, true)) {
-      Thread.ofVirtual().name("after the upgrade").start(this::work);
+      Threads.virtual("after the upgrade", this::work);
     }
   }
 

@@ -1,12 +1,12 @@
 package dev.regent.node.addon.upgrade.after;
 
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.WalWrite;
+import dev.regent.node.database.wal.WalRecord;
+import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.WalWrite;
-import dev.regent.node.postgres.wal.WalRecord;
-import dev.regent.node.postgres.wal.WalTail;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,21 +49,22 @@ public final class FirstWrite {
   }
 
   /** Whether the WAL on disk contains no client write. */
-  public boolean hasNotHappened() throws IOException, InterruptedException {
-    return hasNotHappened(Lsn.ZERO);
+  public boolean scanAndCheckUnwritten() throws IOException, InterruptedException {
+    return scanAndCheckUnwritten(Lsn.ZERO);
   }
 
   /**
    * Flushes the running server's WAL, and returns whether it contains no client write. Writes of
    * transactions that are still open count too.
    */
-  public boolean hasNotHappenedAfterFlush() throws SQLException, IOException, InterruptedException {
+  public boolean flushAndCheckUnwritten() throws SQLException, IOException, InterruptedException {
     Lsn reached = Lsn.parse(postgres.ask(REACHED, Session.Reader::text));
     postgres.use(WalWrite::flush);
-    return hasNotHappened(reached);
+    return scanAndCheckUnwritten(reached);
   }
 
-  private synchronized boolean hasNotHappened(Lsn until) throws IOException, InterruptedException {
+  private synchronized boolean scanAndCheckUnwritten(Lsn until)
+      throws IOException, InterruptedException {
     if (!isOpen()) {
       return false;
     }

@@ -1,12 +1,12 @@
 package dev.regent.node.addon.upgrade.after;
 
+import dev.regent.node.api.ServerContext;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.sql.AllDatabases;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.api.WalUsage;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.extension.ServerContext;
-import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
@@ -105,7 +105,7 @@ public final class RemainingWork {
   }
 
   /** Returns the remaining work. Call it only on the primary. May query every database. */
-  public List<Finding> findings() throws IOException, SQLException {
+  public List<Finding> recheck() throws IOException, SQLException {
     List<Finding> findings = new ArrayList<>();
     boolean collecting = isCollectingStatistics();
     if (collecting) {
@@ -173,7 +173,7 @@ public final class RemainingWork {
   }
 
   private boolean lacksBackupSince(Instant upgrade) {
-    WalUsage usage = server.diagnostics().walUsage().toCompletableFuture().join();
+    WalUsage usage = server.walUsage().toCompletableFuture().join();
     return usage
         .archive()
         .filter(archive -> archive.backup().filter(upgrade::isBefore).isEmpty())

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.upgrade.after;
 
+import dev.regent.node.api.ServerContext;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.extension.ServerContext;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.MemberId;
@@ -80,7 +80,7 @@ public final class RolledBackReplication {
    * Reports the disabled subscriptions until they are enabled or dropped. Call it only on the
    * primary.
    */
-  public List<Finding> findings() throws IOException, SQLException, InterruptedException {
+  public List<Finding> recheck() throws IOException, SQLException, InterruptedException {
     Path file = data.resolve(DISABLED);
     if (!Files.exists(file)) {
       return List.of();

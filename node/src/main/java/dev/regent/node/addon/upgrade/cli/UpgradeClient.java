@@ -138,7 +138,9 @@ final class UpgradeClient {
           POLL_INTERVAL,
           () -> {
             waiting.removeIf(
-                member -> isOver(member, client.ask(addresses.getOrDefault(member, "")).join()));
+                member ->
+                    recordAndCheckEnd(
+                        member, client.ask(addresses.getOrDefault(member, "")).join()));
             reportProgress();
             return waiting.isEmpty();
           });
@@ -160,7 +162,7 @@ final class UpgradeClient {
             .collect(Collectors.joining(", ")));
   }
 
-  private boolean isOver(String member, MemberClient.Answer<UpgradeReport> answer) {
+  private boolean recordAndCheckEnd(String member, MemberClient.Answer<UpgradeReport> answer) {
     return switch (answer) {
       case MemberClient.Answer.Received<UpgradeReport>(String text, UpgradeReport report) -> {
         silent.remove(member);

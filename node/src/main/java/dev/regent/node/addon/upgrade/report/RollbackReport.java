@@ -1,8 +1,8 @@
 package dev.regent.node.addon.upgrade.report;
 
 import dev.regent.node.addon.upgrade.server.FormerCopy;
-import dev.regent.node.postgres.config.LogicalSlots;
-import dev.regent.node.postgres.extension.ServerContext;
+import dev.regent.node.api.ServerContext;
+import dev.regent.node.database.config.LogicalSlots;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
@@ -42,7 +42,6 @@ public record RollbackReport(
               .distinct()
               .toList(),
           server
-              .diagnostics()
               .ask("select subname from pg_subscription")
               .exceptionally(unavailable -> List.of())
               .toCompletableFuture()

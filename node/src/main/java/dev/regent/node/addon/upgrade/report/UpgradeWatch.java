@@ -4,7 +4,7 @@ import dev.regent.node.addon.upgrade.after.RemainingWork;
 import dev.regent.node.addon.upgrade.after.RollbackMark;
 import dev.regent.node.addon.upgrade.after.RolledBackReplication;
 import dev.regent.node.addon.upgrade.server.FormerCopy;
-import dev.regent.node.postgres.extension.ServerContext;
+import dev.regent.node.api.ServerContext;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
@@ -76,7 +76,7 @@ public final class UpgradeWatch {
     rollbackObstacle(status).map(UpgradeWatch::lostRollback).ifPresent(found::add);
     try {
       if (status.role().equals("primary")) {
-        found.addAll(replication.findings());
+        found.addAll(replication.recheck());
         found.addAll(remainingWork());
       }
       findings = List.copyOf(found);
@@ -94,7 +94,7 @@ public final class UpgradeWatch {
     if (remaining.isEmpty()
         || collecting != wasCollecting
         || System.nanoTime() - listedAt > LISTING_PERIOD.toNanos()) {
-      remaining = remainingWork.findings();
+      remaining = remainingWork.recheck();
       listedAt = System.nanoTime();
       wasCollecting = collecting;
     }

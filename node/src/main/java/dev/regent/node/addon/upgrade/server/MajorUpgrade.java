@@ -3,21 +3,19 @@ package dev.regent.node.addon.upgrade.server;
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
 import dev.regent.node.addon.upgrade.after.FirstWrite;
 import dev.regent.node.addon.upgrade.after.RemainingWork;
+import dev.regent.node.api.ServerContext;
+import dev.regent.node.api.ServerExtension;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.CopyFile;
+import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.InstalledVersions;
+import dev.regent.node.database.sql.AllDatabases;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.postgres.api.DataDirectory;
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.config.RuntimeSettings;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.directory.CopyFile;
-import dev.regent.node.postgres.directory.DataFolder;
-import dev.regent.node.postgres.extension.ServerContext;
-import dev.regent.node.postgres.extension.ServerExtension;
-import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.process.InstalledVersions;
-import dev.regent.node.postgres.sql.AllDatabases;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
@@ -43,7 +41,7 @@ public final class MajorUpgrade implements ServerExtension.Replacement {
   private final MemberId me;
   private final DataFolder folder;
   private final InstalledVersions versions;
-  private final Configuration configuration;
+  private final ServerContext member;
   private final Sessions sessions;
   private final Consumers consumers;
   private final WriterBlock writers;
@@ -60,10 +58,10 @@ public final class MajorUpgrade implements ServerExtension.Replacement {
     this.me = me;
     this.folder = server.folder();
     this.versions = server.versions();
-    this.configuration = server.configuration();
+    this.member = server;
     this.sessions = server.sessions();
     this.consumers = new Consumers(folder.data);
-    this.writers = new WriterBlock(folder.data, server.clientAccess());
+    this.writers = new WriterBlock(server);
   }
 
   /** Creates the new, empty database system while the old server is still running. */
@@ -156,10 +154,8 @@ public final class MajorUpgrade implements ServerExtension.Replacement {
     }
     // The new server waits for a synchronous standby from its first start, so that no commit is
     // acknowledged before the cluster state contains the new database system.
-    String standbys = configuration.runtime(folder.data).synchronousStandbyNames();
-    configuration.changeRuntime(made, old -> RuntimeSettings.EMPTY.waitingFor(standbys, ""));
+    member.configureReplacement(made, major);
     ControlFile control = ControlFile.of(made);
-    configuration.generate(made, major, control.limits());
     Durable.write(made.resolve(AfterUpgrade.MARK), "");
     RemainingWork.begin(made, new Commands(programs(major)), plan.server().major(), major);
     new CopyFile(me, made).write(plan.copy());

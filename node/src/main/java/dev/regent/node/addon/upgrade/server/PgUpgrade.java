@@ -1,8 +1,8 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.process.Processes;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.values.PostgresException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

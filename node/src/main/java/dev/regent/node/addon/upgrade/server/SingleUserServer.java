@@ -1,8 +1,8 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.log.LastLines;
-import dev.regent.node.postgres.process.Commands;
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.LastLines;
+import dev.regent.node.database.values.PostgresException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import dev.regent.node.addon.upgrade.after.CurrentPasswords;
 import dev.regent.node.addon.upgrade.after.FirstWrite;
 import dev.regent.node.addon.upgrade.after.RollbackMark;
 import dev.regent.node.addon.upgrade.after.RolledBackReplication;
+import dev.regent.node.api.ServerContext;
+import dev.regent.node.api.ServerExtension;
+import dev.regent.node.database.roles.Passwords;
 import dev.regent.node.jobs.Job;
-import dev.regent.node.postgres.extension.ServerContext;
-import dev.regent.node.postgres.extension.ServerExtension;
-import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
@@ -67,9 +67,9 @@ public final class UpgradeSteps implements ServerExtension {
 
   @Override
   public boolean isUnwritten() throws Exception {
-    return server.postmaster().runs()
-        ? firstWrite.hasNotHappenedAfterFlush()
-        : firstWrite.hasNotHappened();
+    return server.isRunning()
+        ? firstWrite.flushAndCheckUnwritten()
+        : firstWrite.scanAndCheckUnwritten();
   }
 
   @Override

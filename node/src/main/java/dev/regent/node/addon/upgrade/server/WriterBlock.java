@@ -1,11 +1,11 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.postgres.api.PostgresException;
-import dev.regent.node.postgres.config.FormerConfiguration;
-import dev.regent.node.postgres.config.MainFile;
-import dev.regent.node.postgres.server.HbaClientAccess;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.api.ServerContext;
+import dev.regent.node.database.config.FormerConfiguration;
+import dev.regent.node.database.config.MainFile;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.Threads;
@@ -65,7 +65,7 @@ final class WriterBlock {
 
   private final Path settings;
   private final MainFile files;
-  private final HbaClientAccess access;
+  private final ServerContext server;
 
   /** Incremented to cancel a pending {@link #endAfter}. */
   private final AtomicLong generation = new AtomicLong();
@@ -73,10 +73,11 @@ final class WriterBlock {
   /** The original content of the settings file while writers are blocked. */
   private Optional<String> original = Optional.empty();
 
-  WriterBlock(Path data, HbaClientAccess access) {
+  WriterBlock(ServerContext server) {
+    Path data = server.folder().data;
     this.settings = data.resolve(FormerConfiguration.AUTO);
     this.files = new MainFile(data);
-    this.access = access;
+    this.server = server;
   }
 
   /**
@@ -88,7 +89,7 @@ final class WriterBlock {
       generation.incrementAndGet();
       original = Optional.of(Files.readString(settings).replace(SETTINGS, ""));
       files.writeAuto(original.get() + SETTINGS);
-      access.suspendLogins(true);
+      server.suspendLogins(true);
     }
     AtomicInteger quietPolls = new AtomicInteger();
     Deadline.Condition<Exception> isQuiet =
@@ -130,7 +131,7 @@ final class WriterBlock {
     }
     try {
       files.writeAuto(original.get());
-      access.suspendLogins(false);
+      server.suspendLogins(false);
       original = Optional.empty();
       LOG.info("the upgrade has not started, so clients are admitted again");
       return true;

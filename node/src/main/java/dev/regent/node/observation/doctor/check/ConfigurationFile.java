@@ -1,7 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
 import com.typesafe.config.Config;
-import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.api.Check;
 import dev.regent.node.settings.Mistake;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsReader;

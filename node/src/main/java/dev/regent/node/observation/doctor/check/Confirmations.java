@@ -1,7 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
+import dev.regent.node.api.Check;
 import dev.regent.node.network.gossip.CurrentMembers;
-import dev.regent.node.observation.doctor.Check;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Member;

@@ -1,7 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.api.Check;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.lang.management.ManagementFactory;

@@ -1,7 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
+import dev.regent.node.api.Check;
 import dev.regent.node.disk.Disk;
-import dev.regent.node.observation.doctor.Check;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
+import dev.regent.node.api.Check;
 import dev.regent.node.network.gossip.CurrentMembers;
-import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.settings.NodeSettings.Hooks;
 import dev.regent.protocol.status.Finding;

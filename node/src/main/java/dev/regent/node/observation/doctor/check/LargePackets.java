@@ -1,7 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
-import dev.regent.node.network.addresses.PathProbe;
-import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.addresses.PathProbe;
+import dev.regent.node.api.Check;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;

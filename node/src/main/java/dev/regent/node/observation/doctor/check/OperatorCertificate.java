@@ -1,6 +1,6 @@
 package dev.regent.node.observation.doctor.check;
 
-import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.api.Check;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.ServerCertificate;
 import dev.regent.protocol.status.Finding;

@@ -1,6 +1,6 @@
 package dev.regent.node.observation.doctor.check;
 
-import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.api.Check;
 import dev.regent.protocol.status.Finding;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -1,10 +1,10 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.core.report.Observation;
-import dev.regent.node.network.addresses.PathProbe;
-import dev.regent.node.network.addresses.PathProbe.Port;
+import dev.regent.node.addresses.PathProbe;
+import dev.regent.node.addresses.PathProbe.Port;
+import dev.regent.node.api.Check;
 import dev.regent.node.network.gossip.CurrentMembers;
-import dev.regent.node.observation.doctor.Check;
 import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.status.Finding;

@@ -1,6 +1,6 @@
 package dev.regent.node.observation.doctor.check;
 
-import dev.regent.node.observation.doctor.Check;
+import dev.regent.node.api.Check;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.cli.command.StartTime;
-import dev.regent.node.postgres.log.LogLine;
+import dev.regent.node.database.programs.LogLine;
 import dev.regent.node.postgres.log.LogRecords;
 import dev.regent.node.settings.syntax.Units;
 import dev.regent.testing.fuzz.Parser;

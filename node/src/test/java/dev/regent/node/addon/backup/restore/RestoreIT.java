@@ -11,7 +11,7 @@ import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
-import dev.regent.node.postgres.process.Processes;
+import dev.regent.node.database.programs.Processes;
 import dev.regent.node.runtime.Lines;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;

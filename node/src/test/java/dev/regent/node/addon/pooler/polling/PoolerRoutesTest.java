@@ -2,12 +2,15 @@ package dev.regent.node.addon.pooler.polling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.api.MemberContext;
 import dev.regent.node.http.Pages;
 import dev.regent.node.observation.status.Statuses;
-import dev.regent.node.settings.ConnectionTimeouts;
+import dev.regent.node.settings.NodeSettings;
+import java.lang.reflect.Proxy;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -15,16 +18,27 @@ class PoolerRoutesTest {
   private volatile boolean admits = true;
   private final List<String> seen = new CopyOnWriteArrayList<>();
 
+  private MemberContext member() {
+    NodeSettings settings = Statuses.settings(17626);
+    return (MemberContext)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {MemberContext.class},
+            (self, method, arguments) ->
+                switch (method.getName()) {
+                  case "admitsPoolers" -> admits;
+                  case "isUpgrading" -> !admits;
+                  case "reportPooler" -> seen.add(arguments[0] + " " + arguments[1]);
+                  case "me" -> Optional.of(settings.me());
+                  case "memberList" -> settings.memberList();
+                  case "timing" -> settings.timing();
+                  default -> throw new UnsupportedOperationException(method.getName());
+                });
+  }
+
   @Test
   void aPoolerLearnsWhetherToPauseAndReportsWhetherItHas() throws Exception {
-    PoolerRoutes routes =
-        new PoolerRoutes(
-            () -> admits,
-            () -> !admits,
-            (pooler, paused) -> seen.add(pooler + " " + paused),
-            Statuses.currentMembers(Statuses.settings(17626)),
-            new KnownPoolers(() -> true, Duration.ZERO),
-            () -> ConnectionTimeouts.DEFAULT);
+    PoolerRoutes routes = new PoolerRoutes(member(), new KnownPoolers(() -> true, Duration.ZERO));
     try (Pages pages = Pages.open(routes.routes())) {
       HttpResponse<String> answer = pages.get("/pooler?name=web-1");
       assertThat(answer.statusCode()).isEqualTo(200);

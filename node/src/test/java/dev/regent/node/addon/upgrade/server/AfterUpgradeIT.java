@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
 import dev.regent.node.addon.upgrade.after.RemainingWork;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
@@ -78,12 +78,12 @@ class AfterUpgradeIT {
       one.app("vacuum filled_later");
 
       RemainingWork remaining = new RemainingWork(one.postgres.context());
-      assertThat(remaining.findings())
+      assertThat(remaining.recheck())
           .extracting(Finding::problem)
           .containsExactly(
               "these tables have had no planner statistics since the upgrade: app.public.broken");
       one.app("drop index broken_f_idx; analyze broken");
-      assertThat(remaining.findings()).isEmpty();
+      assertThat(remaining.recheck()).isEmpty();
     }
   }
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
 import dev.regent.node.addon.upgrade.after.RemainingWork;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.Binaries;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
@@ -139,9 +139,9 @@ class MajorUpgradeIT {
             .contains("INSERT: name[public.citext]:'written since'");
       }
       RemainingWork remaining = new RemainingWork(one.postgres.context());
-      assertThat(remaining.findings()).singleElement().asString().contains("app.public.words");
+      assertThat(remaining.recheck()).singleElement().asString().contains("app.public.words");
       one.app("reindex index words");
-      assertThat(remaining.findings()).isEmpty();
+      assertThat(remaining.recheck()).isEmpty();
     }
   }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.addon.upgrade.after.RollbackMark;
 import dev.regent.node.addon.upgrade.after.RolledBackReplication;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.roles.Passwords;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.directory.ControlFile;
-import dev.regent.node.postgres.roles.Passwords;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.PromotionRecord;
@@ -64,12 +64,12 @@ class RollbackIT {
       one.ask("promote", one.postgres.server().promote(new Epoch(2)));
       RolledBackReplication subscriptions =
           new RolledBackReplication(one.me, one.postgres.context());
-      assertThat(subscriptions.findings().getFirst().problem()).endsWith(": paused, s");
+      assertThat(subscriptions.recheck().getFirst().problem()).endsWith(": paused, s");
       try (Session session = one.superuser()) {
         assertThat(session.isTrue("select bool_or(subenabled) from pg_subscription")).isFalse();
         session.run("alter subscription s enable; alter subscription paused enable");
       }
-      assertThat(subscriptions.findings()).isEmpty();
+      assertThat(subscriptions.recheck()).isEmpty();
 
       try (Session session = one.superuser()) {
         session.run("create extension citext");

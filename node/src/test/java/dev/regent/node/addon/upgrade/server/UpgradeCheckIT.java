@@ -3,13 +3,13 @@ package dev.regent.node.addon.upgrade.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.node.database.programs.Commands;
+import dev.regent.node.database.programs.ServerVersion;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.Binaries;
 import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.adopt.AdoptionRequest;
-import dev.regent.node.postgres.process.Commands;
-import dev.regent.node.postgres.process.ServerVersion;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;

@@ -2,10 +2,10 @@ package dev.regent.node.observation.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.observation.doctor.slots.UnreadSlots;
 import dev.regent.node.postgres.Binaries;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;

@@ -1,0 +1,5 @@
+/** Follows the members' host names, and tests the network paths to their addresses. */
+@NullMarked
+package dev.regent.node.addresses;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,75 @@
+package dev.regent.node.database.catalog;
+
+import dev.regent.node.disk.VersionFile;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Lists the databases of a data directory from its files. */
+public final class Databases {
+  private static final int PG_DATABASE_OID = 1262;
+
+  /** The offset of {@code datistemplate} in a row of {@code pg_database} in PostgreSQL 15 to 19. */
+  private static final int IS_TEMPLATE_OFFSET = 77;
+
+  /** This file identifies the directory that holds a database's catalogs. */
+  private static final String MAP = "pg_filenode.map";
+
+  private Databases() {}
+
+  /** Maps each database name to the directory with its catalogs, which may be in any tablespace. */
+  public static Map<String, Path> folders(Path data) throws IOException {
+    List<Path> places = new ArrayList<>(List.of(data.resolve("base")));
+    String version = VersionFile.text(data);
+    try (DirectoryStream<Path> spaces = Files.newDirectoryStream(data.resolve("pg_tblspc"))) {
+      for (Path space : spaces) {
+        places.addAll(ofVersion(space, version));
+      }
+    }
+    Map<String, Path> folders = new LinkedHashMap<>();
+    CatalogFile.names(data.resolve("global"), PG_DATABASE_OID)
+        .forEach(
+            (number, name) ->
+                places.stream()
+                    .map(place -> place.resolve(number))
+                    .filter(folder -> Files.isRegularFile(folder.resolve(MAP)))
+                    .findFirst()
+                    .ifPresent(folder -> folders.put(name, folder)));
+    return folders;
+  }
+
+  /** Returns this version's subdirectories of a tablespace, which several versions may share. */
+  private static List<Path> ofVersion(Path space, String version) throws IOException {
+    if (!Files.isDirectory(space)) {
+      return List.of(); // The symbolic link is broken.
+    }
+    List<Path> found = new ArrayList<>();
+    try (DirectoryStream<Path> own =
+        Files.newDirectoryStream(space, "PG_%s_*".formatted(version))) {
+      own.forEach(found::add);
+    }
+    return found;
+  }
+
+  /**
+   * Returns the database names. Templates come last, because a session in a template blocks {@code
+   * CREATE DATABASE}.
+   */
+  public static List<String> in(Path data) throws IOException {
+    List<String> databases = new ArrayList<>();
+    List<String> templates = new ArrayList<>();
+    CatalogFile.read(
+        data.resolve("global"),
+        PG_DATABASE_OID,
+        row ->
+            (row.get(IS_TEMPLATE_OFFSET) == 0 ? databases : templates)
+                .add(CatalogFile.name(row, 4)));
+    databases.addAll(templates);
+    return databases;
+  }
+}

@@ -1,0 +1,141 @@
+package dev.regent.node.database.config;
+
+import static dev.regent.node.database.config.HostAuthentication.MEMBERS_DATABASE;
+import static dev.regent.node.settings.ConnectionTimeouts.OF_MEMBERS_SESSIONS;
+
+import dev.regent.node.certificates.Credentials;
+import dev.regent.node.database.values.Upstream;
+import dev.regent.node.runtime.AddressBook;
+import dev.regent.node.settings.ConnectionTimeouts;
+import dev.regent.node.settings.Tls;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Builds connection strings to another member for PostgreSQL's programs. They contain no password.
+ */
+public final class Conninfo {
+  private final Secrets secrets;
+
+  private final Tls tls;
+  private final BooleanSupplier hasOperatorCertificate;
+  private final Supplier<ConnectionTimeouts> timeouts;
+
+  /**
+   * Creates connection strings with the default timeouts, for servers that present their member's
+   * certificate.
+   */
+  public Conninfo(Secrets secrets, Tls tls) {
+    this(secrets, tls, () -> false, () -> ConnectionTimeouts.DEFAULT);
+  }
+
+  /**
+   * Creates connection strings that follow the current settings.
+   *
+   * @param hasOperatorCertificate whether the servers present the operator's own certificate
+   */
+  public Conninfo(
+      Secrets secrets,
+      Tls tls,
+      BooleanSupplier hasOperatorCertificate,
+      Supplier<ConnectionTimeouts> timeouts) {
+    this.timeouts = timeouts;
+    this.secrets = secrets;
+    this.tls = tls;
+    this.hasOperatorCertificate = hasOperatorCertificate;
+  }
+
+  /**
+   * Returns the TLS parameters that verify the other server; empty without TLS.
+   *
+   * <p>If the server presents its member's certificate, that certificate is verified against the
+   * cluster's CA. If the server presents the operator's own certificate, which that CA did not
+   * issue, SCRAM channel binding is required instead. With channel binding, the server proves that
+   * it knows the role's password verifier.
+   */
+  public String encryption() {
+    if (!tls.enabled()) {
+      return "";
+    }
+    // libpq verifies the certificate whenever the sslrootcert file exists, even with
+    // sslmode=require. To prevent that verification, sslrootcert names a file that cannot exist.
+    return hasOperatorCertificate.getAsBoolean()
+        ? " sslmode=require channel_binding=require sslrootcert=/dev/null/none"
+        : " sslmode=verify-full sslrootcert="
+            + quoted(tls.folder().resolve(Credentials.AUTHORITY).toString());
+  }
+
+  /**
+   * Returns the parameters that {@code regent reload} can change. A standby must reconnect when
+   * they have changed.
+   */
+  public String reloadable() {
+    ConnectionTimeouts now = timeouts.get();
+    return " connect_timeout=2 keepalives=1 "
+        + now.replication().libpq(" ")
+        + " tcp_user_timeout="
+        + now.replicationUserTimeoutSeconds() * 1000
+        + " gssencmode=disable"
+        + encryption();
+  }
+
+  /**
+   * A connection string for streaming and base backups. It sets {@code wal_sender_timeout} for this
+   * connection only, so that logical subscribers keep the server's own value.
+   */
+  public String of(Upstream upstream, String applicationName) throws IOException {
+    return as("replicator", upstream, applicationName)
+        + " options='%s -c wal_sender_timeout=%ds'"
+            .formatted(OF_MEMBERS_SESSIONS, timeouts.get().walTimeoutSeconds());
+  }
+
+  /**
+   * A connection string for a standby that also synchronizes logical replication slots. Slot
+   * synchronization requires a database name in {@code primary_conninfo}.
+   */
+  public String copyingSlots(Upstream upstream, String applicationName) throws IOException {
+    return of(upstream, applicationName) + RuntimeSettings.DATABASE + quoted(MEMBERS_DATABASE);
+  }
+
+  /** A connection string for {@code pg_rewind}. */
+  public String ofRewind(Upstream upstream, String database, String applicationName)
+      throws IOException {
+    return as("rewind", upstream, applicationName)
+        + " options="
+        + quoted(OF_MEMBERS_SESSIONS)
+        + RuntimeSettings.DATABASE
+        + quoted(database);
+  }
+
+  private String as(String role, Upstream upstream, String applicationName) throws IOException {
+    return "%s port=%d user=%s passfile=%s application_name=%s"
+            .formatted(
+                location(upstream),
+                upstream.port(),
+                role,
+                quoted(secrets.passwordFile().toString()),
+                quoted(applicationName))
+        + reloadable();
+  }
+
+  /**
+   * With {@code hostaddr}, libpq needs no name server, and verifies the certificate by the name.
+   */
+  private static String location(Upstream upstream) {
+    List<String> addresses = upstream.addresses();
+    if (AddressBook.isAddress(upstream.host()) || addresses.isEmpty()) {
+      return "host=" + quoted(upstream.host());
+    }
+    return "hostaddr=%s host=%s"
+        .formatted(
+            quoted(String.join(",", addresses)),
+            quoted(String.join(",", Collections.nCopies(addresses.size(), upstream.host()))));
+  }
+
+  private static String quoted(String value) {
+    return "'" + value.replace("\\", "\\\\").replace("'", "\\'") + "'";
+  }
+}

@@ -1,0 +1,53 @@
+package dev.regent.node.database.directory;
+
+import dev.regent.node.disk.Durable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The file that marks a data directory for adoption. Once the directory has a copy id, the file no
+ * longer triggers an adoption, and only stores the SQL statements that undo the adoption.
+ *
+ * <p>The adoption can be undone as long as the file exists. So the file is removed before clients
+ * can depend on the directory: when the first promotion begins, or when a standby first follows a
+ * primary.
+ */
+public final class AdoptionMark {
+  public static final String NAME = "regent.adopt";
+
+  private static final String TEXT =
+      """
+      # Regent adopts this database at its next start, and removes this file before clients write.
+      # Until then `regent adopt --undo` restores the directory's original state.
+      """;
+
+  private final Path file;
+
+  public AdoptionMark(Path directory) {
+    this.file = directory.resolve(NAME);
+  }
+
+  public boolean isSet() {
+    return Files.isRegularFile(file);
+  }
+
+  public void set() throws IOException {
+    Durable.write(file, TEXT);
+  }
+
+  /** Records the SQL statements that undo the coming changes to roles and databases. */
+  public void undoBy(List<String> statements) throws IOException {
+    Durable.write(file, TEXT + String.join("\n", statements) + "\n");
+  }
+
+  /** Returns the recorded undo statements; empty if no role has been changed. */
+  public List<String> undo() throws IOException {
+    return Files.readAllLines(file).stream().filter(line -> !line.startsWith("#")).toList();
+  }
+
+  public void remove() throws IOException {
+    Durable.delete(file);
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * The layout of a data directory and of the workspace next to it, and the files that identify a
+ * copy.
+ */
+@NullMarked
+package dev.regent.node.database.directory;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,45 @@
+package dev.regent.node.database.sql;
+
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/**
+ * Runs checkpoints before a shutdown, so that clients wait only briefly for the shutdown
+ * checkpoint. Each checkpoint writes only what changed during the previous one, so they get
+ * shorter.
+ */
+public final class Checkpoints {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** A checkpoint that takes less than this leaves little to write. */
+  private static final Duration SHORT = Duration.ofMillis(100);
+
+  private final Sessions sessions;
+
+  public Checkpoints(Sessions sessions) {
+    this.sessions = sessions;
+  }
+
+  /**
+   * Repeats checkpoints until one takes at most 100 ms, or until they stop getting much shorter,
+   * which means that one takes at least half as long as the previous one.
+   */
+  public void run() throws SQLException, IOException {
+    try (Session session = sessions.open(TIMEOUT)) {
+      session.timeout(Duration.ZERO); // No timeout.
+      long last = Long.MAX_VALUE;
+      long took = checkpoint(session);
+      while (took > SHORT.toNanos() && took < last / 2) {
+        last = took;
+        took = checkpoint(session);
+      }
+    }
+  }
+
+  private static long checkpoint(Session session) throws SQLException {
+    long begun = System.nanoTime();
+    session.run("checkpoint");
+    return System.nanoTime() - begun;
+  }
+}

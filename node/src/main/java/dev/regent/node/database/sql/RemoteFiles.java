@@ -1,0 +1,157 @@
+package dev.regent.node.database.sql;
+
+import dev.regent.node.disk.OwnerOnly;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the files of a server's data directory through a session, a chunk at a time. */
+public final class RemoteFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteFiles.class);
+
+  /** The number of bytes in a chunk. */
+  public static final int CHUNK = 1 << 20;
+
+  private static final Duration LOG_INTERVAL = Duration.ofSeconds(5);
+
+  /** Lists a folder. A file that disappears between the two function calls is omitted. */
+  private static final String LIST =
+      "select name, stat.size, stat.isdir from pg_ls_dir(?, true, false) as name,"
+          + " pg_stat_file(?::text || name, true) as stat"
+          + " where stat.size is not null order by name";
+
+  /** Computes the digests of chunks. Empty if the file no longer exists. */
+  private static final String DIGESTS =
+      "select coalesce(string_agg(sha256(pg_read_binary_file(?, at, %1$d, true)), '' order by at), '')"
+              .formatted(CHUNK)
+          + " from generate_series(?::bigint, ?::bigint, %d) at".formatted(CHUNK);
+
+  private static final String READ = "select pg_read_binary_file(?, ?, ?, true)";
+
+  private final Session session;
+  private final AtomicLong copied = new AtomicLong();
+  private long lastLoggedAt = System.nanoTime();
+
+  public RemoteFiles(Session session) {
+    this.session = session;
+  }
+
+  /** An entry of a folder. */
+  public record Entry(String name, long size, boolean isFolder) {}
+
+  /** A callback that runs after each chunk, so that it is called regularly even for large files. */
+  @FunctionalInterface
+  public interface Between {
+    void run() throws SQLException, IOException;
+  }
+
+  /** Lists a folder. The empty path is the data directory itself. */
+  public List<Entry> list(String folder) throws SQLException {
+    return session.ask(
+        LIST,
+        rows -> {
+          List<Entry> entries = new ArrayList<>();
+          while (rows.next()) {
+            entries.add(new Entry(rows.getString(1), rows.getLong(2), rows.getBoolean(3)));
+          }
+          return entries;
+        },
+        folder.isEmpty() ? "." : folder,
+        inside(folder));
+  }
+
+  /**
+   * Copies a file and returns the number of bytes copied. It is harmless if the server deletes,
+   * truncates or extends the file meanwhile, because WAL replay repeats that change.
+   */
+  public long copyFile(String path, long size, Path to, Between betweenChunks)
+      throws SQLException, IOException {
+    long position = 0;
+    try (FileChannel file = OwnerOnly.create(to)) {
+      while (position < size) {
+        byte[] chunk = read(path, position, Math.min(CHUNK, size - position));
+        if (chunk.length == 0) {
+          break;
+        }
+        for (ByteBuffer rest = ByteBuffer.wrap(chunk); rest.hasRemaining(); ) {
+          file.write(rest);
+        }
+        position += chunk.length;
+        recordProgress(path, chunk.length);
+        betweenChunks.run();
+      }
+      if (position > CHUNK) {
+        file.force(true); // Small files are synced together at the end, which is quicker.
+      }
+    }
+    return position;
+  }
+
+  /** Reads a small file; empty if it does not exist. */
+  public byte[] read(String path) throws SQLException {
+    return read(path, 0, CHUNK);
+  }
+
+  /** Reads a chunk of a file. The last one is shorter. */
+  public byte[] chunk(String path, long position) throws SQLException {
+    byte[] chunk = read(path, position, CHUNK);
+    recordProgress(path, chunk.length);
+    return chunk;
+  }
+
+  /**
+   * The SHA-256 digests of some chunks of a file, which the server computes without sending the
+   * content.
+   */
+  public byte[] digests(String path, long from, int chunks) throws SQLException {
+    return session.ask(
+        DIGESTS,
+        rows -> rows.next() ? rows.getBytes(1) : new byte[0],
+        path,
+        from,
+        from + (long) (chunks - 1) * CHUNK);
+  }
+
+  /** How many bytes of files were received. Any thread may call this method. */
+  public long sent() {
+    return copied.get();
+  }
+
+  /** Whether the file exists and is not empty. */
+  public boolean has(String path) throws SQLException {
+    return read(path, 0, 1).length > 0;
+  }
+
+  private byte[] read(String path, long position, long length) throws SQLException {
+    return session.ask(
+        READ,
+        rows -> {
+          byte[] bytes = rows.next() ? rows.getBytes(1) : null;
+          return bytes == null ? new byte[0] : bytes;
+        },
+        path,
+        position,
+        length);
+  }
+
+  private void recordProgress(String path, int bytes) {
+    long total = copied.addAndGet(bytes);
+    if (System.nanoTime() - lastLoggedAt > LOG_INTERVAL.toNanos()) {
+      lastLoggedAt = System.nanoTime();
+      LOG.debug("{} MB copied, now at {}", total >> 20, path);
+    }
+  }
+
+  /** The prefix of the paths inside a folder. */
+  public static String inside(String folder) {
+    return folder.isEmpty() ? "" : folder + "/";
+  }
+}

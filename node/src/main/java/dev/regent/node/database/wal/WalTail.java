@@ -1,0 +1,311 @@
+package dev.regent.node.database.wal;
+
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the end of the WAL in a data directory, which is the position at which recovery would stop.
+ * Reads from the latest checkpoint up to the first record that has a wrong checksum or a wrong link
+ * to the previous record. The rules and the layout are those of PostgreSQL's {@code xlogreader.c}
+ * and {@code xlog_internal.h}, REL_15_STABLE to REL_18_STABLE.
+ */
+public final class WalTail {
+  private static final long NO_PAGE = -1;
+  private static final int HEADER = 24;
+  private static final int LONG_HEADER = 40;
+
+  /** This and the next two constants are offsets in a page header. */
+  private static final int INFO = 2;
+
+  private static final int ADDRESS = 8;
+  private static final int REMAINING = 16;
+  private static final int CONTINUES = 1;
+  private static final int OVERWRITES = 8;
+
+  /** This and the next three constants are offsets in a record header. */
+  private static final int PREVIOUS = 8;
+
+  private static final int TRANSACTION = 4;
+  private static final int KIND = 16;
+  private static final int CHECKSUM = 20;
+  private static final int RECORD_HEADER = 24;
+  private static final int OPERATION_MASK = 0xF0;
+  private static final int SWITCH = 0x40;
+  private static final int WAL_MANAGER = 0;
+
+  private final Path data;
+  private final Timelines timelines;
+  private final long checkpoint;
+  private final int blockSize;
+  private final int segmentSize;
+  private final ByteBuffer page;
+
+  /** The first bytes after the header of the last record. */
+  private final byte[] beginning = new byte[WalRecord.BEGINNING];
+
+  private final Position reached;
+  private NavigableMap<Integer, Lsn> began = new TreeMap<>();
+  private @Nullable WalSegment open;
+  private @Nullable FileChannel channel;
+
+  /** The address of the valid page in {@code page}, which many small records may share. */
+  private long buffered = NO_PAGE;
+
+  /**
+   * The LSN at which the next record begins. The fields {@code last} and {@code end} are the LSNs
+   * at which the last record that was read begins and ends.
+   */
+  private long next;
+
+  private long last;
+  private long end;
+
+  /** Creates the reader without reading any WAL. */
+  public WalTail(Path data, ControlFile control) {
+    this.data = data;
+    timelines = new Timelines(data);
+    blockSize = control.blockSize();
+    segmentSize = control.segmentSize();
+    page = ByteBuffer.allocate(blockSize).order(ByteOrder.nativeOrder());
+    reached = control.reached();
+    checkpoint = control.checkpoint().lsn().value();
+  }
+
+  /** Finds the end of the WAL, beginning at the latest checkpoint. */
+  public Position end() throws IOException {
+    return end(Lsn.ZERO);
+  }
+
+  /**
+   * Finds the end of the WAL.
+   *
+   * @param known a position up to which all WAL is known to exist, so that most of it need not be
+   *     read again
+   */
+  public Position end(Lsn known) throws IOException {
+    began = timelines.newest(reached);
+    try {
+      next = startBefore(known.value());
+      last = 0;
+      end = next;
+      byte[] header = new byte[RECORD_HEADER];
+      while (advance(header)) {}
+    } finally {
+      close();
+    }
+    return progress();
+  }
+
+  /** The position up to which the last call has found valid WAL, even if it was interrupted. */
+  public Position progress() {
+    return new Position(timelineOf(end), new Lsn(end));
+  }
+
+  /**
+   * Reads all records and returns the end of the WAL; empty as soon as a record fails the
+   * predicate.
+   *
+   * @param from the beginning of a record
+   */
+  public Optional<Lsn> read(Lsn from, Predicate<WalRecord> passes) throws IOException {
+    began = timelines.newest(reached);
+    byte[] header = new byte[RECORD_HEADER];
+    try {
+      next = from.value();
+      last = 0;
+      end = next;
+      while (advance(header)) {
+        ByteBuffer fields = ByteBuffer.wrap(header).order(ByteOrder.nativeOrder());
+        if (!passes.test(
+            new WalRecord(
+                header[KIND + 1],
+                header[KIND] & OPERATION_MASK,
+                fields.getInt(TRANSACTION),
+                ByteBuffer.wrap(
+                        beginning, 0, Math.min(fields.getInt(0) - RECORD_HEADER, beginning.length))
+                    .order(ByteOrder.nativeOrder())))) {
+          return Optional.empty();
+        }
+      }
+      return Optional.of(new Lsn(next));
+    } finally {
+      close();
+    }
+  }
+
+  /**
+   * Finds a record shortly before the given position at which reading can start. Searches backwards
+   * for a page on which a record begins. The record's header must end at or before the given
+   * position, because later bytes may be old WAL in a recycled segment.
+   */
+  private long startBefore(long known) throws IOException {
+    if (checkpoint < 0) {
+      return checkpoint; // An LSN with the highest bit set lies after every known position.
+    }
+    for (long at = known - 1 - (known - 1) % blockSize; at > checkpoint; at -= blockSize) {
+      if (read(at)) {
+        boolean continues = (page.getShort(INFO) & CONTINUES) != 0;
+        long behind = at + (at % segmentSize == 0 ? LONG_HEADER : HEADER);
+        long start =
+            continues
+                ? behind + ((Integer.toUnsignedLong(page.getInt(REMAINING)) + 7) & ~7L)
+                : behind;
+        // Only zeros follow the rest of a switch record, and the WAL continues in the next segment.
+        boolean hasRecord = start < at + blockSize && page.getInt((int) (start - at)) != 0;
+        if (hasRecord && start + RECORD_HEADER <= known) {
+          return continues ? start : at;
+        }
+      }
+    }
+    return checkpoint;
+  }
+
+  /** Reads one more record; false at the end. */
+  private boolean advance(byte[] header) throws IOException {
+    CRC32C checksum = new CRC32C();
+    long at = next;
+    long start = at;
+    long length = RECORD_HEADER;
+    long done = 0;
+    while (done < length) {
+      if (!read(at - at % blockSize)) {
+        return false;
+      }
+      if (at % blockSize == 0) {
+        int info = page.getShort(INFO);
+        if (done > 0 && (info & OVERWRITES) != 0) { // The previous record was never completed.
+          next = at;
+          return true;
+        }
+        boolean continues = (info & CONTINUES) != 0;
+        if (continues != done > 0 || (continues && page.getInt(REMAINING) != length - done)) {
+          return false;
+        }
+        at += at % segmentSize == 0 ? LONG_HEADER : HEADER;
+      }
+      int offset = (int) (at % blockSize);
+      if (done == 0) {
+        start = at;
+        length = Integer.toUnsignedLong(page.getInt(offset));
+        if (length < RECORD_HEADER) {
+          return false;
+        }
+      }
+      int size = (int) Math.min(length - done, blockSize - offset);
+      int ofHeader = Math.clamp(RECORD_HEADER - done, 0, size);
+      page.get(offset, header, (int) Math.min(done, RECORD_HEADER), ofHeader);
+      checksum.update(page.array(), offset + ofHeader, size - ofHeader);
+      int behind = (int) Math.min(done + ofHeader - RECORD_HEADER, beginning.length);
+      if (behind >= 0 && behind < beginning.length) {
+        int kept = Math.min(size - ofHeader, beginning.length - behind);
+        page.get(offset + ofHeader, beginning, behind, kept);
+      }
+      done += size;
+      at += size;
+    }
+    checksum.update(header, 0, CHECKSUM); // The header goes into the checksum last.
+    ByteBuffer record = ByteBuffer.wrap(header).order(ByteOrder.nativeOrder());
+    boolean follows = last == 0 || record.getLong(PREVIOUS) == last;
+    if (!follows || record.getInt(CHECKSUM) != (int) checksum.getValue()) {
+      return false;
+    }
+    last = start;
+    end = (at + 7) & ~7L;
+    boolean fills = (header[KIND] & OPERATION_MASK) == SWITCH && header[KIND + 1] == WAL_MANAGER;
+    next = fills ? end + (segmentSize - end % segmentSize) % segmentSize : end;
+    end = next;
+    return true;
+  }
+
+  /** Reads a page. Returns whether it is valid for this address. */
+  private boolean read(long address) throws IOException {
+    if (address == buffered) {
+      return true;
+    }
+    buffered = NO_PAGE;
+    FileChannel file = fileOf(address);
+    if (file == null) {
+      return false;
+    }
+    page.clear();
+    long offset = address % segmentSize;
+    while (page.hasRemaining()) {
+      if (file.read(page, offset + page.position()) < 0) {
+        return false;
+      }
+    }
+    if (page.getLong(ADDRESS) != address) {
+      return false;
+    }
+    buffered = address;
+    return true;
+  }
+
+  private @Nullable FileChannel fileOf(long address) throws IOException {
+    WalSegment current = open;
+    if (current != null && current.number() == Long.divideUnsigned(address, segmentSize)) {
+      return channel;
+    }
+    close();
+    WalSegment found = segment(address);
+    if (found != null) {
+      channel = FileChannel.open(pathOf(found));
+      open = found;
+    }
+    return channel;
+  }
+
+  /**
+   * Returns the segment file with the newest timeline that contains this address. That file also
+   * contains the WAL that older timelines wrote to the segment.
+   */
+  private @Nullable WalSegment segment(long address) {
+    for (Map.Entry<Integer, Lsn> timeline : began.descendingMap().entrySet()) {
+      WalSegment segment = WalSegment.at(timeline.getKey(), new Lsn(address), segmentSize);
+      boolean reaches =
+          Long.compareUnsigned(segment.end().value(), timeline.getValue().value()) > 0;
+      if (reaches && Files.exists(pathOf(segment))) {
+        return segment;
+      }
+    }
+    return null;
+  }
+
+  private int timelineOf(long position) {
+    WalSegment segment = segment(position - 1);
+    int newest = segment == null ? began.lastKey() : segment.timeline();
+    return began.headMap(newest, true).descendingMap().entrySet().stream()
+        .filter(each -> Long.compareUnsigned(each.getValue().value(), position) < 0)
+        .findFirst()
+        .map(Map.Entry::getKey)
+        .orElse(newest);
+  }
+
+  private Path pathOf(WalSegment segment) {
+    return data.resolve("pg_wal").resolve(segment.name());
+  }
+
+  private void close() throws IOException {
+    FileChannel current = channel;
+    channel = null;
+    open = null;
+    buffered = NO_PAGE;
+    if (current != null) {
+      current.close();
+    }
+  }
+}

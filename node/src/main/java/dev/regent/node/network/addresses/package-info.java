@@ -1,5 +1,0 @@
-/** Follows the members' host names, and tests the network paths to their addresses. */
-@NullMarked
-package dev.regent.node.network.addresses;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,123 @@
+package dev.regent.node.database.programs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses a process with PostgreSQL's name that runs in a fake data directory. */
+class ProcessesTest {
+  @TempDir Path folder;
+  private Process victim;
+
+  @BeforeEach
+  void startsAVictim() throws IOException {
+    Path program = folder.resolve("postgres");
+    Files.copy(Path.of("/bin/sleep").toRealPath(), program);
+    assertThat(program.toFile().setExecutable(true)).isTrue();
+    Path data = Files.createDirectory(folder.resolve("data"));
+    victim = new ProcessBuilder(program.toString(), "600").directory(data.toFile()).start();
+  }
+
+  @AfterEach
+  void leavesNone() {
+    victim.destroyForcibly();
+  }
+
+  @Test
+  void killsByTheWorkingDirectory() throws Exception {
+    Processes.kill(folder.resolve("other"));
+    assertThat(victim.isAlive()).isTrue();
+    Processes.kill(folder.resolve("data"));
+    assertThat(victim.waitFor(1, TimeUnit.MINUTES)).isTrue();
+  }
+
+  @Test
+  void suspendsTheListedProcessesAndThoseThatStartedLater() throws Exception {
+    Path data = folder.resolve("data");
+    long[] listed = Processes.pids(data).toArray();
+    Process later =
+        new ProcessBuilder(folder.resolve("postgres").toString(), "600")
+            .directory(data.toFile())
+            .start();
+    try (SignalShell signals = SignalShell.start()) {
+      Processes.suspend(data, signals, listed);
+
+      assertThat(listed).containsExactly(victim.pid());
+      assertThat(List.of(victim.pid(), later.pid())).allMatch(Processes::isStopped);
+    } finally {
+      later.destroyForcibly();
+    }
+  }
+
+  @Test
+  void knowsAServerWhoseProgramWasReplaced() throws IOException {
+    String lockFile = victim.pid() + "\n" + folder.resolve("data");
+    assertThat(Processes.isServer(lockFile)).isTrue();
+    Files.delete(folder.resolve("postgres"));
+    assertThat(Processes.isServer(lockFile)).isTrue();
+  }
+
+  /** A package upgrade may replace the guard's code on disk before the guard has to kill. */
+  @Test
+  void afterARehearsalSignallingLoadsNoMoreClasses() throws Exception {
+    Disk disk = new Disk();
+    Class<?> processes = disk.loadClass(Processes.class.getName());
+    Class<?> shell = disk.loadClass(SignalShell.class.getName());
+    Path data = folder.resolve("data");
+    try (Closeable signals = (Closeable) shell.getMethod("start").invoke(null)) {
+      processes.getMethod("rehearse", Path.class, shell).invoke(null, data, signals);
+      assertThat(victim.isAlive()).isTrue();
+      disk.replaced = true;
+      assertThatThrownBy(() -> disk.loadClass(Commands.class.getName()))
+          .isInstanceOf(ClassNotFoundException.class);
+      processes
+          .getMethod("suspend", Path.class, shell, long[].class)
+          .invoke(null, data, signals, new long[0]);
+      assertThat(Processes.isStopped(victim.pid())).isTrue();
+      processes.getMethod("resume", Path.class, shell).invoke(null, data, signals);
+      while (Processes.isStopped(victim.pid())) {
+        Thread.onSpinWait(); // The signal is on its way.
+      }
+    }
+    processes.getMethod("kill", Path.class).invoke(null, data);
+    assertThat(victim.waitFor(1, TimeUnit.MINUTES)).isTrue();
+  }
+
+  /** Keeps reloading these packages until they have been replaced. */
+  private static final class Disk extends ClassLoader {
+    private boolean replaced;
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+      if (!name.startsWith("dev.regent.node.")) {
+        return super.loadClass(name, resolve);
+      }
+      Class<?> loaded = findLoadedClass(name);
+      return loaded != null ? loaded : read(name);
+    }
+
+    private Class<?> read(String name) throws ClassNotFoundException {
+      String file = name.replace('.', '/') + ".class";
+      try (InputStream in = replaced ? null : getResourceAsStream(file)) {
+        if (in == null) {
+          throw new ClassNotFoundException(name);
+        }
+        byte[] code = in.readAllBytes();
+        return defineClass(name, code, 0, code.length);
+      } catch (IOException e) {
+        throw new ClassNotFoundException(name, e);
+      }
+    }
+  }
+}
