@@ -5,6 +5,7 @@ import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -12,12 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Notes in the repository when a tablespace was created. A restore cannot replay that, so the times
  * from then to the end of the next backup must not be offered. Not thread-safe.
  */
 final class NewTablespaces {
+  private static final Logger LOG = LoggerFactory.getLogger(NewTablespaces.class);
+
   /** The OIDs of the tablespaces in a backup, by the backup's label. */
   private final Map<String, Set<String>> inBackup = new HashMap<>();
 
@@ -44,8 +49,9 @@ final class NewTablespaces {
         repository.pgBackRest().run(List.of("annotate", "--set=" + each.getKey(), annotation));
       }
     } catch (BackupException e) {
-      if (!PgBackRest.isLocked(e)) { // Otherwise a read after the running backup tries again.
-        throw e;
+      // The next read tries again. The failure must not prevent the backup that closes the gap.
+      if (!PgBackRest.isLocked(e)) {
+        LOG.warn("cannot record the gap after CREATE TABLESPACE: {}", Failures.describe(e));
       }
     }
     return earliest.isEmpty() ? stanza : repository.stanza();
