@@ -150,10 +150,10 @@ public final class Durable {
    * and the root's {@code lost+found} is skipped.
    */
   public static List<Path> contents(Path root) throws IOException {
-    List<Path> top;
-    try (Stream<Path> entries = Files.list(root.toRealPath())) {
-      top = entries.filter(entry -> !entry.endsWith(Mounts.LOST_AND_FOUND)).toList();
-    }
+    List<Path> top =
+        Folders.list(root.toRealPath()).stream()
+            .filter(entry -> !entry.endsWith(Mounts.LOST_AND_FOUND))
+            .toList();
     List<Path> all = new ArrayList<>();
     for (Path entry : top) {
       try (Stream<Path> paths = Files.walk(entry)) {

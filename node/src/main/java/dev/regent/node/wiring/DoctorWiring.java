@@ -8,6 +8,7 @@ import dev.regent.node.database.directory.Placement;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.LocalDisk;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.fencing.ProcessFence;
 import dev.regent.node.http.DoctorRoutes;
 import dev.regent.node.network.gossip.CurrentMembers;
@@ -57,7 +58,6 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.protocol.values.ClusterState;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -86,7 +86,7 @@ record DoctorWiring(
 
   private Map<String, List<String>> extensions() throws IOException {
     // A member that waits for its clone has no catalog to read.
-    return Files.exists(directory().resolve("PG_VERSION")) ? Extensions.in(directory()) : Map.of();
+    return VersionFile.existsIn(directory()) ? Extensions.in(directory()) : Map.of();
   }
 
   private Report blank(Optional<InstalledSoftware> installed) {

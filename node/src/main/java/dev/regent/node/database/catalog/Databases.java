@@ -1,8 +1,8 @@
 package dev.regent.node.database.catalog;
 
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.VersionFile;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,10 +26,8 @@ public final class Databases {
   public static Map<String, Path> folders(Path data) throws IOException {
     List<Path> places = new ArrayList<>(List.of(data.resolve("base")));
     String version = VersionFile.text(data);
-    try (DirectoryStream<Path> spaces = Files.newDirectoryStream(data.resolve("pg_tblspc"))) {
-      for (Path space : spaces) {
-        places.addAll(ofVersion(space, version));
-      }
+    for (Path space : Folders.list(data.resolve("pg_tblspc"))) {
+      places.addAll(ofVersion(space, version));
     }
     Map<String, Path> folders = new LinkedHashMap<>();
     CatalogFile.names(data.resolve("global"), PG_DATABASE_OID)
@@ -48,12 +46,7 @@ public final class Databases {
     if (!Files.isDirectory(space)) {
       return List.of(); // The symbolic link is broken.
     }
-    List<Path> found = new ArrayList<>();
-    try (DirectoryStream<Path> own =
-        Files.newDirectoryStream(space, "PG_%s_*".formatted(version))) {
-      own.forEach(found::add);
-    }
-    return found;
+    return Folders.list(space, "PG_%s_*".formatted(version));
   }
 
   /**

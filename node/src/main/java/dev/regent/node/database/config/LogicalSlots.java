@@ -1,10 +1,10 @@
 package dev.regent.node.database.config;
 
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.VersionFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -61,11 +61,9 @@ public final class LogicalSlots {
     if (!Files.isDirectory(folder)) {
       return names;
     }
-    try (DirectoryStream<Path> slots = Files.newDirectoryStream(folder)) {
-      for (Path slot : slots) {
-        if (isLogical(slot.resolve("state"), wanted)) {
-          names.add(slot.getFileName().toString());
-        }
+    for (Path slot : Folders.list(folder)) {
+      if (isLogical(slot.resolve("state"), wanted)) {
+        names.add(slot.getFileName().toString());
       }
     }
     names.sort(null);

@@ -3,20 +3,18 @@ package dev.regent.node.database.directory;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Copy;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -148,7 +146,7 @@ public final class Tablespaces {
       refuse(unknownContents(source, space));
     }
     for (Path location : ours.values()) {
-      for (Path each : inside(location, "*")) {
+      for (Path each : Folders.list(location)) {
         refuse(each.toFile().getName().startsWith(CONTENTS) ? "" : each.toString());
       }
     }
@@ -218,7 +216,7 @@ public final class Tablespaces {
   private static void deleteContents(Path location, Path version) throws IOException {
     if (Files.isDirectory(location) && Files.exists(version)) {
       String pattern = CONTENTS + Files.readString(version).strip() + "_*";
-      for (Path each : inside(location, pattern)) {
+      for (Path each : Folders.list(location, pattern)) {
         Durable.deleteTree(each);
       }
     }
@@ -251,20 +249,12 @@ public final class Tablespaces {
     Map<String, Path> locations = new HashMap<>();
     Path folder = copy.resolve(FOLDER);
     if (Files.isDirectory(folder)) {
-      for (Path link : inside(folder, "*")) {
+      for (Path link : Folders.list(folder)) {
         if (Files.isSymbolicLink(link)) {
           locations.put(link.toFile().getName(), Files.readSymbolicLink(link));
         }
       }
     }
     return locations;
-  }
-
-  private static List<Path> inside(Path folder, String pattern) throws IOException {
-    List<Path> found = new ArrayList<>();
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, pattern)) {
-      entries.forEach(found::add);
-    }
-    return found;
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.node.database.directory;
 
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.Mounts;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.protocol.values.Copy;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Manages the WAL folder of a data directory whose {@code pg_wal} is a symbolic link to a separate
@@ -98,9 +98,9 @@ public final class WalFolder {
   }
 
   private static List<Path> contents(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.filter(file -> CONTENTS.matcher(file.toFile().getName()).matches()).toList();
-    }
+    return Folders.list(folder).stream()
+        .filter(file -> CONTENTS.matcher(file.toFile().getName()).matches())
+        .toList();
   }
 
   /**

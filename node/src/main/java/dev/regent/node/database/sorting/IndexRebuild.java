@@ -10,7 +10,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,7 +87,7 @@ final class IndexRebuild {
   void run() throws SQLException, IOException {
     session.timeout(Duration.ZERO);
     session.run(PREPARE);
-    List<String> changed = column(CHANGED);
+    List<String> changed = session.column(CHANGED);
     List<String> obstacles = new ArrayList<>();
     if (!changed.isEmpty()) {
       dropLeftovers();
@@ -162,7 +161,7 @@ final class IndexRebuild {
 
   /** Returns the tables that are range-partitioned with one of these collations. */
   private List<String> ranges(List<String> rules) throws SQLException {
-    return column(
+    return session.column(
         """
         select partrelid::regclass from pg_partitioned_table
           where partstrat = 'r' and partcollation::oid[] && array[%s]::oid[] order by 1"""
@@ -175,14 +174,8 @@ final class IndexRebuild {
   }
 
   private void dropLeftovers() throws SQLException {
-    for (String index : column(LEFTOVERS)) {
+    for (String index : session.column(LEFTOVERS)) {
       session.run("drop index concurrently " + index);
     }
-  }
-
-  private List<String> column(String query) throws SQLException {
-    return session.ask(query, Session.Reader::texts).stream()
-        .map(List::getFirst)
-        .collect(Collectors.toList());
   }
 }

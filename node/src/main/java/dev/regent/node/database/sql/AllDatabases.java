@@ -16,7 +16,7 @@ public record AllDatabases(Sessions sessions) {
   /** Returns the names of the databases. */
   public List<String> names() throws SQLException {
     try (Session session = sessions.open(TIMEOUT)) {
-      return column(session, NAMES);
+      return session.column(NAMES);
     }
   }
 
@@ -25,13 +25,9 @@ public record AllDatabases(Sessions sessions) {
     List<String> values = new ArrayList<>();
     for (String database : names()) {
       try (Session session = sessions.open(database, TIMEOUT)) {
-        values.addAll(column(session, query));
+        values.addAll(session.column(query));
       }
     }
     return values;
-  }
-
-  private static List<String> column(Session session, String query) throws SQLException {
-    return session.ask(query, Session.Reader::texts).stream().map(List::getFirst).toList();
   }
 }

@@ -99,6 +99,11 @@ public final class Session implements AutoCloseable {
     return ask(sql, Reader::text);
   }
 
+  /** Returns the first column of all rows. */
+  public List<String> column(String sql) throws SQLException {
+    return ask(sql, Reader::texts).stream().map(List::getFirst).toList();
+  }
+
   public boolean isTrue(String sql) throws SQLException {
     return text(sql).equals("t");
   }

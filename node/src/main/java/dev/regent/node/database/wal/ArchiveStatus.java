@@ -1,6 +1,7 @@
 package dev.regent.node.database.wal;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.File;
@@ -11,7 +12,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,8 +144,6 @@ public final class ArchiveStatus {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.map(Path::toFile).map(File::getName).sorted().toList();
-    }
+    return Folders.list(folder).stream().map(Path::toFile).map(File::getName).sorted().toList();
   }
 }

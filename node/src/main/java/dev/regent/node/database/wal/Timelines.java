@@ -1,10 +1,10 @@
 package dev.regent.node.database.wal;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -229,9 +229,7 @@ public final class Timelines {
 
   private boolean hasSegment(int timeline) throws IOException {
     String pattern = "%08X%s".formatted(timeline, "[0-9A-F]".repeat(16));
-    try (DirectoryStream<Path> segments = Files.newDirectoryStream(wal, pattern)) {
-      return segments.iterator().hasNext();
-    }
+    return !Folders.list(wal, pattern).isEmpty();
   }
 
   /**
@@ -261,11 +259,9 @@ public final class Timelines {
 
   private NavigableMap<Integer, Path> histories() throws IOException {
     NavigableMap<Integer, Path> found = new TreeMap<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(wal, "????????.history")) {
-      for (Path file : files) {
-        String number = file.getFileName().toString().substring(0, 8);
-        found.put(Integer.parseUnsignedInt(number, 16), file);
-      }
+    for (Path file : Folders.list(wal, "????????.history")) {
+      String number = file.getFileName().toString().substring(0, 8);
+      found.put(Integer.parseUnsignedInt(number, 16), file);
     }
     return found;
   }

@@ -2,11 +2,11 @@ package dev.regent.node.postgres.adopt;
 
 import dev.regent.node.database.directory.Placement;
 import dev.regent.node.database.directory.Tablespaces;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.Ownership;
 import dev.regent.node.disk.VersionFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,28 +72,23 @@ final class AdoptionChecks {
   /** Returns notes about replication slots, a linked {@code pg_wal} and tablespaces. */
   List<String> notes() throws IOException {
     List<String> remarks = new ArrayList<>();
-    try (DirectoryStream<Path> slots = Files.newDirectoryStream(data.resolve("pg_replslot"))) {
-      for (Path slot : slots) {
-        remarks.add(
-            ("the replication slot %s is kept, and retains WAL up to"
-                    + " max_slot_wal_keep_size: drop it if it is unused")
-                .formatted(slot.getFileName()));
-      }
+    for (Path slot : Folders.list(data.resolve("pg_replslot"))) {
+      remarks.add(
+          ("the replication slot %s is kept, and retains WAL up to"
+                  + " max_slot_wal_keep_size: drop it if it is unused")
+              .formatted(slot.getFileName()));
     }
     if (Files.isSymbolicLink(data.resolve("pg_wal"))) {
       remarks.add(
           "pg_wal is a symbolic link: if this member is cloned later, the new WAL is stored in a"
               + " subdirectory of the link's target");
     }
-    try (DirectoryStream<Path> spaces =
-        Files.newDirectoryStream(data.resolve(Tablespaces.FOLDER))) {
-      for (Path space : spaces) {
-        if (Files.isSymbolicLink(space)) {
-          remarks.add(
-              ("the tablespace at %s is kept: the node's user must be able to create that"
-                      + " directory on every data member")
-                  .formatted(Files.readSymbolicLink(space)));
-        }
+    for (Path space : Folders.list(data.resolve(Tablespaces.FOLDER))) {
+      if (Files.isSymbolicLink(space)) {
+        remarks.add(
+            ("the tablespace at %s is kept: the node's user must be able to create that"
+                    + " directory on every data member")
+                .formatted(Files.readSymbolicLink(space)));
       }
     }
     return remarks;

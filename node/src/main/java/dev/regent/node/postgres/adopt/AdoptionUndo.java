@@ -4,10 +4,9 @@ import dev.regent.node.database.config.FormerConfiguration;
 import dev.regent.node.database.directory.AdoptionMark;
 import dev.regent.node.database.roles.RolesAndDatabases;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.postgres.inspection.AdoptionObstacles;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -41,11 +40,9 @@ final class AdoptionUndo {
   }
 
   private void removeOwn(Set<String> except) throws IOException {
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(data, "regent.*")) {
-      for (Path each : all) {
-        if (!except.contains(String.valueOf(each.getFileName()))) {
-          Durable.deleteTree(each);
-        }
+    for (Path each : Folders.list(data, "regent.*")) {
+      if (!except.contains(String.valueOf(each.getFileName()))) {
+        Durable.deleteTree(each);
       }
     }
   }

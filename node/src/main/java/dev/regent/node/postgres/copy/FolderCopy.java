@@ -2,6 +2,7 @@ package dev.regent.node.postgres.copy;
 
 import dev.regent.node.database.sql.RemoteFiles;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Copies the files of a base backup from a server's data directory.
@@ -55,12 +55,10 @@ record FolderCopy(RemoteFiles remote, FileCopy files) {
 
   /** Deletes all files except these. */
   private static void clear(Path folder, Set<String> wanted) throws IOException {
-    List<Path> others;
-    try (Stream<Path> all = Files.list(folder)) {
-      others = all.filter(each -> !wanted.contains(each.toFile().getName())).toList();
-    }
-    for (Path other : others) {
-      Durable.deleteTree(other);
+    for (Path each : Folders.list(folder)) {
+      if (!wanted.contains(each.toFile().getName())) {
+        Durable.deleteTree(each);
+      }
     }
   }
 }

@@ -13,6 +13,7 @@ import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.Mounts;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.disk.VersionFile;
@@ -24,7 +25,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Moves the data directory of a stopped member to another disk, and leaves a symbolic link at its
@@ -205,11 +205,10 @@ public final class DataMove {
 
   private static void finishRenaming(Path moved) throws IOException {
     Path partial = sibling(moved, DataLocation.MOVING);
-    List<Path> remaining;
-    try (Stream<Path> entries = Files.list(moved.resolveSibling(""))) {
-      remaining =
-          entries.filter(it -> DataLocation.mayBelongToDatabase(it.toFile().getName())).toList();
-    }
+    List<Path> remaining =
+        Folders.list(moved.resolveSibling("")).stream()
+            .filter(it -> DataLocation.mayBelongToDatabase(it.toFile().getName()))
+            .toList();
     for (Path entry : remaining) {
       Durable.rename(entry, partial.resolve(entry.toFile().getName()));
     }

@@ -4,9 +4,9 @@ import dev.regent.node.database.config.FormerConfiguration;
 import dev.regent.node.database.directory.BackupLabel;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.Tablespaces;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.VersionFile;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -101,15 +101,12 @@ public final class AdoptionObstacles {
                   + " run cp -r /etc/postgresql/%s/main/. %s")
               .formatted(String.join(" and no ", missing), VersionFile.text(data), data));
     }
-    try (DirectoryStream<Path> spaces =
-        Files.newDirectoryStream(data.resolve(Tablespaces.FOLDER))) {
-      for (Path space : spaces) {
-        if (!Files.isDirectory(space)) { // This follows the symbolic link.
-          obstacles.add(
-              ("the tablespace at %s is missing: copy that directory to this machine, or"
-                      + " drop the tablespace on the original server")
-                  .formatted(Files.isSymbolicLink(space) ? Files.readSymbolicLink(space) : space));
-        }
+    for (Path space : Folders.list(data.resolve(Tablespaces.FOLDER))) {
+      if (!Files.isDirectory(space)) { // This follows the symbolic link.
+        obstacles.add(
+            ("the tablespace at %s is missing: copy that directory to this machine, or"
+                    + " drop the tablespace on the original server")
+                .formatted(Files.isSymbolicLink(space) ? Files.readSymbolicLink(space) : space));
       }
     }
     return obstacles;

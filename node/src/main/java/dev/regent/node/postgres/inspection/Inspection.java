@@ -11,13 +11,12 @@ import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.wal.Timelines;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.StoredFormat;
 import dev.regent.node.postgres.wal.Replay;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -122,11 +121,7 @@ public final class Inspection {
     if (!Files.isDirectory(data)) {
       return List.of();
     }
-    List<Path> own = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(data, OWN)) {
-      files.forEach(own::add);
-    }
-    return own.stream().filter(Files::isRegularFile).toList();
+    return Folders.list(data, OWN).stream().filter(Files::isRegularFile).toList();
   }
 
   /** Returns the database in the directory. Fails if there is none that this node may use. */

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.log;
 
+import dev.regent.node.disk.Folders;
 import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,10 +50,10 @@ final class CollectedLog {
     this.records = new LogRecords("", reader);
     Optional<Path> last = current();
     if (last.isPresent() && Files.isDirectory(last.get().resolveSibling(""))) {
-      List<Path> files;
-      try (Stream<Path> all = Files.list(last.get().resolveSibling(""))) {
-        files = all.filter(Files::isRegularFile).toList();
-      }
+      List<Path> files =
+          Folders.list(last.get().resolveSibling("")).stream()
+              .filter(Files::isRegularFile)
+              .toList();
       for (Path each : files) {
         former.put(each, Files.size(each));
       }

@@ -3,6 +3,7 @@ package dev.regent.node.postgres.process;
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.settings.ImageVariables;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,9 +102,8 @@ public final class InitScripts {
       throw new IOException(
           "cannot read %s: make it readable for the node's user".formatted(folder));
     }
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.anyMatch(file -> !file.getFileName().toString().startsWith("."));
-    }
+    return Folders.list(folder).stream()
+        .anyMatch(file -> !file.getFileName().toString().startsWith("."));
   }
 
   private String program(Path directory, Path sockets, ImageVariables variables)

@@ -6,6 +6,7 @@ import dev.regent.node.database.sql.RemoteFiles;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
@@ -16,8 +17,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Replaces a data directory's WAL with the primary's WAL, so that recovery replays only the
@@ -60,11 +59,7 @@ public record PrimaryWal(
    * deletes the history files of later timelines, which recovery would otherwise try to follow.
    */
   private void clear(WalSegment first) throws IOException {
-    List<Path> files;
-    try (Stream<Path> all = Files.list(wal)) {
-      files = all.toList();
-    }
-    for (Path file : files) {
+    for (Path file : Folders.list(wal)) {
       String name = file.getFileName().toString();
       boolean replaced =
           name.matches("[0-9A-F]{24}.*") && numberOf(name).compareTo(numberOf(first.name())) >= 0;

@@ -6,6 +6,7 @@ import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
@@ -114,18 +115,17 @@ public final class SavedWal {
   }
 
   private List<Path> files(Lsn from, Position end, int size) throws IOException {
-    try (Stream<Path> all = Files.list(data.resolve("pg_wal"))) {
-      return all.filter(
-              file -> {
-                String name = file.toFile().getName();
-                if (!name.matches("[0-9A-F]{24}")) {
-                  return name.equals(Timelines.nameOf(end.timeline()));
-                }
-                WalSegment segment = WalSegment.named(name, size);
-                return segment.end().isAfter(from) && end.lsn().isAfter(segment.start());
-              })
-          .toList();
-    }
+    return Folders.list(data.resolve("pg_wal")).stream()
+        .filter(
+            file -> {
+              String name = file.toFile().getName();
+              if (!name.matches("[0-9A-F]{24}")) {
+                return name.equals(Timelines.nameOf(end.timeline()));
+              }
+              WalSegment segment = WalSegment.named(name, size);
+              return segment.end().isAfter(from) && end.lsn().isAfter(segment.start());
+            })
+        .toList();
   }
 
   /**
@@ -151,14 +151,12 @@ public final class SavedWal {
     if (!Files.isDirectory(kept)) {
       return List.of();
     }
-    List<String> folders;
-    try (Stream<Path> all = Files.list(kept)) {
-      folders =
-          all.filter(it -> it.toFile().getName().startsWith(PREFIX))
-              .map(Path::toString)
-              .sorted()
-              .toList();
-    }
+    List<String> folders =
+        Folders.list(kept).stream()
+            .filter(it -> it.toFile().getName().startsWith(PREFIX))
+            .map(Path::toString)
+            .sorted()
+            .toList();
     return folders.isEmpty()
         ? List.of()
         : List.of(

@@ -3,8 +3,8 @@ package dev.regent.node.postgres.wal;
 import dev.regent.node.database.directory.BackupLabel;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.disk.Folders;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -28,10 +28,8 @@ public final class WalBeginning {
     String ofAnyTimeline = "????????" + first.name().substring(8);
     Path wal = data.resolve("pg_wal");
     if (Files.isDirectory(wal)) {
-      try (DirectoryStream<Path> found = Files.newDirectoryStream(wal, ofAnyTimeline)) {
-        if (found.iterator().hasNext()) {
-          return Optional.empty();
-        }
+      if (!Folders.list(wal, ofAnyTimeline).isEmpty()) {
+        return Optional.empty();
       }
     }
     return Optional.of(

@@ -5,6 +5,7 @@ import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.stream.Stream;
 
 /**
  * Copies each WAL segment of a server as soon as the segment is complete. Copying the WAL only at
@@ -69,15 +69,13 @@ public final class WalCopy {
    */
   public static WalCopy resume(Session session, RemoteFiles remote, Path to, int size)
       throws IOException {
-    try (Stream<Path> files = Files.list(to)) {
-      String newest =
-          files
-              .map(file -> file.toFile().getName())
-              .filter(name -> name.matches("[0-9A-F]{24}"))
-              .max(Comparator.comparing(name -> name.substring(8)))
-              .orElseThrow(() -> new PostgresException("there is no WAL in " + to));
-      return new WalCopy(session, remote, to, WalSegment.named(newest, size));
-    }
+    String newest =
+        Folders.list(to).stream()
+            .map(file -> file.toFile().getName())
+            .filter(name -> name.matches("[0-9A-F]{24}"))
+            .max(Comparator.comparing(name -> name.substring(8)))
+            .orElseThrow(() -> new PostgresException("there is no WAL in " + to));
+    return new WalCopy(session, remote, to, WalSegment.named(newest, size));
   }
 
   /** Copies all WAL that is now on the server's disk. */

@@ -4,12 +4,12 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -63,11 +63,9 @@ public final class Scratch implements AutoCloseable {
 
   /** Deletes the directories whose owner has exited. */
   public static synchronized void deleteAbandoned(Path folder) throws IOException {
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(folder, PREFIX + "*")) {
-      for (Path each : all) {
-        if (!OWN.contains(each)) {
-          deleteIfUnlocked(each);
-        }
+    for (Path each : Folders.list(folder, PREFIX + "*")) {
+      if (!OWN.contains(each)) {
+        deleteIfUnlocked(each);
       }
     }
   }

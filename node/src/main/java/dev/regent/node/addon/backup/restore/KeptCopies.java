@@ -12,6 +12,7 @@ import dev.regent.node.database.programs.LastLines;
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.disk.VersionFile;
 import java.io.IOException;
@@ -24,7 +25,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Manages the restored databases that {@code regent restore --keep} leaves running, read-only,
@@ -61,9 +61,10 @@ public final class KeptCopies {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
-    try (Stream<Path> entries = Files.list(folder)) {
-      return entries.filter(it -> it.toFile().getName().startsWith(PREFIX)).sorted().toList();
-    }
+    return Folders.list(folder).stream()
+        .filter(it -> it.toFile().getName().startsWith(PREFIX))
+        .sorted()
+        .toList();
   }
 
   /**

@@ -12,6 +12,7 @@ import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.protocol.values.Lsn;
 import java.io.File;
 import java.io.IOException;
@@ -25,7 +26,6 @@ import java.util.NavigableMap;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Replays archived WAL on restored files, up to exactly the target of a plan. */
 final class Recovery {
@@ -191,12 +191,11 @@ final class Recovery {
    * pg_tblspc} was read-only.
    */
   private void removeDroppedTablespaces() throws IOException {
-    try (Stream<Path> links = Files.list(tablespaceLinks)) {
-      for (Path link : links.filter(Files::isSymbolicLink).toList()) {
-        File[] contents = link.toFile().listFiles();
-        if (contents != null && contents.length == 0) {
-          Durable.delete(link);
-        }
+    for (Path link :
+        Folders.list(tablespaceLinks).stream().filter(Files::isSymbolicLink).toList()) {
+      File[] contents = link.toFile().listFiles();
+      if (contents != null && contents.length == 0) {
+        Durable.delete(link);
       }
     }
   }

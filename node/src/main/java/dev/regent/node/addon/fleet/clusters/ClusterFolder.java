@@ -1,8 +1,8 @@
 package dev.regent.node.addon.fleet.clusters;
 
+import dev.regent.node.disk.Folders;
 import dev.regent.node.settings.SettingsException;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * A shared arbiter's directory, which contains a file {@code NAME.conf} for each cluster.
@@ -32,12 +31,10 @@ public record ClusterFolder(Path path) {
    */
   public SortedMap<String, Map<String, Object>> versions() throws IOException {
     SortedMap<String, Map<String, Object>> versions = new TreeMap<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "*" + SUFFIX)) {
-      for (Path file : files) {
-        String name = file.getFileName().toString().replaceFirst("\\.conf$", "");
-        if (isName(name) && Files.isRegularFile(file)) {
-          versions.put(name, Files.readAttributes(file, "unix:ino,ctime"));
-        }
+    for (Path file : Folders.list(path, "*" + SUFFIX)) {
+      String name = file.getFileName().toString().replaceFirst("\\.conf$", "");
+      if (isName(name) && Files.isRegularFile(file)) {
+        versions.put(name, Files.readAttributes(file, "unix:ino,ctime"));
       }
     }
     return versions;
@@ -90,9 +87,10 @@ public record ClusterFolder(Path path) {
    * includes those of clusters that have been removed.
    */
   public List<Path> witnesses() throws IOException {
-    try (Stream<Path> homes = Files.list(path)) {
-      return homes.map(home -> home.resolve("witness")).filter(Files::isDirectory).toList();
-    }
+    return Folders.list(path).stream()
+        .map(home -> home.resolve("witness"))
+        .filter(Files::isDirectory)
+        .toList();
   }
 
   /** The configuration file of a cluster. */
@@ -103,12 +101,10 @@ public record ClusterFolder(Path path) {
   /** Returns the destination of each cluster whose move was interrupted, by cluster name. */
   public SortedMap<String, String> moving() throws IOException {
     SortedMap<String, String> moving = new TreeMap<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "*" + SUFFIX + MOVING)) {
-      for (Path file : files) {
-        String name = file.getFileName().toString().replaceFirst("\\.conf\\.moving$", "");
-        if (isName(name) && !Files.exists(file(name)) && Files.exists(departure(name))) {
-          moving.put(name, Departure.read(departure(name)).where());
-        }
+    for (Path file : Folders.list(path, "*" + SUFFIX + MOVING)) {
+      String name = file.getFileName().toString().replaceFirst("\\.conf\\.moving$", "");
+      if (isName(name) && !Files.exists(file(name)) && Files.exists(departure(name))) {
+        moving.put(name, Departure.read(departure(name)).where());
       }
     }
     return moving;

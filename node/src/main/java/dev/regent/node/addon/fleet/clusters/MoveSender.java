@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.regent.node.addon.fleet.journal.JournaledRecord;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.SettingsException;
 import dev.regent.protocol.values.Member;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * The sending side of {@code regent arbiter move}. A cluster's arbiter stops here permanently
@@ -184,9 +184,7 @@ public final class MoveSender {
   }
 
   private static List<Path> filesIn(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.filter(Files::isRegularFile).toList();
-    }
+    return Folders.list(folder).stream().filter(Files::isRegularFile).toList();
   }
 
   /** Deletes the witness record and the private key, which must never be used here again. */

@@ -9,9 +9,9 @@ import dev.regent.node.core.witness.RecordFile;
 import dev.regent.node.core.witness.RecordFormat;
 import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -104,10 +104,8 @@ record JournalFolder(Disk disk, Path path) {
   /** Returns all journal files except the given number of most recently written ones. */
   List<Path> allButNewest(int number) throws IOException {
     Map<Path, FileTime> written = new HashMap<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "*-*-*-*-????????????")) {
-      for (Path file : files) {
-        written.put(file, Files.getLastModifiedTime(file));
-      }
+    for (Path file : Folders.list(path, "*-*-*-*-????????????")) {
+      written.put(file, Files.getLastModifiedTime(file));
     }
     return written.entrySet().stream()
         .sorted(Map.Entry.<Path, FileTime>comparingByValue().reversed())

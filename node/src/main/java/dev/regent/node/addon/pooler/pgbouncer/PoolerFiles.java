@@ -4,6 +4,7 @@ import dev.regent.node.addon.pooler.filter.FilterSettings;
 import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.runtime.SecretFile;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Generates PgBouncer's configuration from the files in the pooler's directory. */
 final class PoolerFiles {
@@ -354,9 +354,7 @@ final class PoolerFiles {
   }
 
   private static List<Path> sorted(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.filter(Files::isRegularFile).sorted().toList();
-    }
+    return Folders.list(folder).stream().filter(Files::isRegularFile).sorted().toList();
   }
 
   private static String quoted(String text) {

@@ -3,6 +3,7 @@ package dev.regent.node.addon.setup.bundle;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.api.AddOn;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** A directory with a member's configuration and credentials, such as an unpacked bundle. */
 public record MemberFiles(Path folder) {
@@ -44,12 +44,10 @@ public record MemberFiles(Path folder) {
   public static Map<String, String> contents(Path folder) throws IOException {
     Map<String, String> contents = new TreeMap<>();
     if (Files.isDirectory(folder)) {
-      try (Stream<Path> files = Files.list(folder)) {
-        for (Path file : files.filter(Files::isRegularFile).toList()) {
-          String name = String.valueOf(file.getFileName());
-          if (!name.startsWith(".")) {
-            contents.put(name, Files.readString(file));
-          }
+      for (Path file : Folders.list(folder).stream().filter(Files::isRegularFile).toList()) {
+        String name = String.valueOf(file.getFileName());
+        if (!name.startsWith(".")) {
+          contents.put(name, Files.readString(file));
         }
       }
     }

@@ -2,6 +2,7 @@ package dev.regent.node.addon.setup.debian;
 
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.disk.Folders;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A cluster that {@code pg_lsclusters} lists.
@@ -91,14 +91,12 @@ public record DebianCluster(String version, String name, int port, Path data) {
 
   /** Reads only file names, because a running server may delete a file at any time. */
   private static boolean hasUserObject(Path folder, int depth) throws IOException {
-    try (Stream<Path> entries = Files.list(folder)) {
-      for (Path entry : entries.toList()) {
-        String file = String.valueOf(entry.getFileName());
-        if (file.matches("\\d{1,10}")
-            && (Long.parseLong(file) >= FIRST_USER_OID
-                || (depth > 1 && Files.isDirectory(entry) && hasUserObject(entry, depth - 1)))) {
-          return true;
-        }
+    for (Path entry : Folders.list(folder)) {
+      String file = String.valueOf(entry.getFileName());
+      if (file.matches("\\d{1,10}")
+          && (Long.parseLong(file) >= FIRST_USER_OID
+              || (depth > 1 && Files.isDirectory(entry) && hasUserObject(entry, depth - 1)))) {
+        return true;
       }
     }
     return false;

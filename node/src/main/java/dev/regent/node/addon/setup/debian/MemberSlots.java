@@ -2,12 +2,12 @@ package dev.regent.node.addon.setup.debian;
 
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.disk.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Drops the members' replication slots from a stopped server. Without Regent they have no consumer,
@@ -36,21 +36,19 @@ public record MemberSlots(Host host, Path data) {
     }
     PostgresUser postgres = new PostgresUser(host);
     List<String> dropped = new ArrayList<>();
-    try (Stream<Path> slots = Files.list(folder)) {
-      for (Path slot : slots.sorted().toList()) {
-        String name = String.valueOf(slot.getFileName());
-        if (name.matches("regent_\\w+")
-            && postgres
-                .read(slot.resolve("state"))
-                .orElse("")
-                .startsWith(NO_DATABASE, DATABASE_OFFSET)) {
-          // PostgreSQL deletes a directory with this suffix, but does not start if a slot has lost
-          // only its state file.
-          postgres.run("mv", "-T", slot, slot + ".tmp").orFail();
-          postgres.run("sync", folder).orFail();
-          postgres.run("rm", "-r", slot + ".tmp").orFail();
-          dropped.add(name);
-        }
+    for (Path slot : Folders.list(folder).stream().sorted().toList()) {
+      String name = String.valueOf(slot.getFileName());
+      if (name.matches("regent_\\w+")
+          && postgres
+              .read(slot.resolve("state"))
+              .orElse("")
+              .startsWith(NO_DATABASE, DATABASE_OFFSET)) {
+        // PostgreSQL deletes a directory with this suffix, but does not start if a slot has lost
+        // only its state file.
+        postgres.run("mv", "-T", slot, slot + ".tmp").orFail();
+        postgres.run("sync", folder).orFail();
+        postgres.run("rm", "-r", slot + ".tmp").orFail();
+        dropped.add(name);
       }
     }
     if (!dropped.isEmpty()) {

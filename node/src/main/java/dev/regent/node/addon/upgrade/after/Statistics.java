@@ -62,7 +62,7 @@ final class Statistics {
           where relkind in ('r', 'm', 'p') and relpersistence <> 't' and %s
           order by relkind = 'p', relpages"""
             .formatted(condition);
-    return session.ask(query, Session.Reader::texts).stream().map(List::getFirst).toList();
+    return session.column(query);
   }
 
   /** Analyzes the tables, and returns those that could not be locked in time. */

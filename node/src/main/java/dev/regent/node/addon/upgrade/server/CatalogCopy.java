@@ -12,6 +12,7 @@ import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.database.wal.WalTail;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.protocol.values.Lsn;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Takes a base backup of the running server that contains only the system catalogs and sequences,
@@ -121,7 +121,7 @@ final class CatalogCopy {
 
   private void copyDirectory(Path from, Path to) throws IOException {
     OwnerOnly.makeFolder(to);
-    for (Path entry : entries(from)) {
+    for (Path entry : Folders.list(from)) {
       String name = data.relativize(entry).toString();
       Path target = to.resolve(entry.toFile().getName());
       try {
@@ -153,7 +153,7 @@ final class CatalogCopy {
     OwnerOnly.makeFolder(location);
     Files.createSymbolicLink(target, location);
     String prefix = "PG_%s_".formatted(VersionFile.text(data));
-    for (Path version : entries(link)) {
+    for (Path version : Folders.list(link)) {
       if (version.toFile().getName().startsWith(prefix)) {
         copyDirectory(version, location.resolve(version.toFile().getName()));
       }
@@ -189,7 +189,7 @@ final class CatalogCopy {
     // pages that recovery writes into the sparse files.
     requireSpace(2 * end.bytesAfter(start));
     int size = ControlFile.of(copy).segmentSize();
-    for (Path file : entries(data.resolve("pg_wal"))) {
+    for (Path file : Folders.list(data.resolve("pg_wal"))) {
       String name = file.toFile().getName();
       long number = name.matches("[0-9A-F]{24}") ? WalSegment.named(name, size).number() : -1;
       boolean isInRange = number >= start.value() / size && number <= (end.value() - 1) / size;
@@ -225,12 +225,6 @@ final class CatalogCopy {
       throw new PostgresException(
           "%s has too little free disk space for a copy of the catalogs and the recent WAL"
               .formatted(copy.resolveSibling("")));
-    }
-  }
-
-  private static List<Path> entries(Path directory) throws IOException {
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries.toList();
     }
   }
 }

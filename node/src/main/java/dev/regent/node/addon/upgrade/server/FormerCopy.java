@@ -13,6 +13,7 @@ import dev.regent.node.database.programs.LastLines;
 import dev.regent.node.database.programs.ProgramFailedException;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Copy;
@@ -70,14 +71,14 @@ public final class FormerCopy {
     if (programs(major).isEmpty()) {
       return Optional.of("PostgreSQL %d is no longer installed: install it again".formatted(major));
     }
-    try (Stream<Path> tablespaces = Files.list(copy.resolve(Tablespaces.FOLDER))) {
-      Optional<Path> broken =
-          Stream.concat(Stream.of(copy.resolve("pg_wal")), tablespaces)
-              .filter(link -> !Files.isDirectory(link))
-              .findFirst();
-      if (broken.isPresent()) {
-        return Optional.of("the directory to which %s links is missing".formatted(broken.get()));
-      }
+    Optional<Path> broken =
+        Stream.concat(
+                Stream.of(copy.resolve("pg_wal")),
+                Folders.list(copy.resolve(Tablespaces.FOLDER)).stream())
+            .filter(link -> !Files.isDirectory(link))
+            .findFirst();
+    if (broken.isPresent()) {
+      return Optional.of("the directory to which %s links is missing".formatted(broken.get()));
     }
     return Optional.empty();
   }

@@ -1,9 +1,9 @@
 package dev.regent.node.addon.upgrade.server;
 
 import dev.regent.node.database.config.FormerConfiguration;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -29,13 +29,11 @@ final class OldFiles {
         old.resolve(FormerConfiguration.MAIN),
         made.resolve(FormerConfiguration.MAIN),
         StandardCopyOption.REPLACE_EXISTING);
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(old)) {
-      for (Path entry : entries) {
-        Path to = made.resolve(entry.toFile().getName());
-        if (!LEFT_BEHIND.matcher(entry.toFile().getName()).matches()
-            && !Files.exists(to, LinkOption.NOFOLLOW_LINKS)) {
-          linkTree(entry, to);
-        }
+    for (Path entry : Folders.list(old)) {
+      Path to = made.resolve(entry.toFile().getName());
+      if (!LEFT_BEHIND.matcher(entry.toFile().getName()).matches()
+          && !Files.exists(to, LinkOption.NOFOLLOW_LINKS)) {
+        linkTree(entry, to);
       }
     }
   }
@@ -46,10 +44,8 @@ final class OldFiles {
       return;
     }
     OwnerOnly.makeFolder(to);
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(from)) {
-      for (Path entry : entries) {
-        linkTree(entry, to.resolve(entry.toFile().getName()));
-      }
+    for (Path entry : Folders.list(from)) {
+      linkTree(entry, to.resolve(entry.toFile().getName()));
     }
   }
 }

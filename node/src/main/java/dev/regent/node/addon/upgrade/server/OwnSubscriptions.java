@@ -92,8 +92,7 @@ final class OwnSubscriptions {
    * together with the writers, so they could not confirm the last changes.
    */
   static List<Finding> internal(Session session) throws SQLException {
-    List<String> names =
-        session.ask(INTERNAL, Session.Reader::texts).stream().map(List::getFirst).toList();
+    List<String> names = session.column(INTERNAL);
     return names.isEmpty()
         ? List.of()
         : List.of(

@@ -1,6 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
@@ -8,8 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * Checks that a standby has enough disk space to be cloned again. The old data directory is kept
@@ -17,8 +16,7 @@ import java.util.function.Function;
  *
  * @param beside the directory in which the clone is made
  */
-public record CloneDiskSpace(
-    Function<String, CompletionStage<List<List<String>>>> postgres, Path beside) implements Check {
+public record CloneDiskSpace(Queries postgres, Path beside) implements Check {
   private static final String SIZE =
       "select sum(pg_database_size(oid)) from pg_database where pg_is_in_recovery() having count(*)"
           + " > 0";
@@ -26,7 +24,7 @@ public record CloneDiskSpace(
   @Override
   public List<Finding> findings() throws IOException {
     List<Finding> findings = new ArrayList<>();
-    for (List<String> row : postgres.apply(SIZE).toCompletableFuture().join()) {
+    for (List<String> row : postgres.rows(SIZE)) {
       long needed = Long.parseLong(row.getFirst()) >> 20;
       long free = Files.getFileStore(beside).getUsableSpace() >> 20;
       if (free < needed) {

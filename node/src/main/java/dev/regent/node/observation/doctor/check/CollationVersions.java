@@ -1,19 +1,17 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * Finds databases whose collation version differs from the operating system's. Queries that use
  * their text indexes may miss rows.
  */
-public record CollationVersions(Function<String, CompletionStage<List<List<String>>>> postgres)
-    implements Check {
+public record CollationVersions(Queries postgres) implements Check {
   private static final String MISMATCH_QUERY =
       """
       select datname, exists(select from pg_db_role_setting, unnest(setconfig) each
@@ -25,7 +23,7 @@ public record CollationVersions(Function<String, CompletionStage<List<List<Strin
 
   @Override
   public List<Finding> findings() {
-    List<List<String>> databases = postgres.apply(MISMATCH_QUERY).toCompletableFuture().join();
+    List<List<String>> databases = postgres.rows(MISMATCH_QUERY);
     if (databases.isEmpty()) {
       return List.of();
     }

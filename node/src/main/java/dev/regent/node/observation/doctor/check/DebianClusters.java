@@ -1,6 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.disk.Folders;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
@@ -39,8 +40,8 @@ public record DebianClusters(Path configuration, Path data) implements Check {
   }
 
   private static Stream<Path> children(Path folder) {
-    try (Stream<Path> entries = Files.list(folder)) {
-      return entries.sorted().toList().stream();
+    try {
+      return Folders.list(folder).stream().sorted();
     } catch (IOException e) {
       return Stream.empty(); // Other distributions have no such directory.
     }

@@ -2,12 +2,11 @@ package dev.regent.node.observation.doctor.check;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.lang.management.ManagementFactory;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,9 +14,7 @@ import java.util.function.LongSupplier;
  *
  * @param memoryBytes the memory that is available to this member
  */
-public record DefaultMemory(
-    Function<String, CompletionStage<List<List<String>>>> postgres, LongSupplier memoryBytes)
-    implements Check {
+public record DefaultMemory(Queries postgres, LongSupplier memoryBytes) implements Check {
   /**
    * A machine with at least this much memory counts as large. The value is below 4 GB because the
    * kernel reserves part of the memory, so a 4 GB machine reports less than 4 GB.
@@ -35,8 +32,7 @@ public record DefaultMemory(
   @Override
   public List<Finding> findings() {
     long megabytes = memoryBytes.getAsLong() >> 20;
-    if (megabytes < LARGE_MEGABYTES
-        || postgres.apply(IS_DEFAULT).toCompletableFuture().join().isEmpty()) {
+    if (megabytes < LARGE_MEGABYTES || postgres.rows(IS_DEFAULT).isEmpty()) {
       return List.of();
     }
     return List.of(

@@ -1,15 +1,13 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /** Finds roles whose password expires soon or expired recently. */
-public record ExpiringPasswords(Function<String, CompletionStage<List<List<String>>>> postgres)
-    implements Check {
+public record ExpiringPasswords(Queries postgres) implements Check {
   private static final String ROLES =
       """
       select quote_ident(rolname), to_char(rolvaliduntil, 'YYYY-MM-DD') from pg_roles
@@ -19,9 +17,7 @@ public record ExpiringPasswords(Function<String, CompletionStage<List<List<Strin
 
   @Override
   public List<Finding> findings() {
-    return postgres.apply(ROLES).toCompletableFuture().join().stream()
-        .map(role -> finding(role.get(0), role.get(1)))
-        .toList();
+    return postgres.rows(ROLES).stream().map(role -> finding(role.get(0), role.get(1))).toList();
   }
 
   private static Finding finding(String role, String end) {

@@ -1,6 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
@@ -8,15 +9,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * Finds extensions that databases use but that are not installed on this member. Their functions
  * would fail after a failover to this member.
  */
-public record ExtensionFiles(
-    Function<String, CompletionStage<List<List<String>>>> postgres, Used used) implements Check {
+public record ExtensionFiles(Queries postgres, Used used) implements Check {
   private static final String INSTALLED = "select name from pg_available_extensions";
 
   /** Lists the extensions in use, each with its databases. */
@@ -26,10 +24,7 @@ public record ExtensionFiles(
 
   @Override
   public List<Finding> findings() throws IOException {
-    List<String> installed =
-        postgres.apply(INSTALLED).toCompletableFuture().join().stream()
-            .map(List::getFirst)
-            .toList();
+    List<String> installed = postgres.column(INSTALLED);
     List<String> missing = new ArrayList<>();
     used.now()
         .forEach(

@@ -1,6 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.disk.Folders;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Gives a hint for each fallback that Regent uses because the kernel, nft or systemd is old.
@@ -70,13 +70,11 @@ public record HostFeatures(
 
   private boolean hasOldSystemd() throws IOException {
     for (Path folder : systemdFolders.stream().filter(Files::isDirectory).toList()) {
-      try (Stream<Path> files = Files.list(folder)) {
-        if (files
-            .map(file -> SYSTEMD.matcher(file.toString()))
-            .filter(Matcher::find)
-            .anyMatch(version -> Integer.parseInt(version.group(1)) < FULL_SANDBOX_SINCE)) {
-          return true;
-        }
+      if (Folders.list(folder).stream()
+          .map(file -> SYSTEMD.matcher(file.toString()))
+          .filter(Matcher::find)
+          .anyMatch(version -> Integer.parseInt(version.group(1)) < FULL_SANDBOX_SINCE)) {
+        return true;
       }
     }
     return false;

@@ -1,13 +1,12 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * Collects the versions of the extensions, libraries and collations that the databases use, for
@@ -25,12 +24,11 @@ public final class InstalledSoftware implements Check {
           from pg_database where datlocprovider in ('c', 'i') group by datlocprovider
           having max(pg_database_collation_actual_version(oid)) is not null""";
 
-  private final Function<String, CompletionStage<List<List<String>>>> postgres;
+  private final Queries postgres;
   private final ExtensionFiles.Used used;
   private volatile Map<String, String> versions = Map.of();
 
-  public InstalledSoftware(
-      Function<String, CompletionStage<List<List<String>>>> postgres, ExtensionFiles.Used used) {
+  public InstalledSoftware(Queries postgres, ExtensionFiles.Used used) {
     this.postgres = postgres;
     this.used = used;
   }
@@ -44,7 +42,7 @@ public final class InstalledSoftware implements Check {
   public List<Finding> findings() throws IOException {
     Map<String, String> found = new TreeMap<>();
     Map<String, List<String>> extensions = used.now();
-    for (List<String> row : postgres.apply(VERSIONS).toCompletableFuture().join()) {
+    for (List<String> row : postgres.rows(VERSIONS)) {
       String name = row.getFirst();
       if (!name.startsWith(EXTENSION)
           || extensions.containsKey(name.substring(EXTENSION.length()))) {

@@ -1,19 +1,17 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * Finds preloaded libraries whose files have been removed, so that PostgreSQL's next start would
  * fail.
  */
-public record PreloadedLibraries(Function<String, CompletionStage<List<List<String>>>> postgres)
-    implements Check {
+public record PreloadedLibraries(Queries postgres) implements Check {
   private static final String MISSING =
       """
       select library from pg_config,
@@ -26,11 +24,7 @@ public record PreloadedLibraries(Function<String, CompletionStage<List<List<Stri
 
   @Override
   public List<Finding> findings() {
-    Names missing =
-        Names.of(
-            postgres.apply(MISSING).toCompletableFuture().join().stream()
-                .map(List::getFirst)
-                .toList());
+    Names missing = Names.of(postgres.column(MISSING));
     return missing.isEmpty()
         ? List.of()
         : List.of(

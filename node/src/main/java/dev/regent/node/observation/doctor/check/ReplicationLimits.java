@@ -1,18 +1,16 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * Warns before clients use up a primary's replication slots or WAL senders, which PostgreSQL cannot
  * reserve for the members.
  */
-public record ReplicationLimits(Function<String, CompletionStage<List<List<String>>>> postgres)
-    implements Check {
+public record ReplicationLimits(Queries postgres) implements Check {
   /**
    * Selects {@code max_replication_slots} or {@code max_wal_senders} if too few slots or WAL
    * senders are free for a member to rejoin. A member needs one extra slot for a rewind, and three
@@ -29,7 +27,7 @@ public record ReplicationLimits(Function<String, CompletionStage<List<List<Strin
 
   @Override
   public List<Finding> findings() {
-    return postgres.apply(NEAR_LIMIT_QUERY).toCompletableFuture().join().stream()
+    return postgres.rows(NEAR_LIMIT_QUERY).stream()
         .map(row -> finding(row.get(0), row.get(1), row.get(2)))
         .toList();
   }

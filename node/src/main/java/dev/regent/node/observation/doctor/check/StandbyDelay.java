@@ -1,11 +1,10 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -13,10 +12,7 @@ import java.util.function.Supplier;
  *
  * @param synchronousCommit the commit level that is in effect
  */
-public record StandbyDelay(
-    Function<String, CompletionStage<List<List<String>>>> postgres,
-    Supplier<String> synchronousCommit)
-    implements Check {
+public record StandbyDelay(Queries postgres, Supplier<String> synchronousCommit) implements Check {
   private static final String LONG_DELAY =
       "select current_setting(name) from pg_settings where name ="
           + " 'max_standby_streaming_delay' and setting::int not between 0 and 1000";
@@ -26,7 +22,7 @@ public record StandbyDelay(
     if (!synchronousCommit.get().equals("remote_apply")) {
       return List.of();
     }
-    return postgres.apply(LONG_DELAY).toCompletableFuture().join().stream()
+    return postgres.rows(LONG_DELAY).stream()
         .map(
             row ->
                 Finding.warning(

@@ -1,20 +1,18 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * Finds the sessions, prepared transactions and slots that keep vacuum from removing dead rows, and
  * databases that approach transaction ID wraparound.
  */
-public record VacuumHorizon(Function<String, CompletionStage<List<List<String>>>> postgres)
-    implements Check {
+public record VacuumHorizon(Queries postgres) implements Check {
   /**
    * Selects the sessions, prepared transactions and slots that hold an old xmin. An xmin counts as
    * old if its age exceeds a million transactions. If the holder is more than an hour old, an age
@@ -66,7 +64,7 @@ public record VacuumHorizon(Function<String, CompletionStage<List<List<String>>>
   @Override
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
-    Names holders = names(HOLDERS);
+    Names holders = Names.of(postgres.column(HOLDERS));
     if (!holders.isEmpty()) {
       findings.add(
           Finding.warning(
@@ -76,7 +74,7 @@ public record VacuumHorizon(Function<String, CompletionStage<List<List<String>>>
               "end the session with pg_terminate_backend(), commit or roll back the prepared"
                   + " transaction, or start the slot's consumer or drop the slot"));
     }
-    Names databases = names(OLD_DATABASES);
+    Names databases = Names.of(postgres.column(OLD_DATABASES));
     if (!databases.isEmpty()) {
       findings.add(
           Finding.warning(
@@ -87,10 +85,5 @@ public record VacuumHorizon(Function<String, CompletionStage<List<List<String>>>
               "remove whatever holds back the xmin horizon, then run VACUUM in each database"));
     }
     return findings;
-  }
-
-  private Names names(String query) {
-    return Names.of(
-        postgres.apply(query).toCompletableFuture().join().stream().map(List::getFirst).toList());
   }
 }

@@ -1,6 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
@@ -8,16 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * Checks that the disk can hold the WAL that PostgreSQL may retain for a stopped standby.
  *
  * @param wal the WAL directory
  */
-public record WalDiskSpace(Function<String, CompletionStage<List<List<String>>>> postgres, Path wal)
-    implements Check {
+public record WalDiskSpace(Queries postgres, Path wal) implements Check {
   private static final String WAL_GROWTH_QUERY =
       """
       select pg_size_bytes(current_setting('max_slot_wal_keep_size')) - sum(size) from pg_ls_waldir()""";
@@ -25,7 +23,7 @@ public record WalDiskSpace(Function<String, CompletionStage<List<List<String>>>>
   @Override
   public List<Finding> findings() throws IOException {
     List<Finding> findings = new ArrayList<>();
-    for (List<String> row : postgres.apply(WAL_GROWTH_QUERY).toCompletableFuture().join()) {
+    for (List<String> row : postgres.rows(WAL_GROWTH_QUERY)) {
       long more = Long.parseLong(row.getFirst()) >> 20;
       long free = Files.getFileStore(wal).getUsableSpace() >> 20;
       if (free < more) {

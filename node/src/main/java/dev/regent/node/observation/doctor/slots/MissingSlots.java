@@ -1,21 +1,19 @@
 package dev.regent.node.observation.doctor.slots;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * Finds logical replication slots that were lost, were invalidated or may have diverged, and
  * failover slots that are not synchronized to this standby. The queries read the slot names from
  * settings that the primary stores for the role {@code regent}.
  */
-public record MissingSlots(Function<String, CompletionStage<List<List<String>>>> postgres)
-    implements Check {
+public record MissingSlots(Queries postgres) implements Check {
   private static final String RECORDED =
       """
       select name from pg_db_role_setting, unnest(setconfig) each,
@@ -46,7 +44,7 @@ public record MissingSlots(Function<String, CompletionStage<List<List<String>>>>
   @Override
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
-    Names lost = names(LOST);
+    Names lost = Names.of(postgres.column(LOST));
     if (!lost.isEmpty()) {
       findings.add(
           Finding.warning(
@@ -57,7 +55,7 @@ public record MissingSlots(Function<String, CompletionStage<List<List<String>>>>
               "resynchronize the consumers, then acknowledge the loss on the primary: alter role"
                   + " regent reset regent.lost_slots"));
     }
-    Names diverged = names(DIVERGED);
+    Names diverged = Names.of(postgres.column(DIVERGED));
     if (!diverged.isEmpty()) {
       findings.add(
           Finding.warning(
@@ -68,7 +66,7 @@ public record MissingSlots(Function<String, CompletionStage<List<List<String>>>>
               "resynchronize the consumers unless no commit was lost, then run on the primary:"
                   + " alter role regent reset regent.diverged_slots"));
     }
-    Names waiting = names(NOT_SYNCHRONIZED);
+    Names waiting = Names.of(postgres.column(NOT_SYNCHRONIZED));
     if (!waiting.isEmpty()) {
       findings.add(
           Finding.warning(
@@ -80,10 +78,5 @@ public record MissingSlots(Function<String, CompletionStage<List<List<String>>>>
                   + " and make sure that hot_standby_feedback is not set to off"));
     }
     return findings;
-  }
-
-  private Names names(String query) {
-    return Names.of(
-        postgres.apply(query).toCompletableFuture().join().stream().map(List::getFirst).toList());
   }
 }

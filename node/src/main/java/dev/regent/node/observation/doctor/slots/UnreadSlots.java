@@ -1,19 +1,17 @@
 package dev.regent.node.observation.doctor.slots;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * Finds a primary's logical replication slots that have been inactive for an hour. Slots that
  * retain more than 100 MB of WAL are left out, because {@link IdleSlots} reports them.
  */
-public record UnreadSlots(Function<String, CompletionStage<List<List<String>>>> postgres)
-    implements Check {
+public record UnreadSlots(Queries postgres) implements Check {
   /**
    * Selects the inactive slots. PostgreSQL 16 and earlier have no {@code inactive_since}. On those
    * versions, an inactive slot is reported once its consumer is more than one WAL segment behind.
@@ -29,11 +27,7 @@ public record UnreadSlots(Function<String, CompletionStage<List<List<String>>>> 
 
   @Override
   public List<Finding> findings() {
-    Names unread =
-        Names.of(
-            postgres.apply(UNREAD).toCompletableFuture().join().stream()
-                .map(List::getFirst)
-                .toList());
+    Names unread = Names.of(postgres.column(UNREAD));
     return unread.isEmpty()
         ? List.of()
         : List.of(

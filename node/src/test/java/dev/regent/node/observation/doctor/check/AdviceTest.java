@@ -3,6 +3,7 @@ package dev.regent.node.observation.doctor.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.network.tls.TestCertificates;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -13,8 +14,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AdviceTest {
   private static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
 
-  private static Function<String, CompletionStage<List<List<String>>>> answering(String... values) {
+  private static Queries answering(String... values) {
     return query -> CompletableFuture.completedFuture(Stream.of(values).map(List::of).toList());
   }
 

@@ -3,6 +3,7 @@ package dev.regent.node.observation.doctor.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.database.sql.Session;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.node.observation.doctor.slots.UnreadSlots;
 import dev.regent.node.postgres.Binaries;
 import dev.regent.node.postgres.TestMember;
@@ -13,8 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,8 +122,7 @@ class ServerChecksIT {
   }
 
   /** PostgreSQL 17 and later record since when a slot has been inactive. */
-  private static Function<String, CompletionStage<List<List<String>>>> anHourLater(
-      TestMember member) {
+  private static Queries anHourLater(TestMember member) {
     return query -> member.postgres.diagnostics().ask(query.replace("'1 hour'", "'0 s'"));
   }
 
