@@ -1,10 +1,8 @@
 package dev.regent.node.http;
 
-import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.getFromResource;
-import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
+import dev.regent.node.api.Endpoints;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.server.Route;
 
@@ -16,8 +14,7 @@ public final class ApiRoutes {
   private ApiRoutes() {}
 
   public static Route routes() {
-    return path(
-        segment("regent").slash("openapi"),
-        () -> get(() -> getFromResource("openapi.json", ContentTypes.APPLICATION_JSON)));
+    return Endpoints.get(
+        "openapi", () -> getFromResource("openapi.json", ContentTypes.APPLICATION_JSON));
   }
 }

@@ -1,10 +1,8 @@
 package dev.regent.node.http;
 
-import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
-import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
+import dev.regent.node.api.Endpoints;
 import dev.regent.node.api.JsonResponse;
 import dev.regent.node.observation.doctor.Examination;
 import dev.regent.node.observation.doctor.Report;
@@ -29,13 +27,11 @@ public final class DoctorRoutes {
   }
 
   public Route routes() {
-    return path(
-        segment("regent").slash("doctor"),
+    return Endpoints.get(
+        "doctor",
         () ->
-            get(
-                () ->
-                    onSuccess(
-                        examination.findings(),
-                        findings -> JsonResponse.of(StatusCodes.OK, blank.get().with(findings)))));
+            onSuccess(
+                examination.findings(),
+                findings -> JsonResponse.of(StatusCodes.OK, blank.get().with(findings))));
   }
 }

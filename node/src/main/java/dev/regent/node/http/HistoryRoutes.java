@@ -3,11 +3,9 @@ package dev.regent.node.http;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.completeOK;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
-import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.optionalHeaderValueByName;
-import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
+import dev.regent.node.api.Endpoints;
 import dev.regent.node.observation.history.Entry;
 import dev.regent.node.observation.history.History;
 import java.time.Duration;
@@ -51,10 +49,8 @@ public final class HistoryRoutes {
 
   public Route routes() {
     return concat(
-        path(segment("regent").slash("history"), () -> get(this::all)),
-        path(
-            segment("regent").slash("events"),
-            () -> get(() -> optionalHeaderValueByName("Last-Event-ID", this::stream))));
+        Endpoints.get("history", this::all),
+        Endpoints.get("events", () -> optionalHeaderValueByName("Last-Event-ID", this::stream)));
   }
 
   private Route all() {

@@ -1,11 +1,9 @@
 package dev.regent.node.http;
 
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
-import static org.apache.pekko.http.javadsl.server.Directives.get;
-import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.node.api.Endpoints;
 import dev.regent.node.observation.history.LastHour;
 import dev.regent.protocol.text.PlainJson;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -24,15 +22,12 @@ public final class HourRoutes {
   }
 
   public Route routes() {
-    return path(
-        segment("regent").slash("hour"),
+    return Endpoints.get(
+        "hour",
         () ->
-            get(
-                () ->
-                    complete(
-                        StatusCodes.OK,
-                        HttpEntities.create(
-                            ContentTypes.APPLICATION_JSON,
-                            JSON.valueToTree(hour.points()).toString()))));
+            complete(
+                StatusCodes.OK,
+                HttpEntities.create(
+                    ContentTypes.APPLICATION_JSON, JSON.valueToTree(hour.points()).toString())));
   }
 }

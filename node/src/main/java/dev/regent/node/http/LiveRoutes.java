@@ -3,10 +3,8 @@ package dev.regent.node.http;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.completeOK;
 import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
-import static org.apache.pekko.http.javadsl.server.Directives.get;
-import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
+import dev.regent.node.api.Endpoints;
 import dev.regent.node.http.port.Connection;
 import dev.regent.node.observation.status.StatusDocument;
 import dev.regent.protocol.status.ClusterStatus;
@@ -61,20 +59,18 @@ public final class LiveRoutes {
   }
 
   public Route routes() {
-    return path(
-        segment("regent").slash("live"),
+    return Endpoints.get(
+        "live",
         () ->
-            get(
-                () ->
-                    extractRequest(
-                        request -> {
-                          InetAddress from = Connection.of(request).network();
-                          return isFull(from)
-                              ? complete(
-                                  StatusCodes.SERVICE_UNAVAILABLE,
-                                  "too many clients are watching the status; try again later\n")
-                              : completeOK(events(from), EventStreamMarshalling.toEventStream());
-                        })));
+            extractRequest(
+                request -> {
+                  InetAddress from = Connection.of(request).network();
+                  return isFull(from)
+                      ? complete(
+                          StatusCodes.SERVICE_UNAVAILABLE,
+                          "too many clients are watching the status; try again later\n")
+                      : completeOK(events(from), EventStreamMarshalling.toEventStream());
+                }));
   }
 
   private Source<ServerSentEvent, NotUsed> events(InetAddress from) {

@@ -1,10 +1,8 @@
 package dev.regent.node.http;
 
-import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.onComplete;
-import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
+import dev.regent.node.api.Endpoints;
 import dev.regent.node.api.JsonResponse;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.observation.status.StatusDocument;
@@ -42,17 +40,15 @@ public final class StatusRoutes {
   }
 
   public Route routes() {
-    return path(
-        segment("regent").slash("status"),
+    return Endpoints.get(
+        "status",
         () ->
-            get(
-                () ->
-                    onComplete(
-                        document(),
-                        answer ->
-                            answer.isSuccess()
-                                ? JsonResponse.of(StatusCodes.OK, StatusDocument.json(answer.get()))
-                                : failed(answer.failed().get()))));
+            onComplete(
+                document(),
+                answer ->
+                    answer.isSuccess()
+                        ? JsonResponse.of(StatusCodes.OK, StatusDocument.json(answer.get()))
+                        : failed(answer.failed().get())));
   }
 
   /** Collects the current status. */

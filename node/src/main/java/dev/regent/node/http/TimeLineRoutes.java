@@ -1,11 +1,9 @@
 package dev.regent.node.http;
 
-import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.onComplete;
-import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.node.api.Endpoints;
 import dev.regent.node.api.JsonResponse;
 import dev.regent.node.runtime.Threads;
 import java.util.List;
@@ -36,18 +34,16 @@ public final class TimeLineRoutes {
   }
 
   public Route routes() {
-    return path(
-        segment("regent").slash("histories"),
+    return Endpoints.get(
+        "histories",
         () ->
-            get(
-                () ->
-                    onComplete(
-                        read(),
-                        answer ->
-                            answer.isSuccess()
-                                ? JsonResponse.of(StatusCodes.OK, answer.get())
-                                : JsonResponse.unavailable(
-                                    "cannot read the members' histories; try again"))));
+            onComplete(
+                read(),
+                answer ->
+                    answer.isSuccess()
+                        ? JsonResponse.of(StatusCodes.OK, answer.get())
+                        : JsonResponse.unavailable(
+                            "cannot read the members' histories; try again")));
   }
 
   /**

@@ -24,9 +24,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ApiDocumentTest {
   private static final Path ROUTES = Path.of("src/main/java/dev/regent/node");
 
-  /** How routes name their paths: {@code segment("regent").slash("status")}, {@code "alive"}. */
+  /**
+   * How routes name their paths: {@code Endpoints.get("status", …)}, {@code
+   * segment("regent").slash("orders")}, {@code "alive"}.
+   */
   private static final Pattern PATH =
-      Pattern.compile("segment\\(\"(regent)\"\\)\\.slash\\(\"(\\w+)\"\\)|path\\(\\s*\"(\\w+)\"");
+      Pattern.compile(
+          "(segment\\(\"regent\"\\)\\.slash|Endpoints\\.get)\\(\\s*\"(\\w+)\"|path\\(\\s*\"(\\w+)\"");
 
   private final ApiDocument document = ApiDocument.read();
 

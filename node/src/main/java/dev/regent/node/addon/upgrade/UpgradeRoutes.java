@@ -1,13 +1,11 @@
 package dev.regent.node.addon.upgrade;
 
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
-import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
-import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import dev.regent.node.addon.upgrade.report.RollbackReport;
 import dev.regent.node.addon.upgrade.report.UpgradeReport;
+import dev.regent.node.api.Endpoints;
 import dev.regent.node.api.JsonResponse;
 import dev.regent.node.runtime.Threads;
 import java.util.concurrent.CompletableFuture;
@@ -32,8 +30,8 @@ public final class UpgradeRoutes {
 
   public Route routes() {
     return concat(
-        path(segment("regent").slash("upgrade"), () -> get(() -> page(upgrade.get()))),
-        path(segment("regent").slash("rollback"), () -> get(this::rollbackPage)));
+        Endpoints.get("upgrade", () -> page(upgrade.get())),
+        Endpoints.get("rollback", this::rollbackPage));
   }
 
   private Route rollbackPage() {

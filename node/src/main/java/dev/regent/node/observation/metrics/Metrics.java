@@ -130,34 +130,30 @@ public final class Metrics {
 
   /** Adds the cluster's current problems, as this member sees them. */
   public Metrics withFindings(Supplier<List<Finding>> findings) {
-    GaugeWithCallback.builder()
-        .name("regent_findings")
-        .help("The number of problems that regent status reports, by severity.")
-        .labelNames("tone")
-        .callback(
-            gauge -> {
-              List<Finding> found = findings.get();
-              for (Tone tone : List.of(Tone.BAD, Tone.UNKNOWN, Tone.WARNING)) {
-                gauge.call(
-                    (double) found.stream().filter(it -> it.tone() == tone).count(), label(tone));
-              }
-            })
-        .register(registry);
-    GaugeWithCallback.builder()
-        .name("regent_problems")
-        .help("The number of current findings with this problem code; absent if there are none.")
-        .labelNames("code", "tone")
-        .callback(
-            gauge ->
-                findings.get().stream()
-                    .collect(
-                        Collectors.groupingBy(
-                            it -> List.of(it.code().name(), label(it.tone())),
-                            Collectors.counting()))
-                    .forEach(
-                        (labels, count) ->
-                            gauge.call(count.doubleValue(), labels.toArray(String[]::new))))
-        .register(registry);
+    gauge(
+        "regent_findings",
+        "The number of problems that regent status reports, by severity.",
+        gauge -> {
+          List<Finding> found = findings.get();
+          for (Tone tone : List.of(Tone.BAD, Tone.UNKNOWN, Tone.WARNING)) {
+            gauge.call(
+                (double) found.stream().filter(it -> it.tone() == tone).count(), label(tone));
+          }
+        },
+        "tone");
+    gauge(
+        "regent_problems",
+        "The number of current findings with this problem code; absent if there are none.",
+        gauge ->
+            findings.get().stream()
+                .collect(
+                    Collectors.groupingBy(
+                        it -> List.of(it.code().name(), label(it.tone())), Collectors.counting()))
+                .forEach(
+                    (labels, count) ->
+                        gauge.call(count.doubleValue(), labels.toArray(String[]::new))),
+        "code",
+        "tone");
     return this;
   }
 

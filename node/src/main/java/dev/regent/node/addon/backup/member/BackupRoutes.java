@@ -1,14 +1,12 @@
 package dev.regent.node.addon.backup.member;
 
-import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
-import static org.apache.pekko.http.javadsl.server.Directives.path;
-import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
 import dev.regent.node.addon.backup.restore.Capacity;
+import dev.regent.node.api.Endpoints;
 import dev.regent.node.api.JsonResponse;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.text.PlainJson;
@@ -27,15 +25,12 @@ final class BackupRoutes {
   private BackupRoutes() {}
 
   static Route of(Supplier<DatabaseHost> host, Supplier<Capacity> capacity) {
-    return path(
-        segment("regent").slash("backup"),
+    return Endpoints.get(
+        "backup",
         () ->
-            get(
-                () ->
-                    onSuccess(
-                        CompletableFuture.supplyAsync(
-                            capacity, Threads.virtualPerTask("backup capacity")),
-                        now -> JsonResponse.of(StatusCodes.OK, document(host.get(), now)))));
+            onSuccess(
+                CompletableFuture.supplyAsync(capacity, Threads.virtualPerTask("backup capacity")),
+                now -> JsonResponse.of(StatusCodes.OK, document(host.get(), now))));
   }
 
   private static ObjectNode document(DatabaseHost host, Capacity capacity) {
