@@ -3,7 +3,6 @@ package dev.regent.node.cli;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.database.values.PostgresException;
@@ -194,9 +193,7 @@ final class AdoptCommand extends ResultCommand {
 
   private void result(
       NodeSettings settings, boolean marked, List<String> obstacles, List<String> remarks) {
-    if (json) {
-      print(Json.line(new Output(settings.me().name().name(), marked, obstacles, remarks)));
-    }
+    printJson(new Output(settings.me().name().name(), marked, obstacles, remarks));
   }
 
   /** Asks the operator to confirm that these UNLOGGED tables may be emptied. */

@@ -4,6 +4,7 @@ import dev.regent.node.certificates.Authority;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
+import dev.regent.node.cli.command.Usage;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
@@ -78,14 +78,14 @@ final class CertificatesCommand implements Callable<Integer> {
     try {
       Authority authority = Authority.in(folder, now);
       for (Map.Entry<String, String> member : members.entrySet()) {
-        MemberId name = name(member.getKey());
+        MemberId name = Usage.member(spec, member.getKey());
         Path place = folder.resolve(name.name());
         authority.issue(place, name, member.getValue(), now);
         made.members().put(name.name(), place.toString());
         say("%s: %s".formatted(name, place));
       }
       for (String operator : operators) {
-        MemberId name = name(operator);
+        MemberId name = Usage.member(spec, operator);
         Path place = folder.resolve(name.name());
         authority.issueOperator(place, name, now);
         made.operators().put(name.name(), place.toString());
@@ -103,14 +103,6 @@ final class CertificatesCommand implements Callable<Integer> {
   private void say(String sentence) {
     if (!json) {
       CommandOutput.line(spec, sentence);
-    }
-  }
-
-  private MemberId name(String name) {
-    try {
-      return new MemberId(name);
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
   }
 

@@ -2,7 +2,6 @@ package dev.regent.node.cli;
 
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.database.values.PostgresException;
@@ -82,14 +81,11 @@ final class MoveDataCommand extends ResultCommand {
     result
         .old()
         .ifPresent(old -> say("When this member is in sync again, delete the old copy: " + old));
-    if (json) {
-      print(
-          Json.line(
-              new Output(
-                  result.directory().toString(),
-                  result.old().map(Path::toString).orElse(""),
-                  result.changed())));
-    }
+    printJson(
+        new Output(
+            result.directory().toString(),
+            result.old().map(Path::toString).orElse(""),
+            result.changed()));
   }
 
   /** The output of {@code --json}. */

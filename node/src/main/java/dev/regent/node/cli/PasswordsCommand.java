@@ -2,7 +2,6 @@ package dev.regent.node.cli;
 
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.database.roles.Passwords;
 import dev.regent.node.database.values.PostgresException;
@@ -53,9 +52,7 @@ final class PasswordsCommand extends ResultCommand {
       Passwords.Outcome outcome = passwords.apply(allowWithdrawn);
       say(sentence(outcome));
       passwords.awaitStandbys(CONFIRMATION_TIMEOUT);
-      if (json) {
-        print(Json.line(outcome));
-      }
+      printJson(outcome);
       return ExitStatus.OK;
     } catch (PostgresException | IOException e) {
       return notDone(Failures.describe(e));

@@ -179,7 +179,7 @@ public final class AddCommand extends ResultCommand {
         runs
             ? "regent status shows its progress"
             : "its node does not answer yet: start it now (regent status shows its progress)");
-    printJson(false);
+    printJson(new Added(name, true, false));
     return ExitStatus.OK;
   }
 
@@ -193,7 +193,7 @@ public final class AddCommand extends ResultCommand {
               .formatted(name, added.role() == Role.DATA ? "not in sync" : "not ready", timeout));
     }
     say("%s is %s".formatted(name, mayBeInSync(complete.get(), added) ? "in sync" : "ready"));
-    printJson(true);
+    printJson(new Added(name, true, true));
     return ExitStatus.OK;
   }
 
@@ -215,12 +215,6 @@ public final class AddCommand extends ResultCommand {
 
   private static boolean mayBeInSync(ClusterStatus told, Member added) {
     return added.promotable() && told.member(added.name().name()).filter(told::isRemote).isEmpty();
-  }
-
-  private void printJson(boolean ready) {
-    if (json) {
-      print(Json.line(new Added(name, true, ready)));
-    }
   }
 
   /**

@@ -1,9 +1,9 @@
 package dev.regent.node.cli.admin;
 
 import com.typesafe.config.Config;
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
@@ -13,7 +13,6 @@ import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.PhaseCode;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -27,7 +26,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -105,12 +103,10 @@ public final class PromoteCommand extends ResultCommand {
   @Override
   public Integer call() throws InterruptedException {
     if (name.isEmpty() == (site == null)) {
-      throw new ParameterException(
-          spec.commandLine(), "specify either the standby to promote or --site");
+      throw usageError("specify either the standby to promote or --site");
     }
     if (!acceptDataLoss && (site == null || off != null)) {
-      throw new ParameterException(
-          spec.commandLine(), "--accept-data-loss is required: this promotion may lose commits");
+      throw usageError("--accept-data-loss is required: this promotion may lose commits");
     }
     NodeSettings settings = settingsIgnoringErrors();
     NodeClient node = new NodeClient(settings);
@@ -184,12 +180,11 @@ public final class PromoteCommand extends ResultCommand {
     }
     String typed = asked(silent, loss);
     if (typed.isEmpty()) {
-      PrintWriter err = spec.commandLine().getErr();
-      err.println(
+      CommandOutput.error(
+          spec,
           ("regent: not confirmed, nothing was changed. Make sure that these members are off: %s. "
                   + "Then confirm it with --off %s")
               .formatted(names(silent), String.join(",", silent)));
-      err.flush();
       return Optional.empty();
     }
     return Optional.of(new TreeSet<>(Arrays.asList(typed.split("[\\s,]+"))));
@@ -206,9 +201,8 @@ public final class PromoteCommand extends ResultCommand {
     if (Confirmation.ask(spec, question).equals(name)) {
       return Optional.of(Set.of());
     }
-    PrintWriter err = spec.commandLine().getErr();
-    err.println("regent: not confirmed, nothing was changed. In a script, confirm with --off ''");
-    err.flush();
+    CommandOutput.error(
+        spec, "regent: not confirmed, nothing was changed. In a script, confirm with --off ''");
     return Optional.empty();
   }
 
@@ -239,9 +233,7 @@ public final class PromoteCommand extends ResultCommand {
     }
     boolean serves = done.filter(told -> told.servingPrimary().isPresent()).isPresent();
     Optional<String> loss = done.get().member(name).flatMap(MemberRow::loss);
-    if (json) {
-      print(Json.line(new Promoted(name, serves, loss)));
-    }
+    printJson(new Promoted(name, serves, loss));
     loss.ifPresent(
         it -> say("%s has replayed the WAL that it could fetch: %s".formatted(name, it)));
     say(

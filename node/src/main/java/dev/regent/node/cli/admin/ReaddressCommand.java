@@ -3,7 +3,6 @@ package dev.regent.node.cli.admin;
 import com.typesafe.config.Config;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.MoveRequest;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
@@ -109,9 +108,7 @@ public final class ReaddressCommand extends ResultCommand {
     if (moved.isEmpty()) {
       say("%s already uses the configured addresses".formatted(me));
     }
-    if (json) {
-      print(Json.line(new Readdressed(moved.stream().map(it -> it.name().name()).toList())));
-    }
+    printJson(new Readdressed(moved.stream().map(it -> it.name().name()).toList()));
     return ExitStatus.OK;
   }
 

@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
@@ -125,9 +124,7 @@ public final class ReinitCommand extends ResultCommand {
     say(
         "%s has a new copy, and %s the primary"
             .formatted(name, done.get().isPrimary() ? "is" : "follows"));
-    if (json) {
-      print(Json.line(new Output(name, done.get().copy().orElse(""))));
-    }
+    printJson(new Output(name, done.get().copy().orElse("")));
     return ExitStatus.OK;
   }
 

@@ -2,7 +2,6 @@ package dev.regent.node.cli.admin;
 
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
@@ -88,14 +87,8 @@ public final class RemoveCommand extends ResultCommand {
               .formatted(name, timeout));
     }
     say("%s is removed".formatted(name));
-    printJson();
+    printJson(new Output(name, true));
     return ExitStatus.OK;
-  }
-
-  private void printJson() {
-    if (json) {
-      print(Json.line(new Output(name, true)));
-    }
   }
 
   /** The output of {@code --json}. */

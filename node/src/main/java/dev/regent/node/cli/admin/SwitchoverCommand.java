@@ -3,7 +3,6 @@ package dev.regent.node.cli.admin;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.Cancellation;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
@@ -18,7 +17,6 @@ import dev.regent.protocol.status.MemberRow.Fence;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -28,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Requests a switchover, waits until the new primary accepts clients, and prints the downtime. */
 @Command(
@@ -108,7 +105,7 @@ public final class SwitchoverCommand extends ResultCommand {
     Usage.checkSeconds(spec, "--timeout", timeout);
     warmUp.check(spec);
     if (to != null && site != null) {
-      throw new ParameterException(spec.commandLine(), "--to and --site are mutually exclusive");
+      throw usageError("--to and --site are mutually exclusive");
     }
     NodeSettings settings = settingsIgnoringErrors();
     if (at != null) {
@@ -226,20 +223,14 @@ public final class SwitchoverCommand extends ResultCommand {
   private int printResult(ClusterStatus status, PrimaryTerm before) throws InterruptedException {
     PrimaryTerm after = promotion(status);
     Optional<Long> outage = outage(status, before.primary(), after.primary());
-    PrintWriter out = spec.commandLine().getOut();
-    if (json) {
-      out.println(Json.line(new Output(before.primary(), after.primary(), after.epoch(), outage)));
-    } else {
-      out.println(
-          "%s is now primary (epoch %s); clients were blocked for %s"
-              .formatted(
-                  after.primary(),
-                  new Epoch(after.epoch()),
-                  outage
-                      .map(millis -> String.format(Locale.ROOT, "%.2f s", millis / 1000.0))
-                      .orElse("an unknown time")));
-    }
-    out.flush();
+    printJson(new Output(before.primary(), after.primary(), after.epoch(), outage));
+    String blocked =
+        outage
+            .map(millis -> String.format(Locale.ROOT, "%.2f s", millis / 1000.0))
+            .orElse("an unknown time");
+    say(
+        "%s is now primary (epoch %s); clients were blocked for %s"
+            .formatted(after.primary(), new Epoch(after.epoch()), blocked));
     if (after.primary().equals(before.primary())) {
       return fail(
           ("no standby took over, and %s is primary again: see the members' logs for"

@@ -20,4 +20,11 @@ public final class CommandOutput {
     out.println(line);
     out.flush();
   }
+
+  /** Prints a line on standard error. */
+  public static void error(CommandSpec command, String line) {
+    PrintWriter err = command.commandLine().getErr();
+    err.println(line);
+    err.flush();
+  }
 }

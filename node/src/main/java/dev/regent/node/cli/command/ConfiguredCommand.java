@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** A command that reads this member's configuration. */
@@ -66,5 +67,10 @@ public abstract class ConfiguredCommand implements Callable<Integer> {
   /** Prints why the command failed, and returns the exit status. */
   protected int notDone(String reason) {
     return ExitStatus.notDone(spec, reason);
+  }
+
+  /** Returns the exception that reports wrong usage. */
+  protected ParameterException usageError(String mistake) {
+    return new ParameterException(spec.commandLine(), mistake);
   }
 }

@@ -1,6 +1,5 @@
 package dev.regent.node.cli.command;
 
-import java.io.PrintWriter;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** The exit statuses of the commands. */
@@ -25,9 +24,7 @@ public final class ExitStatus {
 
   /** Prints why a command failed, and returns {@link #NOT_DONE}. */
   public static int notDone(CommandSpec command, String reason) {
-    PrintWriter err = command.commandLine().getErr();
-    err.println("regent: " + reason);
-    err.flush();
+    CommandOutput.error(command, "regent: " + reason);
     return NOT_DONE;
   }
 }

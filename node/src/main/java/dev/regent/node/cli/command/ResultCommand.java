@@ -19,4 +19,11 @@ public abstract class ResultCommand extends ConfiguredCommand {
       print(sentence);
     }
   }
+
+  /** Prints the result as one line of JSON, if {@code --json} was given. */
+  protected void printJson(Object result) {
+    if (json) {
+      print(Json.line(result));
+    }
+  }
 }

@@ -86,8 +86,7 @@ final class SetCommand extends ConfigRequest {
   }
 
   private ParameterException usage(String mistake) {
-    return new ParameterException(
-        spec.commandLine(),
+    return usageError(
         mistake + ". The form is regent config set KEY VALUE, as in search_path \"app, public\"");
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.cli.explain;
 
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
 import dev.regent.protocol.text.PlainText;
@@ -72,9 +73,7 @@ public final class ExplainCommand implements Callable<Integer> {
   }
 
   private int print(String text) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(text);
-    out.flush();
+    CommandOutput.line(spec, text);
     return ExitStatus.OK;
   }
 

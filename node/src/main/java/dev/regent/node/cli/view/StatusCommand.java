@@ -22,7 +22,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /**
  * Shows the cluster's status as the local node sees it. If the local node does not answer, asks the
@@ -110,8 +109,7 @@ public class StatusCommand extends ConfiguredCommand {
             : MemberAddresses.known(settings);
     @Nullable String address = addresses.get(member);
     if (address == null) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--member %s: the members are %s"
               .formatted(member, String.join(", ", addresses.keySet())));
     }

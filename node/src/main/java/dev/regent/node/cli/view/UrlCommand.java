@@ -19,7 +19,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Prints the connection strings for clients, without the password. */
 @Command(
@@ -133,15 +132,13 @@ public final class UrlCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws InterruptedException {
     if (userTimeout < 0 || userTimeout > MAX_USER_TIMEOUT_SECONDS) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--tcp-user-timeout must be between 0 and %d seconds"
               .formatted(MAX_USER_TIMEOUT_SECONDS));
     }
     if (!proxy.isEmpty()) {
       if (!proxy.matches("(\\[[\\p{XDigit}:.]+]|[\\w.-]+):\\d{1,5}")) {
-        throw new ParameterException(
-            spec.commandLine(), "--proxy must be HOST:PORT, with an IPv6 address in brackets");
+        throw usageError("--proxy must be HOST:PORT, with an IPv6 address in brackets");
       }
       where = Hosts.proxy;
     }

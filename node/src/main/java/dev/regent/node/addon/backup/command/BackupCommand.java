@@ -8,7 +8,6 @@ import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
@@ -73,9 +72,7 @@ public final class BackupCommand extends RepositoryCommand {
               .formatted(repository));
     }
     Backup backup = backUp(repository);
-    if (json) {
-      print(Json.line(BackupOutput.of(backup)));
-    }
+    printJson(BackupOutput.of(backup));
     say(
         "Backup %s is complete: %s, stored as %s, in %s."
             .formatted(

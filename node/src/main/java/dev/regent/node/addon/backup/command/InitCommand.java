@@ -6,7 +6,6 @@ import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PrimaryTask;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.protocol.status.MemberRow;
 import java.io.IOException;
@@ -45,9 +44,7 @@ final class InitCommand extends RepositoryCommand {
     var unused =
         new PrimaryTask(PrimaryTask.INIT, "")
             .runOn(primary, MemberHttp.ofOperator(repository.settings().node()), this::progress);
-    if (json) {
-      print(Json.line(new Initialized(repository.toString())));
-    }
+    printJson(new Initialized(repository.toString()));
     say(
         "The cluster uses the repository %s. If it needs a new backup, wait for the schedule or run regent backup."
             .formatted(repository));

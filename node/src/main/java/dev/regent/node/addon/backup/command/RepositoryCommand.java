@@ -11,11 +11,11 @@ import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addresses.AddressFile;
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.disk.Ownership;
 import dev.regent.protocol.values.Member;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -49,9 +49,7 @@ abstract class RepositoryCommand extends ResultCommand {
 
   /** Prints progress on standard error, so that standard output has only the result. */
   void progress(String sentence) {
-    PrintWriter err = spec.commandLine().getErr();
-    err.println(sentence);
-    err.flush();
+    CommandOutput.error(spec, sentence);
   }
 
   /** Returns a writer that finds the primary through the local node, if that is running. */

@@ -9,7 +9,6 @@ import dev.regent.node.addon.backup.restore.Dump;
 import dev.regent.node.addon.backup.restore.KeptCopies;
 import dev.regent.node.addon.backup.restore.Restored;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.nio.file.Path;
@@ -176,15 +175,12 @@ public final class RestoreCommand extends RepositoryCommand {
             target,
             () -> ofLatest == null ? plan(repository, wanted) : ofLatest,
             this::progress);
-    if (json) {
-      print(
-          Json.line(
-              new Kept(
-                  target.toString(),
-                  copies.directory(target).toString(),
-                  copy.socketDirectory().toString(),
-                  copy.user())));
-    }
+    printJson(
+        new Kept(
+            target.toString(),
+            copies.directory(target).toString(),
+            copy.socketDirectory().toString(),
+            copy.user()));
     say(
         "A read-only PostgreSQL as of %s is running on this member."
             .formatted(Formats.time(target)));
@@ -209,9 +205,7 @@ public final class RestoreCommand extends RepositoryCommand {
 
       say("Removed " + copy + ".");
     }
-    if (json) {
-      print(Json.line(new Removed(chosen.stream().map(Path::toString).toList())));
-    }
+    printJson(new Removed(chosen.stream().map(Path::toString).toList()));
     return chosen.isEmpty()
         ? notDone(
             "this member has no matching database from --keep: run the command where you used --keep")
@@ -220,7 +214,7 @@ public final class RestoreCommand extends RepositoryCommand {
 
   private void require(boolean condition, String mistake) {
     if (!condition) {
-      throw new ParameterException(spec.commandLine(), mistake);
+      throw usageError(mistake);
     }
   }
 

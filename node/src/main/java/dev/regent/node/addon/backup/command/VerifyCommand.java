@@ -6,7 +6,6 @@ import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.restore.Verifier;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,9 +38,7 @@ final class VerifyCommand extends RepositoryCommand {
     Verifier.Result result = new Verifier(writer(repository), this::progress).verify(() -> {});
     Backup backup = result.plan().backup();
     Backup.Verification test = result.verification();
-    if (json) {
-      print(Json.line(BackupOutput.of(backup, Optional.of(test))));
-    }
+    printJson(BackupOutput.of(backup, Optional.of(test)));
     if (test.failure().isPresent()) {
       return notDone(
           "backup %s failed its test: %s".formatted(backup.label(), test.failure().get()));

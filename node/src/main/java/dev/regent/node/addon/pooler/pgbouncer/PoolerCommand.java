@@ -1,5 +1,6 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
+import dev.regent.node.addon.pooler.polling.CommonOptions;
 import dev.regent.node.addon.pooler.polling.MemberSource;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
@@ -8,15 +9,13 @@ import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Runs PgBouncer on an application server, which needs no member and no configuration. */
@@ -34,25 +33,13 @@ import picocli.CommandLine.Spec;
 public final class PoolerCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(
-      paramLabel = "MEMBER",
-      arity = "0..*",
-      description =
-          "A data member: HOST, HOST:PORT or HOST:PORT:STATUS-PORT. Default: the lines of FOLDER/members")
-  private List<String> members = List.of();
-
   @Option(
       names = "--folder",
       defaultValue = "/etc/regent-pooler",
       description = "The configuration directory. Default: ${DEFAULT-VALUE}")
   private Path folder = Path.of("");
 
-  @Option(
-      names = "--listen",
-      paramLabel = "ADDRESS",
-      defaultValue = "localhost",
-      description = "The address to listen on, or * for all addresses. Default: ${DEFAULT-VALUE}")
-  private String listen = "";
+  @Mixin private CommonOptions common = new CommonOptions();
 
   @Option(
       names = "--port",
@@ -81,18 +68,13 @@ public final class PoolerCommand implements Callable<Integer> {
     if (program.isEmpty()) {
       return ExitStatus.notDone(spec, "PgBouncer is not installed: run apt install pgbouncer");
     }
-    MemberSource source = new MemberSource(members, folder.resolve("members"));
-    try {
-      source.read();
-    } catch (IllegalArgumentException | IOException e) {
-      throw new ParameterException(spec.commandLine(), Failures.describe(e), e);
-    }
+    MemberSource source = common.members(spec, folder);
     PoolerSettings settings =
         new PoolerSettings(
             folder.toAbsolutePath(),
             Optional.ofNullable(ini).map(Path::toAbsolutePath),
             run.toAbsolutePath(),
-            listen,
+            common.listen(),
             port,
             Redirect.INHERIT);
     try {

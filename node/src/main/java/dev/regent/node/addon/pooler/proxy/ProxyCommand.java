@@ -1,5 +1,6 @@
 package dev.regent.node.addon.pooler.proxy;
 
+import dev.regent.node.addon.pooler.polling.CommonOptions;
 import dev.regent.node.addon.pooler.polling.MemberSource;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
@@ -7,13 +8,12 @@ import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Runs the TCP proxy on an application server, which needs no member and no configuration. */
@@ -33,13 +33,6 @@ public final class ProxyCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(
-      paramLabel = "MEMBER",
-      arity = "0..*",
-      description =
-          "A data member: HOST, HOST:PORT or HOST:PORT:STATUS-PORT. Default: the lines of FOLDER/members")
-  private List<String> members = List.of();
-
   @Option(
       names = "--folder",
       paramLabel = "FOLDER",
@@ -48,12 +41,7 @@ public final class ProxyCommand implements Callable<Integer> {
           "The directory that contains the member list, a file named members. Default: ${DEFAULT-VALUE}")
   private Path folder = Path.of("");
 
-  @Option(
-      names = "--listen",
-      paramLabel = "ADDRESS",
-      defaultValue = "localhost",
-      description = "The address to listen on, or * for all addresses. Default: ${DEFAULT-VALUE}")
-  private String listen = "";
+  @Mixin private CommonOptions common = new CommonOptions();
 
   @Option(
       names = "--port",
@@ -74,13 +62,9 @@ public final class ProxyCommand implements Callable<Integer> {
     if (port < 1 || port > MAX_PORT || readPort < 0 || readPort > MAX_PORT) {
       throw new ParameterException(spec.commandLine(), "a port must be between 1 and " + MAX_PORT);
     }
-    MemberSource source = new MemberSource(members, folder.resolve("members"));
-    try {
-      source.read();
-    } catch (IllegalArgumentException | IOException e) {
-      throw new ParameterException(spec.commandLine(), Failures.describe(e), e);
-    }
-    Proxy.Settings settings = new Proxy.Settings(listen, port, readPort, MAX_WAIT, FALLBACK_AFTER);
+    MemberSource source = common.members(spec, folder);
+    Proxy.Settings settings =
+        new Proxy.Settings(common.listen(), port, readPort, MAX_WAIT, FALLBACK_AFTER);
     try (Proxy proxy = new Proxy(source, settings, line -> CommandOutput.line(spec, line))) {
       proxy.listen();
       proxy.run();

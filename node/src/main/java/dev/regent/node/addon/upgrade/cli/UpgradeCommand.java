@@ -26,7 +26,6 @@ import java.util.function.Supplier;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Upgrades PostgreSQL to another major version, or reports what would prevent the upgrade. */
 @Command(
@@ -122,13 +121,10 @@ public final class UpgradeCommand extends ResultCommand {
     Usage.checkSeconds(spec, "--within", within);
     to = action.to;
     if (((check || !ignored.isEmpty()) && to == 0) || (acceptDataLoss && !action.back)) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--check and --ignore require --to, and --accept-data-loss requires --back");
+      throw usageError("--check and --ignore require --to, and --accept-data-loss requires --back");
     }
     if (to != 0 && !KnownVersions.include(to)) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--to: this version of Regent supports PostgreSQL %s".formatted(KnownVersions.RANGE));
     }
     NodeSettings settings = settingsIgnoringErrors();
@@ -205,12 +201,8 @@ public final class UpgradeCommand extends ResultCommand {
                     Math.ceilDiv(blockedMillis, 1000L)));
         boolean safe = run.awaitStandby(limit);
         endProgress();
-        if (json) {
-          print(
-              Json.line(
-                  new Upgraded(
-                      to, primary.member(), primary.postgres().orElse(""), blockedMillis, safe)));
-        }
+        printJson(
+            new Upgraded(to, primary.member(), primary.postgres().orElse(""), blockedMillis, safe));
         say("regent status lists any remaining work, such as a new backup");
         say(
             "run regent upgrade --back to roll back, or regent upgrade --finish to"
