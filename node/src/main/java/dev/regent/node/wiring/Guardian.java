@@ -104,7 +104,7 @@ final class Guardian {
   private volatile List<Finding> witnessFindings = List.of();
   private volatile List<Finding> certificate = List.of();
 
-  private Guardian(
+  Guardian(
       NodeContext node,
       Optional<LocalDatabase> data,
       DecisionObservers observers,
@@ -130,21 +130,12 @@ final class Guardian {
    * @param started completed when all actors have started
    * @param exit completed when the node has to exit
    */
-  static Behavior<Void> create(
-      NodeContext node,
-      Optional<LocalDatabase> data,
-      DecisionObservers observers,
-      MemberAddOns addOns,
-      SettingsReplica replica,
-      CompletableFuture<Handles> started,
-      CompletableFuture<Effect.Exit> exit) {
+  Behavior<Void> behavior() {
     return Behaviors.setup(
         context -> {
-          Guardian guardian = new Guardian(node, data, observers, addOns, replica, started, exit);
           ActorRef<Coordinator.Command> coordinator =
               context.spawn(
-                  Coordinator.create(rules(node.settings()), observers, guardian::startActors),
-                  "coordinator");
+                  Coordinator.create(rules(settings), observers, this::startActors), "coordinator");
           context.watch(coordinator);
           return Behaviors.receive(Void.class)
               .onSignal(

@@ -210,7 +210,8 @@ public final class Node {
     MemberAddOns addOns = MemberAddOns.of(node, data, observers, started);
     SettingsReplica replica = new SettingsReplica(settingsFile, stored, observers::record);
     ActorSystem<Void> control =
-        startControl(node, Guardian.create(node, data, observers, addOns, replica, started, exit));
+        startControl(
+            node, new Guardian(node, data, observers, addOns, replica, started, exit).behavior());
     try {
       Handles handles = started.join();
       return new Node(settings, observers, control, handles, exit);

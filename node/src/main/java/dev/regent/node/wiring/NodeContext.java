@@ -16,6 +16,7 @@ import java.security.cert.CertificateException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,26 @@ record NodeContext(
   static NodeContext of(NodeSettings settings, WrittenSettings written, ProcessServices services)
       throws IOException, GeneralSecurityException {
     CurrentMembers currentMembers = new CurrentMembers(settings.me(), settings.memberList());
+    Optional<CredentialsFolder> credentials = credentials(settings);
+    Optional<SSLEngineProvider> tls = Optional.empty();
+    if (credentials.isPresent()) {
+      tls =
+          Optional.of(
+              new MemberTls(credentials.get(), settings.me().name(), currentMembers::memberList));
+    }
+    return new NodeContext(
+        settings,
+        new SettingsInForce(written),
+        new AtomicReference<>(settings.timing()),
+        currentMembers,
+        services.systems(settings.me(), tls),
+        credentials,
+        new JobHealth(),
+        services);
+  }
+
+  private static Optional<CredentialsFolder> credentials(NodeSettings settings)
+      throws IOException, GeneralSecurityException {
     if (!settings.tls().enabled()) {
       LOG.warn(
           "members communicate unencrypted, because regent.tls.enabled = false or"
@@ -52,15 +73,7 @@ record NodeContext(
               + " vote and stop the cluster. To enable encryption, stop all members and"
               + " create certificates with regent certificates",
           settings.tls().folder());
-      return new NodeContext(
-          settings,
-          new SettingsInForce(written),
-          new AtomicReference<>(settings.timing()),
-          currentMembers,
-          services.systems(settings.me(), Optional.empty()),
-          Optional.empty(),
-          new JobHealth(),
-          services);
+      return Optional.empty();
     }
     CredentialsFolder credentials = CredentialsFolder.open(settings.tls().folder());
     String host = settings.me().host();
@@ -70,15 +83,6 @@ record NodeContext(
                   + " to it: create a new certificate with regent certificates")
               .formatted(Credentials.CERTIFICATE, host));
     }
-    MemberTls tls = new MemberTls(credentials, settings.me().name(), currentMembers::memberList);
-    return new NodeContext(
-        settings,
-        new SettingsInForce(written),
-        new AtomicReference<>(settings.timing()),
-        currentMembers,
-        services.systems(settings.me(), Optional.of(tls)),
-        Optional.of(credentials),
-        new JobHealth(),
-        services);
+    return Optional.of(credentials);
   }
 }

@@ -72,7 +72,7 @@ final class UpgradeExtension implements MemberExtension {
     if (watch.isEmpty()) {
       return RollbackReport.ARBITER;
     }
-    MemberStatus status = ownStatus();
+    MemberStatus status = member.status();
     Optional<String> failure = markReplacedData(status);
     if (failure.isPresent()) {
       return RollbackReport.impossible(failure.get());
@@ -99,16 +99,12 @@ final class UpgradeExtension implements MemberExtension {
     }
   }
 
-  private MemberStatus ownStatus() {
-    return member.status();
-  }
-
   @Override
   public CompletionStage<Optional<String>> objection(OperatorCommand command) {
     if (command instanceof OperatorCommand.ForcePromotion force && force.member().equals(me)) {
       // If the node restarts during the promotion, only the mark shows that it is a rollback.
       return CompletableFuture.supplyAsync(
-          () -> markReplacedData(ownStatus()), Threads.virtualPerTask("checking a command"));
+          () -> markReplacedData(member.status()), Threads.virtualPerTask("checking a command"));
     }
     if (!(command instanceof OperatorCommand.UndoUpgrade(boolean force))) {
       return CompletableFuture.completedStage(Optional.empty());
@@ -123,7 +119,7 @@ final class UpgradeExtension implements MemberExtension {
   @Override
   public List<Plan> backgroundJobs() {
     return watch
-        .map(it -> new Job("checking the last upgrade", () -> it.refresh(ownStatus())))
+        .map(it -> new Job("checking the last upgrade", () -> it.refresh(member.status())))
         .map(job -> new Plan("upgrade-watch", job, UpgradeWatch.PERIOD, Duration.ofMinutes(30)))
         .stream()
         .toList();

@@ -92,6 +92,15 @@ public record ControlFile(
     return parse(bytes(directory)).orElseThrow();
   }
 
+  /** Whether the directory has this database system. False if pg_control is missing or damaged. */
+  public static boolean belongsTo(Path directory, String systemId) throws InterruptedException {
+    try {
+      return of(directory).systemId().equals(systemId);
+    } catch (PostgresException missingOrDamaged) {
+      return false;
+    }
+  }
+
   /** Reads the whole file, and retries if a concurrent write made the checksum invalid. */
   public static byte[] bytes(Path directory) throws InterruptedException {
     Path file = directory.resolve(PATH);

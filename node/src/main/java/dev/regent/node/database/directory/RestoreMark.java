@@ -1,6 +1,5 @@
 package dev.regent.node.database.directory;
 
-import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,10 +31,6 @@ public final class RestoreMark {
 
   /** Whether the other directory belongs to the database system from before the restore. */
   boolean keeps(Path other) throws IOException, InterruptedException {
-    try {
-      return Files.readString(file).strip().equals(ControlFile.of(other).systemId());
-    } catch (PostgresException missingOrDamaged) {
-      return false;
-    }
+    return ControlFile.belongsTo(other, Files.readString(file).strip());
   }
 }

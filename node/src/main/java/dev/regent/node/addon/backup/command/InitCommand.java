@@ -1,7 +1,6 @@
 package dev.regent.node.addon.backup.command;
 
 import com.typesafe.config.Config;
-import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PrimaryTask;
 import dev.regent.node.addon.backup.repository.Repository;
@@ -36,11 +35,7 @@ final class InitCommand extends RepositoryCommand {
   public Integer call() throws IOException, InterruptedException {
     Repository repository = repository();
     requireOwn(repository);
-    MemberRow primary =
-        LiveCluster.status(repository)
-            .servingPrimary()
-            .orElseThrow(
-                () -> new BackupException("no primary accepts clients: see regent status"));
+    MemberRow primary = LiveCluster.primary(LiveCluster.status(repository));
     var unused =
         new PrimaryTask(PrimaryTask.INIT, "")
             .runOn(primary, MemberHttp.ofOperator(repository.settings().node()), this::progress);

@@ -73,14 +73,17 @@ public final class LiveCluster {
     };
   }
 
+  /** Returns the primary, or fails if none accepts clients. */
+  public static MemberRow primary(ClusterStatus status) throws BackupException {
+    return status
+        .servingPrimary()
+        .orElseThrow(() -> new BackupException("no primary accepts clients: see regent status"));
+  }
+
   /** Finds the primary in the given status. */
   public static LiveCluster of(Repository repository, ClusterStatus status) throws BackupException {
     BackupSettings settings = repository.settings();
-    MemberRow primary =
-        status
-            .servingPrimary()
-            .orElseThrow(
-                () -> new BackupException("no primary accepts clients: see regent status"));
+    MemberRow primary = primary(status);
     if (primary.member().equals(settings.node().me().name().name())) {
       return onPrimary(repository);
     }

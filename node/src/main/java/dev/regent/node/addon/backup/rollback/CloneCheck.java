@@ -6,7 +6,6 @@ import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
-import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import java.time.Duration;
@@ -37,18 +36,10 @@ record CloneCheck(int major, long bytes) {
           && !row.member().equals(settings.me().name().name())) {
         answers.put(
             row.member(),
-            row.managementAddress()
-                .map(address -> client.ask(address).join())
-                .flatMap(CloneCheck::document));
+            row.managementAddress().flatMap(address -> client.ask(address).join().ifReceived()));
       }
     }
     return answers;
-  }
-
-  private static Optional<Capacity> document(Answer<Capacity> answer) {
-    return answer instanceof Answer.Received<Capacity> received
-        ? Optional.of(received.document())
-        : Optional.empty();
   }
 
   /**

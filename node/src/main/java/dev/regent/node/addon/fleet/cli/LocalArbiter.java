@@ -4,7 +4,6 @@ import dev.regent.node.addon.fleet.clusters.ClusterFile;
 import dev.regent.node.addon.fleet.clusters.ClusterFolder;
 import dev.regent.node.addon.fleet.clusters.MoveReceiver;
 import dev.regent.node.cli.command.NodeClient;
-import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.status.MemberRow;
@@ -39,9 +38,7 @@ record LocalArbiter(ClusterFolder folder, boolean portsAreFree) implements MoveR
   private Optional<FleetStatus> status() {
     try {
       String page = Files.readString(folder.page());
-      return FleetClient.client().ask(page).join() instanceof Answer.Received<FleetStatus> received
-          ? Optional.of(received.document())
-          : Optional.empty();
+      return FleetClient.client().ask(page).join().ifReceived();
     } catch (IOException e) {
       return Optional.empty();
     }

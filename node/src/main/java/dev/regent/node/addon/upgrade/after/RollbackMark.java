@@ -5,7 +5,6 @@ import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.CopyFile;
 import dev.regent.node.database.sql.PersistentSession;
 import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.disk.Durable;
 import dev.regent.protocol.values.ClusterState;
@@ -123,10 +122,6 @@ public final class RollbackMark {
   }
 
   private boolean belongsTo(Optional<String> systemId) throws InterruptedException {
-    try {
-      return systemId.equals(Optional.of(ControlFile.of(data).systemId()));
-    } catch (PostgresException missingOrDamaged) {
-      return false;
-    }
+    return systemId.isPresent() && ControlFile.belongsTo(data, systemId.get());
   }
 }

@@ -1,7 +1,8 @@
 package dev.regent.node.addon.upgrade.cli;
 
+import static dev.regent.node.addon.upgrade.server.UpgradeFindings.obstacle;
+
 import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
@@ -93,9 +94,5 @@ final class ClusterObstacles {
         .filter(slot -> slot.state().equals("not-copied-yet"))
         .map(MemberRow.Slot::slot)
         .toList();
-  }
-
-  private static Finding obstacle(ProblemCode code, String problem, String remedy) {
-    return Finding.of(code, Tone.BAD, problem, "", remedy);
   }
 }

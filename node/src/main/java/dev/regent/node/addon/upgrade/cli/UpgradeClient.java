@@ -1,6 +1,7 @@
 package dev.regent.node.addon.upgrade.cli;
 
 import dev.regent.node.addon.upgrade.report.UpgradeReport;
+import dev.regent.node.addon.upgrade.server.UpgradeFindings;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.cli.command.NodeClient;
@@ -10,7 +11,6 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
@@ -200,20 +200,18 @@ final class UpgradeClient {
         reports.values().stream().filter(report -> !report.postgres().isEmpty()).toList();
     if (installed.stream().map(UpgradeReport::postgres).distinct().count() > 1) {
       findings.add(
-          Finding.of(
+          UpgradeFindings.obstacle(
                   ProblemCode.UPGRADE_MINOR_VERSION,
-                  Tone.BAD,
                   "the new version differs: "
                       + installed.stream()
                           .map(report -> "%s on %s".formatted(report.postgres(), report.member()))
                           .collect(Collectors.joining(", ")),
-                  "",
                   "install the newest packages of PostgreSQL %d on every data member".formatted(to))
               .on(installed.stream().map(UpgradeReport::member).toList()));
     }
   }
 
   private void add(ProblemCode code, String member, String problem, String remedy) {
-    findings.add(Finding.of(code, Tone.BAD, problem, "", remedy).on(List.of(member)));
+    findings.add(UpgradeFindings.obstacle(code, problem, remedy).on(List.of(member)));
   }
 }

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.upgrade.report;
 
 import dev.regent.node.addon.upgrade.server.UpgradeCheck;
+import dev.regent.node.addon.upgrade.server.UpgradeFindings;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
@@ -68,11 +68,9 @@ public final class UpgradeExamination {
       result = check.run(major, rehearse, step -> report = report.at(step));
     } catch (RuntimeException e) {
       Finding failed =
-          Finding.of(
+          UpgradeFindings.obstacle(
               ProblemCode.UPGRADE_CHECK_FAILED,
-              Tone.BAD,
               "the check failed: " + Failures.describe(e),
-              "",
               "fix the reported error, then run regent upgrade with --check again");
       result = new UpgradeCheck.Result("", List.of(failed), Optional.empty());
     }

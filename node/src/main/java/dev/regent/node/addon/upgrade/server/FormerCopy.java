@@ -56,8 +56,8 @@ public final class FormerCopy {
       throws IOException, InterruptedException {
     // Until this member has cloned the upgraded primary, the old data is still in the data
     // directory.
-    Path copy = belongsTo(data, systemId) ? data : former;
-    if (!belongsTo(copy, systemId)) {
+    Path copy = ControlFile.belongsTo(data, systemId) ? data : former;
+    if (!ControlFile.belongsTo(copy, systemId)) {
       return Optional.of("%s does not contain the data from before the upgrade".formatted(former));
     }
     CopyFile id = new CopyFile(recorded.member(), copy);
@@ -148,14 +148,6 @@ public final class FormerCopy {
         Durable.deleteTree(dropped);
         RolledBackReplication.warnOfDroppedSlot(slot);
       }
-    }
-  }
-
-  private static boolean belongsTo(Path directory, String systemId) throws InterruptedException {
-    try {
-      return ControlFile.of(directory).systemId().equals(systemId);
-    } catch (PostgresException missingOrDamaged) {
-      return false;
     }
   }
 }

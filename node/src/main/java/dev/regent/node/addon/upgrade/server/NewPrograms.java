@@ -54,8 +54,7 @@ record NewPrograms(int major, Commands commands, Path data) {
     return missing.isEmpty()
         ? List.of()
         : List.of(
-            UpgradeFindings.obstacle(
-                ProblemCode.UPGRADE_PACKAGES_MISSING,
+            missingPackage(
                 "%s lacks %s".formatted(commands.folder(), String.join(", ", missing)),
                 "install both the server and the client package of PostgreSQL %d"
                     .formatted(major)));
@@ -99,8 +98,7 @@ record NewPrograms(int major, Commands commands, Path data) {
       extensions.forEach(
           (name, databases) ->
               findings.add(
-                  UpgradeFindings.obstacle(
-                      ProblemCode.UPGRADE_PACKAGES_MISSING,
+                  missingPackage(
                       "the extension %s, used in %s, is not installed for PostgreSQL %d here"
                           .formatted(name, Names.of(databases), major),
                       "install its package for PostgreSQL %d on every data member, or drop the extension"
@@ -108,8 +106,7 @@ record NewPrograms(int major, Commands commands, Path data) {
       for (String library : FormerSettings.libraries(preloaded)) {
         if (!here.hasLibrary(library)) {
           findings.add(
-              UpgradeFindings.obstacle(
-                  ProblemCode.UPGRADE_PACKAGES_MISSING,
+              missingPackage(
                   "shared_preload_libraries names %s, which is not installed for PostgreSQL %d here"
                       .formatted(library, major),
                   "install its package for PostgreSQL %d on every data member".formatted(major)));
@@ -118,8 +115,7 @@ record NewPrograms(int major, Commands commands, Path data) {
       for (LogicalSlot slot : slots) {
         if (!here.hasLibrary(slot.plugin())) {
           findings.add(
-              UpgradeFindings.obstacle(
-                  ProblemCode.UPGRADE_PACKAGES_MISSING,
+              missingPackage(
                   "the slot %s uses the plugin %s, which is not installed for PostgreSQL %d here"
                       .formatted(slot.name(), slot.plugin(), major),
                   "install its package for PostgreSQL %d on every data member, or drop the slot"
@@ -157,12 +153,16 @@ record NewPrograms(int major, Commands commands, Path data) {
     return version.equals(locale.version()) || databases.equals(UNVERSIONED)
         ? List.of()
         : List.of(
-            UpgradeFindings.note(
+            Finding.warning(
                 ProblemCode.UPGRADE_NEEDS_REINDEX,
                 ("PostgreSQL %d has a different collation version here than these databases"
                         + " were created with: %s")
                     .formatted(major, Names.of(databases)),
                 "after the upgrade, run in each of these databases: REINDEX DATABASE name;"
                     + " ALTER DATABASE name REFRESH COLLATION VERSION"));
+  }
+
+  private static Finding missingPackage(String problem, String remedy) {
+    return UpgradeFindings.obstacle(ProblemCode.UPGRADE_PACKAGES_MISSING, problem, remedy);
   }
 }

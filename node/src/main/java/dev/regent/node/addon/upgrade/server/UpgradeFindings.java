@@ -5,16 +5,11 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 
 /** Creates the two kinds of findings of an upgrade check. */
-final class UpgradeFindings {
+public final class UpgradeFindings {
   private UpgradeFindings() {}
 
   /** Creates a finding that prevents the upgrade. */
-  static Finding obstacle(ProblemCode code, String problem, String remedy) {
+  public static Finding obstacle(ProblemCode code, String problem, String remedy) {
     return Finding.of(code, Tone.BAD, problem, "", remedy);
-  }
-
-  /** Creates a finding that needs attention but does not prevent the upgrade. */
-  static Finding note(ProblemCode code, String problem, String remedy) {
-    return Finding.of(code, Tone.WARNING, problem, "", remedy);
   }
 }

@@ -17,7 +17,7 @@ final class UpgradeWarnings {
     List<Finding> notes = new ArrayList<>();
     if (server.archives()) {
       notes.add(
-          UpgradeFindings.note(
+          Finding.warning(
               ProblemCode.UPGRADE_NEEDS_BACKUP,
               "backups and archived WAL from before the upgrade can restore only PostgreSQL %d"
                   .formatted(from),
@@ -27,7 +27,7 @@ final class UpgradeWarnings {
     }
     if (RemainingWork.changesSearch(from, to)) {
       notes.add(
-          UpgradeFindings.note(
+          Finding.warning(
               ProblemCode.UPGRADE_NEEDS_REINDEX,
               "from PostgreSQL 18 on, full text search and pg_trgm use each database's"
                   + " collation provider instead of libc",
