@@ -23,25 +23,11 @@ import java.util.Optional;
  * Runs the demo: starts a cluster and a writer, causes a fault, shows the failover and the old
  * primary's return, and reports whether rows were lost.
  */
-final class Demo {
+record Demo(Plan plan, Fault fault, boolean keep, boolean open, Screen screen) {
   static final Path CHECKOUT = Path.of(System.getProperty("playground.checkout", "."));
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Duration STEADY_LOAD = Duration.ofSeconds(3);
   private static final int RATE = 200;
-
-  private final Plan plan;
-  private final Fault fault;
-  private final boolean keep;
-  private final boolean open;
-  private final Screen screen;
-
-  Demo(Plan plan, Fault fault, boolean keep, boolean open, Screen screen) {
-    this.plan = plan;
-    this.fault = fault;
-    this.keep = keep;
-    this.open = open;
-    this.screen = screen;
-  }
 
   /** Runs the demo. On return, all of its processes have exited, unless the cluster is kept. */
   Result run(StateFolder state) {

@@ -22,17 +22,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 
 /** Runs the actors, prints their report, and ends the run early on a signal. */
-final class Execution {
+record Execution(ClusterOptions options, Target target) {
   /** Time from a signal until the process exits; Docker's stop grace period is 10 s. */
   private static final Duration GRACE = Duration.ofSeconds(9);
-
-  private final ClusterOptions options;
-  private final Target target;
-
-  Execution(ClusterOptions options, Target target) {
-    this.options = options;
-    this.target = target;
-  }
 
   /** Blocks until the run has finished and returns its exit code. */
   int run(RunStatistics statistics, Function<LoadRun.Parts, Behavior<LoadRun.Command>> behavior) {

@@ -16,22 +16,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Sends each command of an operator to the members that can execute it. */
-public final class CommandDispatcher implements CommandRouter {
+public record CommandDispatcher(
+    AllMembers members, LastAnswers answers, Supplier<CompletionStage<MemberStatus>> own)
+    implements CommandRouter {
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(1);
 
   /** The timeout for a reload. It is shorter than the timeout of the command line tool. */
   private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(8);
-
-  private final AllMembers members;
-  private final LastAnswers answers;
-  private final Supplier<CompletionStage<MemberStatus>> own;
-
-  public CommandDispatcher(
-      AllMembers members, LastAnswers answers, Supplier<CompletionStage<MemberStatus>> own) {
-    this.members = members;
-    this.answers = answers;
-    this.own = own;
-  }
 
   @Override
   public CompletionStage<Answer> submit(OperatorCommand command) {

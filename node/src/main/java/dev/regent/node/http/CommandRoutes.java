@@ -23,13 +23,7 @@ import org.apache.pekko.http.javadsl.server.Route;
  * same machine need not wait for a JVM to start. Read-only commands use {@code GET}, the others
  * {@code POST}.
  */
-public final class CommandRoutes {
-  private final Commands commands;
-
-  public CommandRoutes(Commands commands) {
-    this.commands = commands;
-  }
-
+public record CommandRoutes(Commands commands) {
   /** Runs commands in this process. */
   public interface Commands {
     /**

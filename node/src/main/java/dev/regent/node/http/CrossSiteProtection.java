@@ -25,7 +25,7 @@ import org.apache.pekko.http.javadsl.server.Route;
  * member and present the operator's certificate. Only requests from the members' own web UIs are
  * therefore trusted.
  */
-public final class CrossSiteProtection {
+public record CrossSiteProtection(Management management, CurrentMembers members) {
   private static final Pattern LOOPBACK =
       Pattern.compile("^(127\\.0\\.0\\.1|\\[::1]|localhost)(?=:|$)");
 
@@ -50,14 +50,6 @@ public final class CrossSiteProtection {
   private static final String UNKNOWN_HOST =
       "no member is known by this host name: open the web UI by the member's address or over https, or set"
           + " published-page in the list of members";
-
-  private final Management management;
-  private final CurrentMembers members;
-
-  public CrossSiteProtection(Management management, CurrentMembers members) {
-    this.management = management;
-    this.members = members;
-  }
 
   /**
    * Hides the responses from other web sites. Otherwise a web site could identify the primary, by

@@ -10,22 +10,12 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** {@code GET /regent/doctor}: this member's {@link Report}, for {@code regent doctor}. */
-public final class DoctorRoutes {
-
-  private final Supplier<Report> blank;
-  private final Examination examination;
-
-  /**
-   * Creates the route, which runs the examination's checks on request.
-   *
-   * @param blank supplies this member's report without findings; the route adds the findings
-   */
-  public DoctorRoutes(Supplier<Report> blank, Examination examination) {
-    this.blank = blank;
-    this.examination = examination;
-  }
-
+/**
+ * {@code GET /regent/doctor}: this member's {@link Report}, for {@code regent doctor}.
+ *
+ * @param blank supplies this member's report without findings; the route adds the findings
+ */
+public record DoctorRoutes(Supplier<Report> blank, Examination examination) {
   public Route routes() {
     return Endpoints.get(
         "doctor",

@@ -12,14 +12,8 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** {@code GET /regent/hour}: the initial data of the web UI's charts. */
-public final class HourRoutes {
+public record HourRoutes(LastHour hour) {
   private static final ObjectMapper JSON = PlainJson.mapper();
-
-  private final LastHour hour;
-
-  public HourRoutes(LastHour hour) {
-    this.hour = hour;
-  }
 
   public Route routes() {
     return Endpoints.get(

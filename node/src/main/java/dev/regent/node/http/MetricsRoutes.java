@@ -14,13 +14,7 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** {@code GET /metrics}: the endpoint that Prometheus scrapes. */
-public final class MetricsRoutes {
-  private final Metrics metrics;
-
-  public MetricsRoutes(Metrics metrics) {
-    this.metrics = metrics;
-  }
-
+public record MetricsRoutes(Metrics metrics) {
   public Route routes() {
     return path(
         "metrics",

@@ -17,16 +17,8 @@ import org.slf4j.LoggerFactory;
  * {@code POST /regent/orders}: receives a {@link CommandDocument} from an {@link Operator}.
  * Responds with 200 if the command is accepted, 409 if it is rejected, and 400 if it is invalid.
  */
-public final class OperatorRoutes {
+public record OperatorRoutes(CommandRouter router, CommandAudit orders) {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorRoutes.class);
-
-  private final CommandRouter router;
-  private final CommandAudit orders;
-
-  public OperatorRoutes(CommandRouter router, CommandAudit orders) {
-    this.router = router;
-    this.orders = orders;
-  }
 
   /** Returns the route, which must be placed behind the {@link Authorization}. */
   public Route routes() {

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Asks all members for their status. */
-public final class StatusCollector implements StatusSource {
+public record StatusCollector(AllMembers members, LastAnswers answers) implements StatusSource {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
   /**
@@ -23,14 +23,6 @@ public final class StatusCollector implements StatusSource {
    * asked, because they may have just returned.
    */
   private static final Duration LOST_STATUS_TIMEOUT = Duration.ofMillis(100);
-
-  private final AllMembers members;
-  private final LastAnswers answers;
-
-  public StatusCollector(AllMembers members, LastAnswers answers) {
-    this.members = members;
-    this.answers = answers;
-  }
 
   @Override
   public CompletionStage<Answers> all() {

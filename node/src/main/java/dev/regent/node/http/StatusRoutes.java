@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** {@code GET /regent/status}: returns the cluster's status, as built by {@link StatusDocument}. */
-public final class StatusRoutes {
+public record StatusRoutes(
+    Supplier<NodeSettings> settings, CurrentMembers currentMembers, StatusSource source) {
   private static final Logger LOG = LoggerFactory.getLogger(StatusRoutes.class);
 
   /**
@@ -27,17 +28,6 @@ public final class StatusRoutes {
    * deadline.
    */
   private static final Duration DEADLINE = Duration.ofSeconds(2);
-
-  private final Supplier<NodeSettings> settings;
-  private final CurrentMembers currentMembers;
-  private final StatusSource source;
-
-  public StatusRoutes(
-      Supplier<NodeSettings> settings, CurrentMembers currentMembers, StatusSource source) {
-    this.settings = settings;
-    this.currentMembers = currentMembers;
-    this.source = source;
-  }
 
   public Route routes() {
     return Endpoints.get(

@@ -25,7 +25,7 @@ import org.apache.pekko.http.javadsl.server.Route;
  * Serves the web UI at {@code /} to clients that accept HTML, and its files under {@code /page}.
  * Load balancers get the health check at {@code /} instead.
  */
-public final class WebUiRoutes {
+public record WebUiRoutes(Management management, CurrentMembers members) {
   private static final String OWN = "page/";
   private static final String FILE = "[a-z]+\\.(js|css|svg)";
   private static final String UPLOT = "META-INF/resources/webjars/uplot/1.6.30/dist/";
@@ -35,14 +35,6 @@ public final class WebUiRoutes {
 
   private static final Map<String, String> LIBRARY =
       Map.of("uplot.js", UPLOT + "uPlot.iife.min.js", "uplot.css", UPLOT + "uPlot.min.css");
-
-  private final Management management;
-  private final CurrentMembers members;
-
-  public WebUiRoutes(Management management, CurrentMembers members) {
-    this.management = management;
-    this.members = members;
-  }
 
   public Route routes() {
     return concat(

@@ -30,7 +30,13 @@ import org.slf4j.LoggerFactory;
  * Creates the database of a new cluster. The database is empty, unless {@code regent restore} has
  * prepared a backup for the new cluster.
  */
-final class Bootstrap {
+record Bootstrap(
+    MemberId me,
+    DataFolder folder,
+    Configuration configuration,
+    Commands commands,
+    Initdb initdb,
+    RolesAndDatabases rolesAndDatabases) {
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
 
   /**
@@ -38,28 +44,6 @@ final class Bootstrap {
    * otherwise scale both settings with the WAL segment size.
    */
   private static final String SIZES = "\nmax_wal_size = 1GB\nmin_wal_size = 80MB\n";
-
-  private final MemberId me;
-  private final DataFolder folder;
-  private final Configuration configuration;
-  private final Commands commands;
-  private final Initdb initdb;
-  private final RolesAndDatabases rolesAndDatabases;
-
-  Bootstrap(
-      MemberId me,
-      DataFolder folder,
-      Configuration configuration,
-      Commands commands,
-      Initdb initdb,
-      RolesAndDatabases rolesAndDatabases) {
-    this.me = me;
-    this.folder = folder;
-    this.configuration = configuration;
-    this.commands = commands;
-    this.initdb = initdb;
-    this.rolesAndDatabases = rolesAndDatabases;
-  }
 
   DataDirectory.Present run() throws Exception {
     return run(new ImageVariables(System.getenv()), InitScripts.FOLDER);

@@ -24,25 +24,13 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Asks the standbys to prepare for {@code remote_write}, and enables it as {@link RemoteWrite}
  * allows.
  */
-public final class RemoteWriteSwitch {
+public record RemoteWriteSwitch(
+    Postgres postgres,
+    CurrentMembers currentMembers,
+    ActorRef<ScatterGather.Command> scatterGather,
+    Supplier<CompletionStage<MemberStatus>> status) {
   private static final String LEVEL = "remote_write";
   private static final Duration DEADLINE = Duration.ofSeconds(1);
-
-  private final Postgres postgres;
-  private final CurrentMembers currentMembers;
-  private final ActorRef<ScatterGather.Command> scatterGather;
-  private final Supplier<CompletionStage<MemberStatus>> status;
-
-  public RemoteWriteSwitch(
-      Postgres postgres,
-      CurrentMembers currentMembers,
-      ActorRef<ScatterGather.Command> scatterGather,
-      Supplier<CompletionStage<MemberStatus>> status) {
-    this.postgres = postgres;
-    this.currentMembers = currentMembers;
-    this.scatterGather = scatterGather;
-    this.status = status;
-  }
 
   /**
    * Asks the standbys to write their markers, and enables {@code remote_write} if all of them have.

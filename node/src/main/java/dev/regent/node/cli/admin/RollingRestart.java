@@ -25,29 +25,12 @@ import java.util.function.Consumer;
  *   <li>The primary switches over to that standby.
  *   <li>The other members are restarted a second time, so that they use the lower value too.
  * </ol>
+ *
+ * @param timeout how long to wait for each member
  */
-final class RollingRestart {
+record RollingRestart(NodeClient node, Duration timeout, WarmUp warmUp, Consumer<String> progress) {
   /** How long a command is sent again while it is rejected for a temporary reason. */
   static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
-
-  private final NodeClient node;
-
-  private final Duration timeout;
-  private final WarmUp warmUp;
-  private final Consumer<String> progress;
-
-  /**
-   * Prepares a restart.
-   *
-   * @param timeout how long to wait for each member
-   */
-  RollingRestart(NodeClient node, Duration timeout, WarmUp warmUp, Consumer<String> progress) {
-
-    this.node = node;
-    this.timeout = timeout;
-    this.warmUp = warmUp;
-    this.progress = progress;
-  }
 
   /** A step has failed; the message says why. */
   static final class Failure extends Exception {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * Runs SQL in PostgreSQL's single-user mode, without a socket, other sessions or authentication.
  * Passwords are passed on standard input.
  */
-public final class SingleUser {
+public record SingleUser(Commands commands) {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** The timeout for recovery. It is long, because replaying WAL may take hours. */
@@ -39,12 +39,6 @@ public final class SingleUser {
 
   /** Matches a value in the output. */
   private static final Pattern VALUE = Pattern.compile("(?m)^\\s*\\d+: \\w+ = \"(.*)\"\t\\(typeid");
-
-  private final Commands commands;
-
-  public SingleUser(Commands commands) {
-    this.commands = commands;
-  }
 
   /**
    * Runs the lines one after the other, each as one transaction, and stops at the first failure.

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Creates the roles, privileges and databases that Regent needs. Idempotent. */
-public final class RolesAndDatabases {
+public record RolesAndDatabases(Secrets secrets, SingleUser server) {
   private static final Logger LOG = LoggerFactory.getLogger(RolesAndDatabases.class);
 
   private static final String POSTGRES = "postgres";
@@ -54,14 +54,6 @@ public final class RolesAndDatabases {
       from pg_catalog.pg_authid where rolname in ('postgres', 'replicator', 'rewind', 'app')\
       """
           .replace('\n', ' ');
-
-  private final Secrets secrets;
-  private final SingleUser server;
-
-  public RolesAndDatabases(Secrets secrets, SingleUser server) {
-    this.secrets = secrets;
-    this.server = server;
-  }
 
   /**
    * Creates Regent's roles and databases in a new database cluster. The superuser and its password

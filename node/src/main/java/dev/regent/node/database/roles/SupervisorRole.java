@@ -15,8 +15,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintains the role with which a node connects to its own server. The primary creates it, and
  * repairs it if it was locked, renamed or dropped. Standbys receive it by replication.
+ *
+ * @param session kept open, because an existing session still works after the role was locked
  */
-public final class SupervisorRole {
+public record SupervisorRole(Sessions sessions, PersistentSession session) {
   private static final Logger LOG = LoggerFactory.getLogger(SupervisorRole.class);
 
   private static final String USABLE =
@@ -77,16 +79,6 @@ public final class SupervisorRole {
   private static final String MOVED =
       "select (session_user = 'regent' or not exists(%s))".formatted(USABLE)
           + " and (current_database() = 'postgres' or not exists(%s))".formatted(OPEN);
-
-  private final Sessions sessions;
-
-  /** Kept open, because an existing session still works after the role was locked. */
-  private final PersistentSession session;
-
-  public SupervisorRole(Sessions sessions, PersistentSession session) {
-    this.sessions = sessions;
-    this.session = session;
-  }
 
   /**
    * Checks and repairs the role. A standby cannot repair it, and has to wait for the primary to do

@@ -16,7 +16,7 @@ import java.util.Optional;
  *
  * <p>The table is created by the first password change, and only superusers can read it.
  */
-public final class WithdrawnPasswords {
+public record WithdrawnPasswords(Sessions sessions) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final String TABLE = "public.withdrawn_passwords";
 
@@ -24,12 +24,6 @@ public final class WithdrawnPasswords {
   private static final String HAS_DATABASE =
       "select exists(select from pg_database where datname = '%s' and datallowconn)"
           .formatted(MEMBERS_DATABASE);
-
-  private final Sessions sessions;
-
-  public WithdrawnPasswords(Sessions sessions) {
-    this.sessions = sessions;
-  }
 
   /** Returns the verifiers of a role's withdrawn passwords, the latest first. */
   public List<String> of(String role) throws SQLException {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Rebuilds the indexes of one database that depend on a collation whose version has changed, then
  * records the current collation versions. Clients can read and write during the rebuild.
  */
-final class IndexRebuild {
+record IndexRebuild(Session session, String database, Path data) {
   private static final Logger LOG = LoggerFactory.getLogger(IndexRebuild.class);
 
   /** The first OID of user-defined objects. */
@@ -72,16 +72,6 @@ final class IndexRebuild {
       update pg_database set datcollversion = pg_database_collation_actual_version(oid)
         where datname = current_database()
           and datcollversion is distinct from pg_database_collation_actual_version(oid)""";
-
-  private final Session session;
-  private final String database;
-  private final Path data;
-
-  IndexRebuild(Session session, String database, Path data) {
-    this.session = session;
-    this.database = database;
-    this.data = data;
-  }
 
   /** Rebuilds the indexes without a timeout. Fails if the session ends. */
   void run() throws SQLException, IOException {

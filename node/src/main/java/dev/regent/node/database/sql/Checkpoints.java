@@ -9,17 +9,11 @@ import java.time.Duration;
  * checkpoint. Each checkpoint writes only what changed during the previous one, so they get
  * shorter.
  */
-public final class Checkpoints {
+public record Checkpoints(Sessions sessions) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** A checkpoint that takes less than this leaves little to write. */
   private static final Duration SHORT = Duration.ofMillis(100);
-
-  private final Sessions sessions;
-
-  public Checkpoints(Sessions sessions) {
-    this.sessions = sessions;
-  }
 
   /**
    * Repeats checkpoints until one takes at most 100 ms, or until they stop getting much shorter,

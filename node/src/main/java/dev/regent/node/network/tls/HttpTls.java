@@ -11,14 +11,8 @@ import javax.net.ssl.TrustManager;
  * TLS for the HTTP API and the web UI. A client certificate is optional. The server's certificate
  * must be valid for the server's address.
  */
-public final class HttpTls {
+public record HttpTls(CredentialsFolder credentials) {
   private static final String PROTOCOL = "TLSv1.3";
-
-  private final CredentialsFolder credentials;
-
-  public HttpTls(CredentialsFolder credentials) {
-    this.credentials = credentials;
-  }
 
   /** Creates an engine for an incoming connection. */
   public SSLEngine server() {

@@ -25,27 +25,13 @@ import org.slf4j.LoggerFactory;
  * adoption can simply be repeated. The marker file ({@link AdoptionMark}) records how to undo the
  * changes to roles and databases, and stays until the first promotion.
  */
-public final class Adoption {
+public record Adoption(
+    MemberId me,
+    DataFolder folder,
+    Configuration configuration,
+    InheritedSettings inheritedSettings,
+    RolesAndDatabases rolesAndDatabases) {
   private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);
-
-  private final MemberId me;
-  private final DataFolder folder;
-  private final Configuration configuration;
-  private final InheritedSettings inheritedSettings;
-  private final RolesAndDatabases rolesAndDatabases;
-
-  public Adoption(
-      MemberId me,
-      DataFolder folder,
-      Configuration configuration,
-      InheritedSettings inheritedSettings,
-      RolesAndDatabases rolesAndDatabases) {
-    this.me = me;
-    this.folder = folder;
-    this.configuration = configuration;
-    this.inheritedSettings = inheritedSettings;
-    this.rolesAndDatabases = rolesAndDatabases;
-  }
 
   public DataDirectory.Present run() throws IOException, InterruptedException {
     Path data = folder.data;

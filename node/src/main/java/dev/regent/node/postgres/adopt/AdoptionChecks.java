@@ -14,15 +14,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Checks the ownership, location and layout of a data directory before it is adopted. */
-final class AdoptionChecks {
+record AdoptionChecks(Path data) {
   /** How many directory levels to search for {@code global/pg_control}. */
   private static final int DEPTH = 5;
-
-  private final Path data;
-
-  AdoptionChecks(Path data) {
-    this.data = data;
-  }
 
   /** Checks the owner, because PostgreSQL starts only as the owner of its data directory. */
   List<String> ofOwner() throws IOException {

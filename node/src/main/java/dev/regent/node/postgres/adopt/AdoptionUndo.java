@@ -15,15 +15,7 @@ import java.util.Set;
  * Reverts an adoption. This is possible only as long as no client can have written to the database.
  * The adoption mark is removed last, so an interrupted undo can be repeated.
  */
-final class AdoptionUndo {
-  private final Path data;
-  private final RolesAndDatabases rolesAndDatabases;
-
-  AdoptionUndo(Path data, RolesAndDatabases rolesAndDatabases) {
-    this.data = data;
-    this.rolesAndDatabases = rolesAndDatabases;
-  }
-
+record AdoptionUndo(Path data, RolesAndDatabases rolesAndDatabases) {
   void run() throws IOException, InterruptedException {
     AdoptionMark mark = new AdoptionMark(data);
     List<String> statements = mark.undo();

@@ -20,8 +20,11 @@ import java.util.regex.Pattern;
 /**
  * Checks the configuration files of a database that is to be adopted, and reports which settings
  * the adoption will change.
+ *
+ * @param encrypted whether PostgreSQL will use the member's TLS certificate
  */
-final class ConfigurationChecks {
+record ConfigurationChecks(
+    Path data, boolean encrypted, InheritedSettings inherited, Findings findings) {
   private static final Pattern INCLUDE =
       Pattern.compile("(?mi)^\\s*include(?:_dir|_if_exists)?[\\s=]+'?([^'\\n#]+)");
   private static final Pattern LOCALE =
@@ -36,24 +39,6 @@ final class ConfigurationChecks {
   private static final List<String> CERTIFICATE = List.of("ssl_cert_file", "ssl_key_file");
   private static final List<String> FOR_CLIENTS =
       List.of("ssl_ca_file", "ssl_crl_file", "ssl_dh_params_file");
-
-  private final Path data;
-  private final boolean encrypted;
-  private final InheritedSettings inherited;
-  private final Findings findings;
-
-  /**
-   * Creates the checks without reading any file.
-   *
-   * @param encrypted whether PostgreSQL will use the member's TLS certificate
-   */
-  ConfigurationChecks(
-      Path data, boolean encrypted, InheritedSettings inherited, Findings findings) {
-    this.data = data;
-    this.encrypted = encrypted;
-    this.inherited = inherited;
-    this.findings = findings;
-  }
 
   /**
    * Runs all checks. Does nothing if the configuration files are missing, because {@code

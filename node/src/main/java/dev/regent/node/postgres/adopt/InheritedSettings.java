@@ -20,18 +20,8 @@ import org.slf4j.LoggerFactory;
  * Takes over the configuration of an adopted database. Settings that Regent manages are overridden,
  * and all others are kept.
  */
-public final class InheritedSettings {
+public record InheritedSettings(DataFolder folder, Configuration configuration, Commands commands) {
   private static final Logger LOG = LoggerFactory.getLogger(InheritedSettings.class);
-
-  private final DataFolder folder;
-  private final Configuration configuration;
-  private final Commands commands;
-
-  public InheritedSettings(DataFolder folder, Configuration configuration, Commands commands) {
-    this.folder = folder;
-    this.configuration = configuration;
-    this.commands = commands;
-  }
 
   /** Returns a temporary copy of the database's configuration files. */
   ConfigurationCopy files() throws IOException, InterruptedException {

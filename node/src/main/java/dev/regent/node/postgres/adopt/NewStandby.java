@@ -15,18 +15,8 @@ import org.slf4j.LoggerFactory;
  * Provides the data for a new standby. Adopts the local data directory if it is marked for
  * adoption, and otherwise clones another member.
  */
-public final class NewStandby {
+public record NewStandby(DataFolder folder, StandbyAdoption adoption, Cloning cloning) {
   private static final Logger LOG = LoggerFactory.getLogger(NewStandby.class);
-
-  private final DataFolder folder;
-  private final StandbyAdoption adoption;
-  private final Cloning cloning;
-
-  public NewStandby(DataFolder folder, StandbyAdoption adoption, Cloning cloning) {
-    this.folder = folder;
-    this.adoption = adoption;
-    this.cloning = cloning;
-  }
 
   /**
    * Adopts the local directory or clones the source.

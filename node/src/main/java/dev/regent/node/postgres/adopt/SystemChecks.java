@@ -19,17 +19,9 @@ import java.util.Set;
  * Checks that this machine has everything that the databases need: their locales, the same
  * collation versions, and their extensions and libraries.
  */
-final class SystemChecks {
+record SystemChecks(ScratchServer here, Findings findings) {
   /** PostgreSQL records no collation version for {@code template0}, which has no user data. */
   private static final List<String> UNVERSIONED = List.of("template0");
-
-  private final ScratchServer here;
-  private final Findings findings;
-
-  SystemChecks(ScratchServer here, Findings findings) {
-    this.here = here;
-    this.findings = findings;
-  }
 
   void ofLocales(Path data) throws IOException, InterruptedException {
     int number = 0;

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Finds data that Regent's guarantees do not cover, such as unlogged tables. */
-public final class Caveats {
+public record Caveats(Path data, Supplier<String> synchronousCommit, PersistentSession session) {
   private static final String UNREADABLE_LINES =
       "select string_agg(format('line %s: %s', line_number, error), ', ') from (select * from"
           + " pg_hba_file_rules where error is not null limit 10) wrong";
@@ -27,16 +27,6 @@ public final class Caveats {
         from (select datname, row_number() over (order by datname) as place from pg_database
           where not datistemplate and (not datallowconn or datconnlimit in (0, -2))) closed\
       """;
-
-  private final Path data;
-  private final Supplier<String> synchronousCommit;
-  private final PersistentSession session;
-
-  public Caveats(Path data, Supplier<String> synchronousCommit, PersistentSession session) {
-    this.data = data;
-    this.synchronousCommit = synchronousCommit;
-    this.session = session;
-  }
 
   /** The results of the catalog queries on a running primary. */
   private record Catalog(

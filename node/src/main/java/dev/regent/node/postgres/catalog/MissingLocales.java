@@ -16,7 +16,7 @@ import java.util.List;
  * Finds databases that reject all connections on this member because their locale is not installed.
  * Replication still works, so the problem would otherwise appear only after a failover.
  */
-public final class MissingLocales {
+public record MissingLocales(Sessions sessions, PersistentSession session) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
@@ -30,14 +30,6 @@ public final class MissingLocales {
         having not exists(select from pg_database present where present.datname = current_database()
           and present.datcollate = pg_database.datcollate and present.datctype = pg_database.datctype)
         limit 10""";
-
-  private final Sessions sessions;
-  private final PersistentSession session;
-
-  public MissingLocales(Sessions sessions, PersistentSession session) {
-    this.sessions = sessions;
-    this.session = session;
-  }
 
   public List<Finding> caveats() throws SQLException, IOException, InterruptedException {
     List<Finding> caveats = new ArrayList<>();

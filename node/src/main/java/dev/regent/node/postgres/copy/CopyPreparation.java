@@ -17,17 +17,7 @@ import java.nio.file.Path;
  * Prepares a data directory for use by this member, and gives it a new copy id (S4). The directory
  * comes from another member or from an existing standby.
  */
-public final class CopyPreparation {
-  private final MemberId me;
-  private final DataFolder folder;
-  private final Configuration configuration;
-
-  public CopyPreparation(MemberId me, DataFolder folder, Configuration configuration) {
-    this.me = me;
-    this.folder = folder;
-    this.configuration = configuration;
-  }
-
+public record CopyPreparation(MemberId me, DataFolder folder, Configuration configuration) {
   /**
    * Deletes the files that belong to the source, and configures the directory as a standby. The
    * copy id is written last, so that an interrupted adoption is repeated: the node adopts a marked

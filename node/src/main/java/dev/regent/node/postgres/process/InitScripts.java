@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Runs the scripts in {@code /docker-entrypoint-initdb.d} as the official image does: in
  * alphabetical order, on a server that listens only on a private socket.
  */
-public final class InitScripts {
+public record InitScripts(Commands commands, Path folder) {
   public static final Path FOLDER = Path.of("/docker-entrypoint-initdb.d");
 
   private static final Logger LOG = LoggerFactory.getLogger(InitScripts.class);
@@ -50,14 +50,6 @@ public final class InitScripts {
         done
       }
       """;
-
-  private final Commands commands;
-  private final Path folder;
-
-  public InitScripts(Commands commands, Path folder) {
-    this.commands = commands;
-    this.folder = folder;
-  }
 
   /**
    * Runs the scripts, if there are any, in a new database cluster that no member uses yet.

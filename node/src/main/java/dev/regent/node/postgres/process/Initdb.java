@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Runs {@code initdb} so that the result depends on the machine as little as possible. */
-public final class Initdb {
+public record Initdb(Commands commands, Path superuserFile) {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /**
@@ -45,14 +45,6 @@ public final class Initdb {
   /** Matches the other options that choose a collation or its provider. */
   private static final Pattern COLLATION =
       Pattern.compile(" --(locale-provider|lc-collate|icu-|builtin-)");
-
-  private final Commands commands;
-  private final Path superuserFile;
-
-  public Initdb(Commands commands, Path superuserFile) {
-    this.commands = commands;
-    this.superuserFile = superuserFile;
-  }
 
   /**
    * Creates a database cluster that sorts text in byte order, so that indexes do not depend on a

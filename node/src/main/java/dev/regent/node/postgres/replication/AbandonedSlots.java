@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * <p>Recreating such a slot would release WAL that its client may still need. So this class acts as
  * the client, and sends the message of a standby that has turned its feedback off.
  */
-public final class AbandonedSlots {
+public record AbandonedSlots(Sessions sessions, PersistentSession session) {
   private static final Logger LOG = LoggerFactory.getLogger(AbandonedSlots.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
@@ -40,14 +40,6 @@ public final class AbandonedSlots {
             pg_read_file('pg_wal/' || upper(lpad(to_hex(received_tli), 8, '0')) || '.history',
               0, 1000000, true),
             '^[0-9]+\\t([0-9A-F]+/[0-9A-F]+)', 'gn') switch)""";
-
-  private final Sessions sessions;
-  private final PersistentSession session;
-
-  public AbandonedSlots(Sessions sessions, PersistentSession session) {
-    this.sessions = sessions;
-    this.session = session;
-  }
 
   /** Clears the {@code xmin} of each such slot. The slots keep their WAL. */
   public void clearXmin() throws Exception {

@@ -16,26 +16,15 @@ import java.util.function.Supplier;
 /**
  * Detects archiving that cannot work on this member. It also checks standbys, where PostgreSQL does
  * not archive yet and so reports no failure.
+ *
+ * @param command supplies the operator's {@code archive_command}. If that is empty, the server's
+ *     current setting is checked, which may come from an adopted database
  */
-public final class ArchiveCheck {
+public record ArchiveCheck(PersistentSession session, Supplier<String> command) {
   private static final String SETTINGS =
       """
       select current_setting('archive_command'), current_setting('archive_library')
         where current_setting('archive_mode') <> 'off'""";
-
-  private final PersistentSession session;
-  private final Supplier<String> command;
-
-  /**
-   * Creates the check.
-   *
-   * @param command supplies the operator's {@code archive_command}. If that is empty, the server's
-   *     current setting is checked, which may come from an adopted database
-   */
-  public ArchiveCheck(PersistentSession session, Supplier<String> command) {
-    this.session = session;
-    this.command = command;
-  }
 
   /** The problems that would keep WAL from being archived. */
   public List<Finding> caveats() throws SQLException, IOException, InterruptedException {

@@ -14,7 +14,8 @@ import java.util.List;
  * the primary. The file is lost when the member is cloned again, and a new primary does not have
  * it. So the time is stored in the database, as a setting of the role {@code regent}.
  */
-public final class LastBackup {
+public record LastBackup(
+    PersistentSession session, Sessions sessions, OwnTransactions ownTransactions) {
   private static final String SETTING = "regent.last_backup";
 
   /** Selects the time in seconds since 1970, by the primary's clock; null if no backup is known. */
@@ -37,16 +38,6 @@ public final class LastBackup {
           .formatted(KNOWN);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
-  private final PersistentSession session;
-  private final Sessions sessions;
-  private final OwnTransactions ownTransactions;
-
-  public LastBackup(PersistentSession session, Sessions sessions, OwnTransactions ownTransactions) {
-    this.session = session;
-    this.sessions = sessions;
-    this.ownTransactions = ownTransactions;
-  }
 
   /** Records a backup of this primary that has ended since the last call. */
   public void keep() throws SQLException, IOException, InterruptedException {

@@ -16,17 +16,9 @@ import org.slf4j.LoggerFactory;
  * with {@code synchronous_commit = off}. With that value, a subscription confirms changes to the
  * publisher before any standby has them, and a failover would lose those changes permanently (S7).
  */
-public final class Subscriptions {
+public record Subscriptions(PersistentSession session, Supplier<String> synchronousCommit) {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
   private static final String IN_RECOVERY = "select pg_is_in_recovery()";
-
-  private final PersistentSession session;
-  private final Supplier<String> synchronousCommit;
-
-  public Subscriptions(PersistentSession session, Supplier<String> synchronousCommit) {
-    this.session = session;
-    this.synchronousCommit = synchronousCommit;
-  }
 
   /**
    * Raises {@code synchronous_commit} of each subscription to the cluster's level. A subscription

@@ -20,7 +20,8 @@ import java.util.function.BooleanSupplier;
  * Makes a server in recovery fetch and replay all WAL that the archive and other members have,
  * before the server may become the primary (S16).
  */
-public final class FullReplay {
+public record FullReplay(
+    WalFetch fetch, ServerWatch server, Postmaster postmaster, PersistentSession session) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /**
@@ -28,19 +29,6 @@ public final class FullReplay {
    * been idle for this long.
    */
   private static final Duration IDLE = Duration.ofSeconds(10);
-
-  private final WalFetch fetch;
-  private final ServerWatch server;
-  private final Postmaster postmaster;
-  private final PersistentSession session;
-
-  public FullReplay(
-      WalFetch fetch, ServerWatch server, Postmaster postmaster, PersistentSession session) {
-    this.fetch = fetch;
-    this.server = server;
-    this.postmaster = postmaster;
-    this.session = session;
-  }
 
   /**
    * Fetches the WAL and waits for its replay. The wait is necessary, because a server that is being

@@ -16,7 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Makes the running server reload its configuration, and verifies that. Needs no login. */
-public final class Reload {
+public record Reload(
+    DataFolder folder,
+    Postmaster postmaster,
+    ConnectionCheck connection,
+    PersistentSession orders,
+    Commands commands) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
@@ -24,25 +29,6 @@ public final class Reload {
    * {@code postgres -C}, which is slower.
    */
   private static final Duration SESSION_WAIT = Duration.ofMillis(50);
-
-  private final DataFolder folder;
-  private final Postmaster postmaster;
-  private final ConnectionCheck connection;
-  private final PersistentSession orders;
-  private final Commands commands;
-
-  public Reload(
-      DataFolder folder,
-      Postmaster postmaster,
-      ConnectionCheck connection,
-      PersistentSession orders,
-      Commands commands) {
-    this.folder = folder;
-    this.postmaster = postmaster;
-    this.connection = connection;
-    this.orders = orders;
-    this.commands = commands;
-  }
 
   /**
    * Makes the server reload its configuration files, and verifies that the given setting then has

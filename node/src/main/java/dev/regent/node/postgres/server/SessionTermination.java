@@ -12,8 +12,11 @@ import java.util.List;
 /**
  * Ends all client sessions after a reload that blocks new ones. Recognizes them by their process
  * titles. Sessions of this node, of replication and of a rewind are kept.
+ *
+ * @param processes the processes that existed before the reload and may be client sessions. Newer
+ *     processes use the new {@code pg_hba.conf}, which rejects clients
  */
-final class SessionTermination {
+record SessionTermination(List<ProcessHandle> processes, ProcessTitles titles) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
@@ -22,20 +25,6 @@ final class SessionTermination {
    * terminated. The process may turn out to be another member's session, which should be kept.
    */
   private static final Duration GRACE = Duration.ofMillis(30);
-
-  private final List<ProcessHandle> processes;
-  private final ProcessTitles titles;
-
-  /**
-   * Prepares the termination; {@link #run} performs it.
-   *
-   * @param processes the processes that existed before the reload and may be client sessions. Newer
-   *     processes use the new {@code pg_hba.conf}, which rejects clients
-   */
-  SessionTermination(List<ProcessHandle> processes, ProcessTitles titles) {
-    this.titles = titles;
-    this.processes = processes;
-  }
 
   /**
    * Returns when no client session is left, including those that have not authenticated yet. Checks

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Shuts the server down and, after a clean shutdown, returns the end of its WAL. */
-public final class Shutdown {
+public record Shutdown(
+    DataFolder folder, Postmaster postmaster, Sessions sessions, Walsenders walsenders) {
   private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
@@ -25,19 +26,6 @@ public final class Shutdown {
    * clients no longer wait for this shutdown.
    */
   private static final Duration BACKGROUND_POLL_INTERVAL = Duration.ofMillis(50);
-
-  private final DataFolder folder;
-  private final Postmaster postmaster;
-  private final Sessions sessions;
-  private final Walsenders walsenders;
-
-  public Shutdown(
-      DataFolder folder, Postmaster postmaster, Sessions sessions, Walsenders walsenders) {
-    this.folder = folder;
-    this.postmaster = postmaster;
-    this.sessions = sessions;
-    this.walsenders = walsenders;
-  }
 
   /**
    * How long a fast shutdown may take before every process is killed.

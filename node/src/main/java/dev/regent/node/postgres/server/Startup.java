@@ -36,7 +36,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts the server, always in recovery (S8) and without an upstream (S5). */
-public final class Startup {
+public record Startup(
+    DataFolder folder,
+    Configuration configuration,
+    ServerSocketFolder sockets,
+    Postmaster postmaster,
+    PersistentSession orders,
+    HbaClientAccess admission,
+    ServerWatch server,
+    SettingsTrial trial,
+    LowerLimits lowerLimits) {
   private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
@@ -46,37 +55,6 @@ public final class Startup {
       "select exists(select from pg_stat_activity where backend_type = 'startup'"
           + " and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval',"
           + " 'RecoveryApplyDelay'))";
-
-  private final DataFolder folder;
-  private final Configuration configuration;
-  private final ServerSocketFolder sockets;
-  private final Postmaster postmaster;
-  private final PersistentSession orders;
-  private final HbaClientAccess admission;
-  private final ServerWatch server;
-  private final SettingsTrial trial;
-  private final LowerLimits lowerLimits;
-
-  public Startup(
-      DataFolder folder,
-      Configuration configuration,
-      ServerSocketFolder sockets,
-      Postmaster postmaster,
-      PersistentSession orders,
-      HbaClientAccess admission,
-      ServerWatch server,
-      SettingsTrial trial,
-      LowerLimits lowerLimits) {
-    this.folder = folder;
-    this.configuration = configuration;
-    this.sockets = sockets;
-    this.postmaster = postmaster;
-    this.orders = orders;
-    this.admission = admission;
-    this.server = server;
-    this.trial = trial;
-    this.lowerLimits = lowerLimits;
-  }
 
   /**
    * Starts the server, or waits for one that is already starting.

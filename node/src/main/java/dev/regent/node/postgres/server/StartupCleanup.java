@@ -10,15 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Cleans up after an earlier run of this node: processes first, then directories. */
-public final class StartupCleanup {
-  private final DataFolder folder;
-  private final Postmaster postmaster;
-
-  public StartupCleanup(DataFolder folder, Postmaster postmaster) {
-    this.folder = folder;
-    this.postmaster = postmaster;
-  }
-
+public record StartupCleanup(DataFolder folder, Postmaster postmaster) {
   /** Cleans up. Idempotent; does nothing while this node's own server runs. */
   public void run() throws Exception {
     if (postmaster.runs()) {

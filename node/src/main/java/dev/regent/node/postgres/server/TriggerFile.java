@@ -21,18 +21,12 @@ import java.util.UUID;
  * name before it is checked, so that another user cannot replace it between the check and the
  * deletion.
  */
-public final class TriggerFile {
+public record TriggerFile(Path file) {
   /**
    * Marks a file that this process has written during a promotion, as opposed to an operator's
    * request.
    */
   private static final String OWN_MARKER = " in process " + ProcessHandle.current().pid() + "\n";
-
-  private final Path file;
-
-  public TriggerFile(Path file) {
-    this.file = file;
-  }
 
   /** Writes the file, and replaces an existing one. */
   void write(String text) throws IOException {

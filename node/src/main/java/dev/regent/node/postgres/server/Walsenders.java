@@ -16,8 +16,11 @@ import java.util.regex.Pattern;
  * Finds and terminates WAL senders, which can delay a shutdown. They are identified by process
  * titles and the last known replication state, because a new query would take too long while
  * clients wait.
+ *
+ * @param lastSeen returns the process that last streamed to the standby with this application name
  */
-public final class Walsenders {
+public record Walsenders(
+    Postmaster postmaster, Function<String, Optional<ProcessHandle>> lastSeen) {
   private static final Pattern ANY = Pattern.compile("postgres: (.*: )?walsender .*");
 
   /**
@@ -32,20 +35,6 @@ public final class Walsenders {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-
-  private final Postmaster postmaster;
-  private final Function<String, Optional<ProcessHandle>> lastSeen;
-
-  /**
-   * Creates the helper for one server.
-   *
-   * @param lastSeen returns the process that last streamed to the standby with this application
-   *     name
-   */
-  public Walsenders(Postmaster postmaster, Function<String, Optional<ProcessHandle>> lastSeen) {
-    this.postmaster = postmaster;
-    this.lastSeen = lastSeen;
-  }
 
   /** The WAL sender of this standby. */
   Optional<ProcessHandle> of(Copy standby) {

@@ -38,7 +38,12 @@ import org.slf4j.LoggerFactory;
  * the WAL it needs. The fetch runs before PostgreSQL starts, so that the position that the standby
  * reports includes all of that WAL (S5).
  */
-public final class ArchivedWal {
+public record ArchivedWal(
+    Path data,
+    Configuration configuration,
+    Commands commands,
+    Sessions sessions,
+    Reservation reservation) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchivedWal.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -58,31 +63,12 @@ public final class ArchivedWal {
    */
   private static final Path SIDE = Path.of(WAL, "regent.fetched");
 
-  private final Path data;
-  private final Configuration configuration;
-  private final Commands commands;
-  private final Sessions sessions;
-  private final Reservation reservation;
-
   /**
    * Makes a primary keep WAL for this member, and returns the position from which the WAL is kept.
    */
   @FunctionalInterface
   public interface Reservation {
     Lsn on(Upstream primary) throws SQLException, IOException;
-  }
-
-  public ArchivedWal(
-      Path data,
-      Configuration configuration,
-      Commands commands,
-      Sessions sessions,
-      Reservation reservation) {
-    this.data = data;
-    this.configuration = configuration;
-    this.commands = commands;
-    this.sessions = sessions;
-    this.reservation = reservation;
   }
 
   /**

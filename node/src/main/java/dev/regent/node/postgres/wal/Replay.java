@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Replays a directory's WAL up to an LSN, with a server that accepts no connections. */
-public final class Replay {
+public record Replay(DataFolder folder, Configuration configuration, Commands commands) {
   /** The timeout for the server. The caller's own deadline is shorter. */
   private static final Duration TIMEOUT = Duration.ofDays(1);
 
@@ -40,16 +40,6 @@ public final class Replay {
    */
   private static final String INCONSISTENT =
       "requested recovery stop point is before consistent recovery point";
-
-  private final DataFolder folder;
-  private final Configuration configuration;
-  private final Commands commands;
-
-  public Replay(DataFolder folder, Configuration configuration, Commands commands) {
-    this.folder = folder;
-    this.configuration = configuration;
-    this.commands = commands;
-  }
 
   /** Whether a replay was begun and is not complete. */
   public static boolean isIn(Path directory) {

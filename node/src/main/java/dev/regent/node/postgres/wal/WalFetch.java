@@ -46,7 +46,8 @@ import org.slf4j.LoggerFactory;
  * servers. And with a {@code restore_command}, PostgreSQL would query the archive for every
  * reserved timeline number during the promotion.
  */
-public final class WalFetch {
+public record WalFetch(
+    Path data, Commands commands, Configuration configuration, Sessions sessions) {
   private static final Logger LOG = LoggerFactory.getLogger(WalFetch.class);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
@@ -57,18 +58,6 @@ public final class WalFetch {
   private static final int PAGE_ADDRESS_OFFSET = 8;
   private static final int SYSTEM_ID_OFFSET = 24;
   private static final Path FETCHED = Path.of("pg_wal", "regent.segment");
-
-  private final Path data;
-  private final Commands commands;
-  private final Configuration configuration;
-  private final Sessions sessions;
-
-  public WalFetch(Path data, Commands commands, Configuration configuration, Sessions sessions) {
-    this.data = data;
-    this.commands = commands;
-    this.configuration = configuration;
-    this.sessions = sessions;
-  }
 
   /**
    * Fetches WAL until no source has more. A source that fails is skipped, and is named in the

@@ -21,19 +21,8 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Runs the forms of {@code regent restore} that change the cluster, and prints their results. */
-final class WholeCluster implements Dialog {
-  private final RepositoryCommand command;
-  private final CommandSpec spec;
-  private final boolean json;
-  private final boolean yes;
-
-  WholeCluster(RepositoryCommand command, CommandSpec spec, boolean json, boolean yes) {
-    this.command = command;
-    this.spec = spec;
-    this.json = json;
-    this.yes = yes;
-  }
-
+record WholeCluster(RepositoryCommand command, CommandSpec spec, boolean json, boolean yes)
+    implements Dialog {
   @Override
   public void tell(String sentence) {
     command.progress(sentence);

@@ -26,17 +26,9 @@ import java.util.function.Function;
  * Adds the repository's state, as {@link RepositoryWatch} last read it, to the member's status and
  * metrics. No method blocks.
  */
-final class BackupReport {
+record BackupReport(RepositoryWatch watch, Problems problems) {
   /** The most time that the schedule gets for the first backup of a new database system. */
   private static final Duration FIRST_BACKUP_GRACE = Duration.ofHours(1);
-
-  private final RepositoryWatch watch;
-  private final Problems problems;
-
-  BackupReport(RepositoryWatch watch, Problems problems) {
-    this.watch = watch;
-    this.problems = problems;
-  }
 
   /**
    * Adds this member's backup problems to its status. Only the primary also adds problems with the

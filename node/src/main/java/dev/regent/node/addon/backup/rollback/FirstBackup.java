@@ -19,21 +19,11 @@ import java.util.Optional;
  * Makes sure that a restored database has a full backup. Older backups belong to another database
  * system, so they cannot be replayed to any time after the switch.
  */
-final class FirstBackup {
+record FirstBackup(Repository repository, ClusterWatch cluster, Dialog dialog) {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   /** How long the primary may take to run {@code pgbackrest stanza-upgrade}. */
   private static final Duration STANZA_TIMEOUT = Duration.ofMinutes(2);
-
-  private final Repository repository;
-  private final ClusterWatch cluster;
-  private final Dialog dialog;
-
-  FirstBackup(Repository repository, ClusterWatch cluster, Dialog dialog) {
-    this.cluster = cluster;
-    this.repository = repository;
-    this.dialog = dialog;
-  }
 
   /**
    * Takes the backup, or waits for the scheduled one, and returns its label. Returns empty if

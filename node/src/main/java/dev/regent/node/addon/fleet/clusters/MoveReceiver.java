@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * The receiving side of {@code regent arbiter move}. A cluster's files are collected in a staging
  * directory and then renamed, so an interrupted move delivers either all of them or none.
  */
-public final class MoveReceiver implements Destination {
+public record MoveReceiver(ClusterFolder folder, Arbiter arbiter) implements Destination {
   /**
    * The directory with one subdirectory per unfinished move. A subdirectory is named {@code ID.new}
    * while files are being written, and is renamed to the move's ID when it is complete.
@@ -30,9 +30,6 @@ public final class MoveReceiver implements Destination {
   private static final Pattern ID = Pattern.compile("[0-9a-f-]{36}");
   private static final Pattern FILE = Pattern.compile("(tls|witness)/[A-Za-z0-9][A-Za-z0-9._-]*");
 
-  private final ClusterFolder folder;
-  private final Arbiter arbiter;
-
   /** The shared arbiter process that serves the cluster directory. */
   public interface Arbiter {
     /** Returns the reason why the arbiter cannot accept this cluster, or empty if it can. */
@@ -42,11 +39,6 @@ public final class MoveReceiver implements Destination {
      * Waits until the members can reach the cluster's arbiter. Returns the problem if they cannot.
      */
     Optional<String> trouble(ClusterFile cluster);
-  }
-
-  public MoveReceiver(ClusterFolder folder, Arbiter arbiter) {
-    this.folder = folder;
-    this.arbiter = arbiter;
   }
 
   @Override

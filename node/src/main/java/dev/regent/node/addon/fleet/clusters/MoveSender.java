@@ -26,8 +26,17 @@ import java.util.UUID;
  * The sending side of {@code regent arbiter move}. A cluster's arbiter stops here permanently
  * before its witness record is sent (S2). After an interruption the arbiter therefore runs in at
  * most one place, and repeating the command completes the move.
+ *
+ * @param where the destination as the operator typed it
+ * @param host the address at which members reach the destination, or empty to keep the current
+ *     address
  */
-public final class MoveSender {
+public record MoveSender(
+    ClusterFolder folder,
+    Destination destination,
+    String where,
+    Optional<String> host,
+    Consent consent) {
   private static final String MEMBERS = "regent.members";
 
   /**
@@ -38,12 +47,6 @@ public final class MoveSender {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  private final ClusterFolder folder;
-  private final Destination destination;
-  private final String where;
-  private final Optional<String> host;
-  private final Consent consent;
-
   /** Asks a cluster for permission before its arbiter is stopped here. */
   public interface Consent {
     /**
@@ -52,26 +55,6 @@ public final class MoveSender {
      * @return the reason why the arbiter must stay, or empty if it may move
      */
     Optional<String> ask(ClusterFile cluster, String host) throws InterruptedException;
-  }
-
-  /**
-   * Prepares moves to one destination.
-   *
-   * @param where the destination as the operator typed it
-   * @param host the address at which members reach the destination, or empty to keep the current
-   *     address
-   */
-  public MoveSender(
-      ClusterFolder folder,
-      Destination destination,
-      String where,
-      Optional<String> host,
-      Consent consent) {
-    this.folder = folder;
-    this.destination = destination;
-    this.where = where;
-    this.host = host;
-    this.consent = consent;
   }
 
   /**

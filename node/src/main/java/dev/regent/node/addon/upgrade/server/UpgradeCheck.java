@@ -32,8 +32,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks this member for anything that would prevent a major upgrade. The server keeps running, and
  * only a temporary folder is written.
+ *
+ * @param settings supplies the current content of the configuration file
  */
-public final class UpgradeCheck {
+public record UpgradeCheck(Supplier<PostgresSettings> settings, Sessions sessions) {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeCheck.class);
 
   /** Selects the settings from files that Regent does not generate, as in an adopted database. */
@@ -53,19 +55,6 @@ public final class UpgradeCheck {
   private static final long CATALOGS = 20L << 20;
 
   private static final long INITIAL_WAL = 500L << 20;
-
-  private final Supplier<PostgresSettings> settings;
-  private final Sessions sessions;
-
-  /**
-   * Creates the check without running it.
-   *
-   * @param settings supplies the current content of the configuration file
-   */
-  public UpgradeCheck(Supplier<PostgresSettings> settings, Sessions sessions) {
-    this.settings = settings;
-    this.sessions = sessions;
-  }
 
   /**
    * The result of a check.
