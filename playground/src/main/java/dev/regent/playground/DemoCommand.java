@@ -54,24 +54,21 @@ final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--fault",
       paramLabel = "FAULT",
-      defaultValue = "kill",
       description = "How the primary fails: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}")
   private Fault fault = Fault.kill;
 
   @Option(
       names = "--commit",
       paramLabel = "LEVEL",
-      defaultValue = "remote_apply",
       description =
           "synchronous_commit: off, local, remote_write, on, remote_apply. Default: ${DEFAULT-VALUE}")
-  private String commit = "";
+  private String commit = "remote_apply";
 
   @Option(
       names = "--standbys",
       paramLabel = "N",
-      defaultValue = "1",
       description = "The number of standbys. Default: ${DEFAULT-VALUE}")
-  private int standbys;
+  private int standbys = 1;
 
   @Option(
       names = "--arbiters",
@@ -82,13 +79,12 @@ final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--postgres",
       paramLabel = "WHICH",
-      defaultValue = "auto",
       description =
           "auto: the newest installed version, or else the embedded one; a version, "
               + KnownVersions.RANGE
               + ": the installed one, or else a download by conda or Maven; embedded; or a folder with"
               + " postgres and initdb. Default: ${DEFAULT-VALUE}")
-  private String postgres = "";
+  private String postgres = "auto";
 
   @Option(
       names = "--keep",

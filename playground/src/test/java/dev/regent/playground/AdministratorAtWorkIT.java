@@ -1,6 +1,7 @@
 package dev.regent.playground;
 
 import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.testing.Area;
@@ -88,7 +89,7 @@ final class AdministratorAtWorkIT {
             return () -> {};
           },
           primary -> {
-            primary.suspendPostgres();
+            Members.suspendPostgres(primary);
             return () -> {};
           },
           primary -> {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.testing.Area;
@@ -96,7 +97,7 @@ final class FailoverIT {
       Member old = trial.primary();
       old.freeze();
       trial.await("another serves", now -> now.servedAfter(crashed));
-      trial.await("the guard has ended PostgreSQL", now -> !old.postgresRuns());
+      trial.await("the guard has ended PostgreSQL", now -> !Members.postgresRuns(old));
       trial.goesOn(load);
       old.thaw();
       Status after = trial.redundant();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.Pause;
@@ -82,7 +83,7 @@ final class GrowIT {
 
   private static void orders(TestCluster trial, Member member) throws Exception {
     List<String> words = new ArrayList<>(List.of("add", member.name(), "--wait", "--timeout=80"));
-    words.addAll(member.addressOptions());
+    words.addAll(Members.addressOptions(member));
     Outcome added = types(trial, words.toArray(String[]::new));
     assertThat(added.status()).as("%s", added).isZero();
     assertThat(added.out()).contains(member.name() + " is a member", member.name() + " is in sync");

@@ -3,6 +3,7 @@ package dev.regent.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.machine.Pause;
 import dev.regent.playground.machine.Signals;
@@ -27,8 +28,7 @@ final class NearMissesIT {
     Status before = trial.redundant();
     Member primary = trial.primary();
     List<ProcessHandle> machine =
-        primary
-            .processes()
+        Members.processes(primary)
             .sorted(Comparator.comparing(each -> each.info().command().orElse("").endsWith("java")))
             .toList();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Members;
 import dev.regent.playground.machine.Pause;
 import dev.regent.testing.Area;
 import java.nio.file.Files;
@@ -118,7 +119,7 @@ final class RestoreFaultsIT {
     Outcome noZone = archived.run(founder, "restore", "--time", "2001-01-01 00:00", "--yes");
     assertThat(noZone.err()).contains("has no time zone");
     trial.cluster().members().forEach(Member::start);
-    founder.processes().findFirst().orElseThrow().onExit().get(3, TimeUnit.MINUTES);
+    Members.processes(founder).findFirst().orElseThrow().onExit().get(3, TimeUnit.MINUTES);
     assertThat(Files.readString(founder.log())).contains("does not create an empty cluster");
     Outcome tooEarly = archived.run(founder, "restore", "--time", "2001-01-01 00:00Z", "--yes");
     assertThat(tooEarly.err()).contains("the earliest time that can be restored");

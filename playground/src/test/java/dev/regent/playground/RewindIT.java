@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.testing.Area;
@@ -35,7 +36,7 @@ final class RewindIT {
         client.run("set synchronous_commit = local");
         client.run("begin");
         client.run("insert into only_there select generate_series(1, 1000)");
-        old.holdBackWal();
+        Members.holdBackWal(old);
         client.run("commit");
       }
       old.kill();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.testing.Area;
@@ -69,7 +70,7 @@ final class SiteIT {
   private static void adds(TestCluster trial, Member there) throws Exception {
     there.start();
     List<String> words = new ArrayList<>(List.of("add", THERE, "--site", "b", "--wait"));
-    words.addAll(there.addressOptions());
+    words.addAll(Members.addressOptions(there));
     types(trial, "arbiter", words.toArray(String[]::new));
     Status now = trial.cluster().status();
     assertThat(now.witnesses()).hasSize(3).doesNotContain(THERE);

@@ -142,12 +142,16 @@ final class TestCluster implements AutoCloseable {
 
   /** Waits until the readers are served by a standby, all of them. */
   void readsFromStandby(Load load) {
-    await("readers are on a standby", now -> load.isRunning() && load.readsFromStandbysOnly());
+    await(
+        "readers are on a standby",
+        now -> load.isRunning() && LoadReads.readsFromStandbysOnly(load));
   }
 
   /** Waits until the readers are served by the primary, all of them. */
   void readsFromPrimary(Load load) {
-    await("readers are on the primary", now -> load.isRunning() && load.readsFromPrimaryOnly());
+    await(
+        "readers are on the primary",
+        now -> load.isRunning() && LoadReads.readsFromPrimaryOnly(load));
   }
 
   /** Waits until more rows are acknowledged. */

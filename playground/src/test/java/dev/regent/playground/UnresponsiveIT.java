@@ -3,6 +3,7 @@ package dev.regent.playground;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.Pause;
@@ -40,7 +41,7 @@ final class UnresponsiveIT {
     assertThat(operator.types("pause").status()).isZero();
     try (Load load = trial.write()) {
       primary.freeze();
-      trial.await("the guard has ended PostgreSQL", now -> !primary.postgresRuns());
+      trial.await("the guard has ended PostgreSQL", now -> !Members.postgresRuns(primary));
       primary.thaw();
       trial.await("it serves again", now -> now.servedAfter(before));
       Status after = trial.redundant();
@@ -85,7 +86,7 @@ final class UnresponsiveIT {
     // The guards last, since they would stop PostgreSQL before it is resumed.
     List<ProcessHandle> all =
         trial.cluster().members().stream()
-            .flatMap(Member::processes)
+            .flatMap(Members::processes)
             .sorted(Comparator.comparing(each -> each.info().command().orElse("").endsWith("java")))
             .toList();
     Signals.sendAll("STOP", all.stream());
@@ -94,15 +95,15 @@ final class UnresponsiveIT {
   }
 
   private static List<Long> postmasters(TestCluster trial) {
-    return trial.cluster().dataMembers().stream().map(Member::postmasterPid).toList();
+    return trial.cluster().dataMembers().stream().map(Members::postmasterPid).toList();
   }
 
   /** With a stopped postmaster alone, open sessions still work. */
   @Test
   void theStandbyTakesOverFromASuspendedPostgresOrPostmaster(TestCluster trial) {
     try (Load load = trial.write()) {
-      replaced(trial, Member::suspendPostgres);
-      replaced(trial, Member::suspendPostmaster);
+      replaced(trial, Members::suspendPostgres);
+      replaced(trial, Members::suspendPostmaster);
       trial.nothingLost(load);
     }
   }

@@ -29,19 +29,11 @@ final class ClusterOptions {
           "Takes hosts, database and user from jdbc:postgresql://a:1,b:2/db?user=…, instead of --hosts. Must not contain a password.")
   @Nullable String url;
 
-  @Option(
-      names = "--database",
-      paramLabel = "NAME",
-      defaultValue = "app",
-      description = "Default: ${DEFAULT-VALUE}")
-  String database = "";
+  @Option(names = "--database", paramLabel = "NAME", description = "Default: ${DEFAULT-VALUE}")
+  String database = "app";
 
-  @Option(
-      names = "--user",
-      paramLabel = "NAME",
-      defaultValue = "app",
-      description = "Default: ${DEFAULT-VALUE}")
-  String user = "";
+  @Option(names = "--user", paramLabel = "NAME", description = "Default: ${DEFAULT-VALUE}")
+  String user = "app";
 
   @Option(
       names = "--password-file",
@@ -54,10 +46,9 @@ final class ClusterOptions {
   @Option(
       names = "--settle",
       paramLabel = "SECONDS",
-      defaultValue = "60",
       description =
           "How long to wait for a primary, before writing and at the end. Default: ${DEFAULT-VALUE}")
-  int settle;
+  int settle = 60;
 
   @Option(
       names = "--socket-timeout",
@@ -70,9 +61,8 @@ final class ClusterOptions {
   @Option(
       names = "--progress",
       paramLabel = "MILLISECONDS",
-      defaultValue = "1000",
       description = "The interval between progress lines. Default: ${DEFAULT-VALUE}")
-  int progress;
+  int progress = 1000;
 
   @Option(names = "--json", description = "Prints the final report as JSON on standard output.")
   boolean json;

@@ -58,10 +58,9 @@ final class WriteCommand implements Callable<Integer> {
   @Option(
       names = "--connections",
       paramLabel = "N",
-      defaultValue = "4",
       description =
           "Number of concurrent writers, each with one session. Default:" + " ${DEFAULT-VALUE}")
-  int connections;
+  int connections = 4;
 
   @Option(
       names = "--pinned",
@@ -81,13 +80,12 @@ final class WriteCommand implements Callable<Integer> {
   @Option(
       names = "--readers",
       paramLabel = "N",
-      defaultValue = "0",
       description =
           "Number of readers, each with one read-only session using pgjdbc's"
               + " targetServerType=preferSecondary: on a standby, or on the primary while no"
               + " standby accepts connections. Failed reads do not affect the exit code."
               + " Default: ${DEFAULT-VALUE}")
-  int readers;
+  int readers = 0;
 
   @Option(
       names = "--read-rate",
@@ -99,10 +97,9 @@ final class WriteCommand implements Callable<Integer> {
   @Option(
       names = "--ledger",
       paramLabel = "PATH",
-      defaultValue = ".",
       description =
           "The ledger to write: a new file, or a directory for ledger-RUN.log. Default: the current directory")
-  Path ledger = Path.of("");
+  Path ledger = Path.of(".");
 
   @Override
   public Integer call() throws IOException {

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A member that runs as a separate process. */
@@ -47,19 +46,13 @@ public final class Member {
     return member.data();
   }
 
+  MemberAddress address() {
+    return member;
+  }
+
   /** Returns the address for PostgreSQL clients, as {@code host:port}. */
   public String postgresAddress() {
     return "127.0.0.1:" + member.postgresPort();
-  }
-
-  /** Returns the member's addresses as options for {@code regent add}. */
-  public List<String> addressOptions() {
-    return List.of(
-        "--host=127.0.0.1",
-        "--port=" + member.port(),
-        "--ring-port=" + member.ringPort(),
-        "--management-port=" + member.managementPort(),
-        "--postgres-port=" + member.postgresPort());
   }
 
   /** Returns the address of the member's HTTP API and web UI. */
@@ -148,49 +141,9 @@ public final class Member {
     Signals.send("KILL", runningPostmaster().pid());
   }
 
-  /** Suspends only the postmaster. Open sessions keep working, and new connections hang. */
-  public void suspendPostmaster() {
-    Signals.send("STOP", runningPostmaster().pid());
-  }
-
-  /** Suspends all PostgreSQL processes with SIGSTOP. */
-  public void suspendPostgres() {
-    ProcessHandle postmaster = runningPostmaster();
-    suspendPostmaster();
-    postmaster.children().forEach(child -> Signals.send("STOP", child.pid()));
-  }
-
-  /** Returns the process id of the postmaster. */
-  public long postmasterPid() {
-    return runningPostmaster().pid();
-  }
-
-  private ProcessHandle runningPostmaster() {
+  ProcessHandle runningPostmaster() {
     return postmaster()
         .orElseThrow(() -> new MachineException(name() + " has no running PostgreSQL"));
-  }
-
-  /** Suspends the WAL senders of its PostgreSQL, so that standbys receive no more WAL. */
-  public void holdBackWal() {
-    postmaster().stream()
-        .flatMap(ProcessHandle::children)
-        .map(ProcessHandle::pid)
-        .filter(Member::sendsWal)
-        .forEach(pid -> Signals.send("STOP", pid));
-  }
-
-  private static boolean sendsWal(long pid) {
-    try {
-      return Files.readString(Path.of("/proc", Long.toString(pid), "cmdline"))
-          .contains("walsender");
-    } catch (IOException e) {
-      return false; // It has exited.
-    }
-  }
-
-  /** Whether the postmaster is running. */
-  public boolean postgresRuns() {
-    return postmaster().isPresent();
   }
 
   /** Suspends only the node. PostgreSQL keeps running. */
@@ -201,12 +154,6 @@ public final class Member {
   /** Resumes a node that {@link #freeze} suspended. */
   public void thaw() {
     Signals.send("CONT", running().pid());
-  }
-
-  /** Returns the node, the guard and all PostgreSQL processes. */
-  public Stream<ProcessHandle> processes() {
-    ProcessHandle node = running().toHandle();
-    return Stream.concat(Stream.of(node), node.descendants());
   }
 
   /** Describes the member's exit if it was unexpected; otherwise empty. */
@@ -234,7 +181,7 @@ public final class Member {
    * command-line arguments. A postmaster that was killed while the node was suspended is therefore
    * not found: it remains as a zombie process, which has no arguments.
    */
-  private Optional<ProcessHandle> postmaster() {
+  Optional<ProcessHandle> postmaster() {
     String data = home().resolve("data").toString();
     return running()
         .children()
@@ -254,7 +201,7 @@ public final class Member {
     return running;
   }
 
-  private synchronized Process running() {
+  synchronized Process running() {
     if (process == null || !process.isAlive()) {
       throw new MachineException(exitMessage().orElse(name() + " is not running"));
     }

@@ -41,15 +41,8 @@ public record Status(
   public static Status ask(MemberClient<ClusterStatus> client, Stream<String> addresses) {
     List<CompletableFuture<Answer<ClusterStatus>>> answers = addresses.map(client::ask).toList();
     return answers.stream()
-        .map(CompletableFuture::join)
-        .map(Status::of)
+        .map(answer -> answer.join().ifReceived().map(Status::of).orElse(NOTHING))
         .reduce(NOTHING, Status::and);
-  }
-
-  private static Status of(Answer<ClusterStatus> answer) {
-    return answer instanceof Answer.Received<ClusterStatus> received
-        ? of(received.document())
-        : NOTHING;
   }
 
   /** Converts one member's response: its own state, and the cluster state that it knows. */

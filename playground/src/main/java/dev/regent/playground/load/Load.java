@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,7 +20,6 @@ import java.util.stream.Collectors;
 /** Runs the writer as a separate process. */
 public final class Load implements AutoCloseable {
   private static final Pattern ACKNOWLEDGED = Pattern.compile("acknowledged (\\d+)");
-  private static final Pattern READS = Pattern.compile("reads/s (\\d+) standby (\\d+) primary");
 
   /** The maximum duration of a run. Normally {@link #finish} stops the writer earlier. */
   private static final int LONGEST_SECONDS = 600;
@@ -98,26 +96,10 @@ public final class Load implements AutoCloseable {
     return matcher.results().mapToLong(found -> Long.parseLong(found.group(1))).max().orElse(0);
   }
 
-  /** Whether the latest progress line shows reads from standbys and none from the primary. */
-  public boolean readsFromStandbysOnly() {
-    return reads().filter(now -> now.standby > 0 && now.primary == 0).isPresent();
+  /** Returns the progress lines and errors that the writer has printed so far. */
+  public String log() {
+    return read(log);
   }
-
-  /** Whether the latest progress line shows reads from the primary and none from standbys. */
-  public boolean readsFromPrimaryOnly() {
-    return reads().filter(now -> now.primary > 0 && now.standby == 0).isPresent();
-  }
-
-  private Optional<ReadRates> reads() {
-    return READS
-        .matcher(read(log))
-        .results()
-        .reduce((first, second) -> second)
-        .map(
-            found -> new ReadRates(Long.parseLong(found.group(1)), Long.parseLong(found.group(2))));
-  }
-
-  private record ReadRates(long standby, long primary) {}
 
   /**
    * Returns true if the writer is still running.

@@ -68,7 +68,6 @@ public final class AddCommand extends ResultCommand {
   @Option(
       names = "--role",
       paramLabel = "ROLE",
-      defaultValue = "data",
       description = "data: runs PostgreSQL; arbiter: only votes. Default: ${DEFAULT-VALUE}")
   private String role = "data";
 
@@ -127,9 +126,8 @@ public final class AddCommand extends ResultCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      defaultValue = "3600",
       description = "The timeout for --wait. Default: ${DEFAULT-VALUE}")
-  private int timeout;
+  private int timeout = 3600;
 
   private String shown = "";
 

@@ -26,9 +26,8 @@ public final class PauseCommand extends ResultCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      defaultValue = "30",
       description = "How long to wait for the change to take effect. Default: ${DEFAULT-VALUE}")
-  private int timeout;
+  private int timeout = 30;
 
   private PauseCommand(Supplier<Config> configuration, boolean pause) {
     super(configuration);

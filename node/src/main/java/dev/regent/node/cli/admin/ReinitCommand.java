@@ -55,9 +55,8 @@ public final class ReinitCommand extends ResultCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      defaultValue = "43200",
       description = "How long to wait for the rebuild. Default: ${DEFAULT-VALUE}")
-  private int timeout;
+  private int timeout = 43200;
 
   private String shown = "";
 

@@ -49,9 +49,8 @@ public final class RemoveCommand extends ResultCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      defaultValue = "120",
       description = "How long to wait for the removal. Default: ${DEFAULT-VALUE}")
-  private int timeout;
+  private int timeout = 120;
 
   public RemoveCommand(Supplier<Config> configuration) {
     super(configuration);

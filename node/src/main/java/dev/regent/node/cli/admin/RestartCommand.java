@@ -56,9 +56,8 @@ public final class RestartCommand extends ResultCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      defaultValue = "300",
       description = "How long to wait for each member. Default: ${DEFAULT-VALUE}")
-  private int timeout;
+  private int timeout = 300;
 
   @Mixin private WarmUp warmUp = new WarmUp();
 

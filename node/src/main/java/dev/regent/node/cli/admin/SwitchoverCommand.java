@@ -84,9 +84,8 @@ public final class SwitchoverCommand extends ResultCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      defaultValue = "60",
       description = "How long to wait for the new primary. Default: ${DEFAULT-VALUE}")
-  private int timeout;
+  private int timeout = 60;
 
   @Mixin private WarmUp warmUp = new WarmUp();
 

@@ -17,11 +17,10 @@ final class WarmUp {
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      defaultValue = "60",
       description =
           "How long to wait at most for the next primary to warm its cache; 0 not to wait."
               + " Default: ${DEFAULT-VALUE}")
-  private int seconds;
+  private int seconds = 60;
 
   /** Rejects a negative duration. */
   void check(CommandSpec command) {

@@ -43,7 +43,6 @@ public class StatusCommand extends ConfiguredCommand {
   @Option(
       names = "--colours",
       paramLabel = "WHEN",
-      defaultValue = "auto",
       description = "auto: on a terminal; always; never. Default: ${DEFAULT-VALUE}")
   private Colours colours = Colours.auto;
 

@@ -60,7 +60,6 @@ public final class UrlCommand extends ConfiguredCommand {
   @Option(
       names = "--hosts",
       paramLabel = "WHERE",
-      defaultValue = "inside",
       description =
           "inside: the members' own addresses. published: their addresses for clients outside the members' network. proxy: regent proxy on the application's machine. Default: ${DEFAULT-VALUE}")
   private Hosts where = Hosts.inside;
@@ -85,14 +84,10 @@ public final class UrlCommand extends ConfiguredCommand {
 
   @Option(
       names = "--user",
-      defaultValue = DEFAULT_NAME,
       description = "The role that the client logs in as. Default: ${DEFAULT-VALUE}")
   private String user = DEFAULT_NAME;
 
-  @Option(
-      names = "--database",
-      defaultValue = DEFAULT_NAME,
-      description = "Default: ${DEFAULT-VALUE}")
+  @Option(names = "--database", description = "Default: ${DEFAULT-VALUE}")
   private String database = DEFAULT_NAME;
 
   @Option(

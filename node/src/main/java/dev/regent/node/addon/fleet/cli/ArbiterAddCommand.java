@@ -50,7 +50,6 @@ final class ArbiterAddCommand implements Callable<Integer> {
   @Option(
       names = "--folder",
       paramLabel = "FOLDER",
-      defaultValue = ArbiterCommand.FOLDER,
       description = "The arbiter's cluster directory. Default: ${DEFAULT-VALUE}")
   private Path folder = Path.of(ArbiterCommand.FOLDER);
 

@@ -59,7 +59,6 @@ public final class ArbiterCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FOLDER",
       arity = "0..1",
-      defaultValue = FOLDER,
       description =
           "The directory with a configuration file for each cluster. Default:"
               + " ${DEFAULT-VALUE}")
@@ -68,7 +67,6 @@ public final class ArbiterCommand implements Callable<Integer> {
   @Option(
       names = "--page",
       paramLabel = "HOST:PORT",
-      defaultValue = FleetClient.DEFAULT,
       description =
           "The listen address for the web UI, for /metrics and for regent status"
               + " --all. There is no authentication. Default: ${DEFAULT-VALUE}")

@@ -89,7 +89,6 @@ final class ArbiterMoveCommand implements Callable<Integer> {
   @Option(
       names = "--folder",
       paramLabel = "FOLDER",
-      defaultValue = ArbiterCommand.FOLDER,
       description = "This arbiter's cluster directory. Default: ${DEFAULT-VALUE}")
   private Path folder = Path.of(ArbiterCommand.FOLDER);
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 final class ArbiterReceiveCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--folder", paramLabel = "FOLDER", defaultValue = ArbiterCommand.FOLDER)
+  @Option(names = "--folder", paramLabel = "FOLDER")
   private Path folder = Path.of(ArbiterCommand.FOLDER);
 
   @Override

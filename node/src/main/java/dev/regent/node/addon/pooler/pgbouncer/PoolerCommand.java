@@ -35,25 +35,20 @@ public final class PoolerCommand implements Callable<Integer> {
 
   @Option(
       names = "--folder",
-      defaultValue = "/etc/regent-pooler",
       description = "The configuration directory. Default: ${DEFAULT-VALUE}")
-  private Path folder = Path.of("");
+  private Path folder = Path.of("/etc/regent-pooler");
 
   @Mixin private CommonOptions common = new CommonOptions();
 
-  @Option(
-      names = "--port",
-      defaultValue = "6432",
-      description = "The port for clients. Default: ${DEFAULT-VALUE}")
-  private int port;
+  @Option(names = "--port", description = "The port for clients. Default: ${DEFAULT-VALUE}")
+  private int port = 6432;
 
   @Option(
       names = "--run",
       paramLabel = "FOLDER",
-      defaultValue = "/run/postgresql",
       description =
           "The directory for the generated files and PgBouncer's Unix socket. Default: ${DEFAULT-VALUE}")
-  private Path run = Path.of("");
+  private Path run = Path.of("/run/postgresql");
 
   @Option(
       names = "--ini",

@@ -21,9 +21,8 @@ public final class CommonOptions {
   @Option(
       names = "--listen",
       paramLabel = "ADDRESS",
-      defaultValue = "localhost",
       description = "The address to listen on, or * for all addresses. Default: ${DEFAULT-VALUE}")
-  private String listen = "";
+  private String listen = "localhost";
 
   public String listen() {
     return listen;

@@ -36,26 +36,23 @@ public final class ProxyCommand implements Callable<Integer> {
   @Option(
       names = "--folder",
       paramLabel = "FOLDER",
-      defaultValue = "/etc/regent-pooler",
       description =
           "The directory that contains the member list, a file named members. Default: ${DEFAULT-VALUE}")
-  private Path folder = Path.of("");
+  private Path folder = Path.of("/etc/regent-pooler");
 
   @Mixin private CommonOptions common = new CommonOptions();
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      defaultValue = "6433",
       description = "The port for the primary. Default: ${DEFAULT-VALUE}")
-  private int port;
+  private int port = 6433;
 
   @Option(
       names = "--read-port",
       paramLabel = "PORT",
-      defaultValue = "6434",
       description = "The port for a standby, or 0 for none. Default: ${DEFAULT-VALUE}")
-  private int readPort;
+  private int readPort = 6434;
 
   @Override
   public Integer call() throws InterruptedException {

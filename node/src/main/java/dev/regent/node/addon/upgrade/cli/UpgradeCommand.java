@@ -81,11 +81,10 @@ public final class UpgradeCommand extends ResultCommand {
   @Option(
       names = "--within",
       paramLabel = "SECONDS",
-      defaultValue = "600",
       description =
           "With --to: the longest acceptable downtime. After that a standby takes"
               + " over with the current version. Default: ${DEFAULT-VALUE}")
-  private int within;
+  private int within = 600;
 
   @Option(
       names = "--ignore",
@@ -104,9 +103,8 @@ public final class UpgradeCommand extends ResultCommand {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      defaultValue = "7200",
       description = "How long to wait for the members. Default: ${DEFAULT-VALUE}")
-  private int timeout;
+  private int timeout = 7200;
 
   private int to;
   private String shown = "";

@@ -4,7 +4,7 @@ import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 
-/** Creates the two kinds of findings of an upgrade check. */
+/** Creates the findings with which a check rejects an upgrade. */
 public final class UpgradeFindings {
   private UpgradeFindings() {}
 
