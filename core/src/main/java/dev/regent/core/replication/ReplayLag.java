@@ -82,7 +82,7 @@ public final class ReplayLag {
    * @param patience how long replay may lag behind the flush
    * @param now the current {@link System#nanoTime}
    */
-  public ReplicationView seen(
+  public ReplicationView recordPoll(
       ReplicationView view,
       Commits commits,
       Predicate<String> isLocal,

@@ -85,7 +85,7 @@ class ReplayLagTest {
           new ReplicationView(
               false, 1, new Lsn(flushed), List.of(standby), false, Lsn.ZERO, Lsn.ZERO);
       confirmed =
-          lag.seen(view, commits, name -> isLocal, Duration.ofMillis(500), now)
+          lag.recordPoll(view, commits, name -> isLocal, Duration.ofMillis(500), now)
               .standbys()
               .getFirst()
               .confirmed();

@@ -1,4 +1,4 @@
-/** Optional features. The member knows them only through {@code addon.api}. */
+/** Optional features. The member knows them only through {@code api}. */
 @NullMarked
 package dev.regent.node.addon;
 

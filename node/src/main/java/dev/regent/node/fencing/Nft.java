@@ -99,7 +99,7 @@ final class Nft {
 
   /** Applies a batch, which is built only when the process is ready to read it. */
   Outcome apply(Supplier<String> batch) throws IOException, InterruptedException {
-    Running current = running();
+    Running current = ensureRunning();
     return apply(batch.get(), current);
   }
 
@@ -113,7 +113,7 @@ final class Nft {
     return answer(current);
   }
 
-  private Running running() throws IOException, InterruptedException {
+  private Running ensureRunning() throws IOException, InterruptedException {
     Running current = running;
     boolean works = current != null && current.process().isRunning();
     if (current != null && works && (++calls <= MAX_CALLS || !probeSuccessor())) {

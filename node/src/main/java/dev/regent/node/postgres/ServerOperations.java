@@ -229,12 +229,12 @@ final class ServerOperations implements Server {
    * are asynchronous, each stage may take as long as the whole stop deadline.
    */
   @Override
-  public CompletionStage<Optional<Position>> demote(Copy successor, Consumer<Position> shutDown) {
+  public CompletionStage<Optional<Position>> demote(Copy successor, Consumer<Position> onShutDown) {
     Duration whole = files.settings().stopDeadline();
     boolean mayLose = PostgresSettings.isAsynchronous(files.configuration().synchronousCommit());
     Duration usual = DEMOTE_STAGE_DEADLINE.plus(files.folder().segmentPaddingTime());
     Duration timeout = mayLose || whole.compareTo(usual) < 0 ? whole : usual;
-    return stop(() -> shutdown.demote(successor, new Shutdown.Limits(timeout, whole), shutDown));
+    return stop(() -> shutdown.demote(successor, new Shutdown.Limits(timeout, whole), onShutDown));
   }
 
   private CompletionStage<Optional<Position>> stop(Callable<Optional<Position>> way) {

@@ -49,7 +49,7 @@ final class PrimaryWork implements Work {
       status = Optional.empty();
     }
     publishedAt = OptionalLong.of(activity);
-    return pauses.after(System.nanoTime() - start);
+    return pauses.recordScan(System.nanoTime() - start);
   }
 
   private long activity() throws IOException, SQLException, InterruptedException {

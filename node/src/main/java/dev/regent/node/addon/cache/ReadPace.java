@@ -50,7 +50,7 @@ final class ReadPace implements WarmingPlan.Pace {
   }
 
   @Override
-  public boolean after(long bytes) throws InterruptedException {
+  public boolean throttle(long bytes) throws InterruptedException {
     long now = time.nanos();
     if (now - checkedAt >= CHECK_INTERVAL) {
       checkedAt = now;

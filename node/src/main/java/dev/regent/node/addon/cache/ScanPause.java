@@ -12,7 +12,7 @@ final class ScanPause {
    * Returns the pause after a scan that took this many nanoseconds. The shorter of the last two
    * scans counts, because class loading or a stalled machine can prolong a single one.
    */
-  Duration after(long nanos) {
+  Duration recordScan(long nanos) {
     long cost = Math.min(previous, nanos);
     previous = nanos;
     return Duration.ofNanos(Math.clamp(200 * cost, Work.INTERVAL.toNanos(), LONGEST));

@@ -81,7 +81,7 @@ final class StandbyWork implements Work {
     long start = System.nanoTime();
     WarmingPlan plan = new WarmingPlan(data, blocks, pageCache, source.budgetBytes());
     long before = plan.cachedBytes();
-    Duration pause = pauses.after(System.nanoTime() - start);
+    Duration pause = pauses.recordScan(System.nanoTime() - start);
     report(plan, before);
     if (plan.targetBytes() - before <= plan.targetBytes() / 1000) {
       return pause;
@@ -94,7 +94,7 @@ final class StandbyWork implements Work {
               read[0] += bytes;
               // Only a scan can show that the blocks have stayed in the cache.
               report(state(plan, before), plan, before + read[0]);
-              return pace.after(bytes);
+              return pace.throttle(bytes);
             });
     if (!isComplete || isWarm(plan, before)) {
       return pause;

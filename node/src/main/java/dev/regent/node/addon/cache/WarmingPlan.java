@@ -28,7 +28,7 @@ final class WarmingPlan {
   @FunctionalInterface
   interface Pace {
     /** Waits as long as the read of these bytes requires, and returns whether to continue. */
-    boolean after(long bytes) throws InterruptedException;
+    boolean throttle(long bytes) throws InterruptedException;
   }
 
   WarmingPlan(Path data, HotSet hotSet, PageCache pageCache, long budgetBytes)
@@ -83,7 +83,7 @@ final class WarmingPlan {
       } catch (NoSuchFileException e) {
         return true;
       }
-      if (!pace.after(buffer.limit())) {
+      if (!pace.throttle(buffer.limit())) {
         return false;
       }
       from = blocks.nextSetBit(to);

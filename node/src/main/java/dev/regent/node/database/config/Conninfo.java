@@ -116,7 +116,7 @@ public final class Conninfo {
                 location(upstream),
                 upstream.port(),
                 role,
-                quoted(secrets.passwordFile().toString()),
+                quoted(secrets.refreshPasswordFile().toString()),
                 quoted(applicationName))
         + reloadable();
   }

@@ -95,7 +95,7 @@ public final class Secrets {
    * Returns the password file for libpq, and rewrites it if a password has changed. Must be called
    * before each program that needs it, and regularly while a server streams.
    */
-  public Path passwordFile() throws IOException {
+  public Path refreshPasswordFile() throws IOException {
     String lines =
         passwordLine("replicator", password("replicator"))
             + passwordLine("rewind", password("rewind"));

@@ -57,7 +57,7 @@ public final class InstalledVersions {
 
   /** Returns commands that use the programs of the data directory's current major version. */
   public Commands commands() {
-    return new Commands(this::folder);
+    return new Commands(this::selectFolder);
   }
 
   /**
@@ -65,7 +65,7 @@ public final class InstalledVersions {
    * those of the data directory's version.
    */
   public Commands commands(IntSupplier major) {
-    return new Commands(() -> folder(major.getAsInt()).orElseGet(this::folder));
+    return new Commands(() -> folder(major.getAsInt()).orElseGet(this::selectFolder));
   }
 
   /** The folder of this major version; empty if it is not installed. */
@@ -88,7 +88,7 @@ public final class InstalledVersions {
     return Stream.concat(Stream.of(configured), Stream.concat(beside, Stream.of(usual)));
   }
 
-  private Path folder() {
+  private Path selectFolder() {
     last = VersionFile.findMajor(data).orElse(last);
     Path folder = last == 0 ? configured : folder(last).orElse(configured);
     if (!folder.equals(announced)) {

@@ -87,12 +87,12 @@ public interface Server {
    * will be the next primary. Does not wait for {@code archive_command}, for other standbys, or for
    * connections that have not authenticated.
    *
-   * @param shutDown receives the end of the WAL as soon as the database is shut down and the
+   * @param onShutDown receives the end of the WAL as soon as the database is shut down and the
    *     successor has all WAL. At that point no session exists or can begin, although some server
    *     processes may still be running. It is not called if the successor does not receive all WAL,
    *     and may not be called if the server exits right after it has sent that WAL
    */
-  CompletionStage<Optional<Position>> demote(Copy successor, Consumer<Position> shutDown);
+  CompletionStage<Optional<Position>> demote(Copy successor, Consumer<Position> onShutDown);
 
   /** Kills the server: SIGQUIT, then SIGKILL to every process of the data directory. */
   CompletionStage<Void> kill();

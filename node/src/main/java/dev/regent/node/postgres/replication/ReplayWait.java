@@ -62,7 +62,9 @@ public final class ReplayWait {
     if (isPrimary
         && settings.synchronousCommit().equals("remote_apply")
         && settings.replayPatience().isPositive()) {
-      result = lag.seen(view, commits, this::isLocal, settings.replayPatience(), System.nanoTime());
+      result =
+          lag.recordPoll(
+              view, commits, this::isLocal, settings.replayPatience(), System.nanoTime());
     } else {
       lag.reset();
     }

@@ -89,7 +89,7 @@ public final class MemberRoles {
 
   /** Checks and repairs the roles. On a standby it only refreshes the password file. */
   public void keep() throws SQLException, IOException, InterruptedException {
-    secrets.passwordFile();
+    secrets.refreshPasswordFile();
     if (session.ask(IN_RECOVERY, Session.Reader::text).equals("t")) {
       lastMatching.clear();
       return;

@@ -16,7 +16,7 @@ class ReadPaceTest implements ReadPace.Time {
   void aThousandReadsTakeTheirTime(long bytes, boolean isBusy, double seconds) throws Exception {
     ReadPace pace = new ReadPace(() -> rate, () -> isBusy, this);
     for (int read = 0; read < 1000; read++) {
-      assertThat(pace.after(bytes)).isTrue();
+      assertThat(pace.throttle(bytes)).isTrue();
     }
     assertThat(now / 1e9).isCloseTo(seconds, within(0.05));
   }
@@ -26,7 +26,7 @@ class ReadPaceTest implements ReadPace.Time {
     ReadPace pace = new ReadPace(() -> rate, () -> false, this);
     now = 60_000_000_000L;
     for (int read = 0; read < 1000; read++) {
-      assertThat(pace.after(64_000)).isTrue();
+      assertThat(pace.throttle(64_000)).isTrue();
     }
     assertThat(now / 1e9).isCloseTo(61, within(0.05));
   }
@@ -34,9 +34,9 @@ class ReadPaceTest implements ReadPace.Time {
   @Test
   void stopsWithinAQuarterOfASecond() throws Exception {
     ReadPace pace = new ReadPace(() -> rate, () -> false, this);
-    assertThat(pace.after(16_000_000)).isTrue();
+    assertThat(pace.throttle(16_000_000)).isTrue();
     rate = 0;
-    assertThat(pace.after(1)).isFalse();
+    assertThat(pace.throttle(1)).isFalse();
   }
 
   @Override

@@ -11,7 +11,7 @@ class ScanPauseTest {
     ScanPause pauses = new ScanPause();
     assertThat(
             LongStream.of(5000, 10, 5000, 1000, 60_000, 60_000)
-                .map(millis -> pauses.after(millis * 1_000_000).toSeconds())
+                .map(millis -> pauses.recordScan(millis * 1_000_000).toSeconds())
                 .toArray())
         .containsExactly(15, 15, 15, 200, 200, 3600);
   }

@@ -57,7 +57,7 @@ public record MoveReceiver(ClusterFolder folder, Arbiter arbiter) implements Des
       install(move);
       return true;
     }
-    Path draft = draft(move);
+    Path draft = createDraft(move);
     try {
       Durable.write(draft.resolve(CONFIGURATION), move.configuration());
       ClusterFile cluster =
@@ -103,7 +103,7 @@ public record MoveReceiver(ClusterFolder folder, Arbiter arbiter) implements Des
       if (taken.isPresent()) {
         throw new SettingsException(taken.get());
       }
-      Path draft = draft(move);
+      Path draft = createDraft(move);
       Path home = draft.resolve(HOME);
       OwnerOnly.makeFolder(home);
       for (Map.Entry<String, byte[]> file : files.entrySet()) {
@@ -147,7 +147,7 @@ public record MoveReceiver(ClusterFolder folder, Arbiter arbiter) implements Des
     Durable.deleteTree(arrived(move));
   }
 
-  private Path draft(Move move) throws IOException {
+  private Path createDraft(Move move) throws IOException {
     Path draft = moves().resolve(checked(move).id() + ".new");
     Durable.deleteTree(draft);
     OwnerOnly.makeFolder(draft);

@@ -65,7 +65,7 @@ public record ClusterFolder(Host host, Path path) {
   /** Parses the stored configuration as this member would. */
   public Config configuration(ListedMember member) throws IOException {
     try (TemporaryFolder content = TemporaryFolder.create()) {
-      return describe(member, content.path()).configuration();
+      return writeMemberFiles(member, content.path()).configuration();
     }
   }
 
@@ -97,7 +97,7 @@ public record ClusterFolder(Host host, Path path) {
     try (TemporaryFolder temporary = TemporaryFolder.create()) {
       Path content = temporary.path();
       // An invalid configuration is reported here, and not when the node starts.
-      describe(member, content).validate(host.addOns());
+      writeMemberFiles(member, content).validate(host.addOns());
       Instant now = Instant.now();
       Authority.in(path, now)
           .issue(
@@ -146,7 +146,7 @@ public record ClusterFolder(Host host, Path path) {
         .contains(Files.readString(path.resolve(Credentials.AUTHORITY)).strip());
   }
 
-  private MemberFiles describe(ListedMember member, Path content) throws IOException {
+  private MemberFiles writeMemberFiles(ListedMember member, Path content) throws IOException {
     MemberFiles files = new MemberFiles(content);
     Files.copy(path.resolve(ClusterConfiguration.FILE), files.configurationFile());
     Files.writeString(
