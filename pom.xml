@@ -26,6 +26,8 @@
     <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ss'Z'</maven.build.timestamp.format>
     <build.begun>${maven.build.timestamp}</build.begun>
     <tests.tmpdir>${java.io.tmpdir}</tests.tmpdir>
+    <!-- The folder below target/tools whose programs the tests prefer. .ci/requirements.sh puts the image's versions into bin. -->
+    <tests.tools>bin</tests.tools>
     <tests.jvm>"@${maven.multiModuleProjectDirectory}/src/test/jvm.options"</tests.jvm>
 
     <pekko.version>1.7.0</pekko.version>
@@ -416,8 +418,7 @@
             <tests.build>${build.begun}</tests.build>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- .ci/requirements.sh puts the image's versions of pgBackRest and PgBouncer there. -->
-            <PATH>${maven.multiModuleProjectDirectory}/target/tools/bin:${env.PATH}</PATH>
+            <PATH>${maven.multiModuleProjectDirectory}/target/tools/${tests.tools}:${env.PATH}</PATH>
           </environmentVariables>
           <!-- These tests mostly wait for other processes, which the C2 compiler would slow down. -->
           <argLine>${tests.jvm} -XX:TieredStopAtLevel=1 "-Djava.io.tmpdir=${tests.tmpdir}"</argLine>

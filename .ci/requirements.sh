@@ -103,7 +103,6 @@ require_newest_pgbackrest() {
       "$loader" "${loader%/*}" "$root/bin/pgbackrest" "$root/usr/bin/pgbackrest" >"$root/bin/pgbackrest"
     chmod +x "$root/bin/pgbackrest"
   fi
-  PATH=$root/bin:$PATH
 }
 
 # Only the areas that ask for the image's nft get it, so that the other tests still cover the machine's own version.

@@ -27,7 +27,7 @@ class AreasTest {
     List<String> core = testsOf(FailoverIT.class, Area.CORE);
     List<String> rest = testsOf(FailoverIT.class, "failover");
 
-    assertThat(core).singleElement().asString().startsWith("primaryKilled");
+    assertThat(core).singleElement().asString().startsWith("aKilledPrimary");
     assertThat(Stream.concat(core.stream(), rest.stream()))
         .containsExactlyInAnyOrderElementsOf(testsOf(FailoverIT.class, "any"));
   }
