@@ -89,13 +89,6 @@ public final class RunningProgram implements AutoCloseable {
             }));
   }
 
-  /**
-   * Reads a line of the standard output on this thread, without a limit. Returns null at its end.
-   */
-  public @Nullable String readLine() throws IOException {
-    return process.inputReader().readLine();
-  }
-
   /** Writes to the program's standard input. */
   public void send(String text) throws IOException {
     process.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));

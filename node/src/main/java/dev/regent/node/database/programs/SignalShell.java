@@ -1,10 +1,17 @@
 package dev.regent.node.database.programs;
 
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Program;
 import dev.regent.node.runtime.RunningProgram;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -23,20 +30,34 @@ public final class SignalShell implements Closeable {
       "echo; while read -r order; do"
           + " if [ -z \"$order\" ]; then echo; else kill $order 2>/dev/null; fi; done";
 
-  private final RunningProgram shell;
-  private final Lock answers = new ReentrantLock();
+  /** Even a saturated machine runs the shell sooner. */
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
 
-  private SignalShell(RunningProgram shell) {
+  private final RunningProgram shell;
+  private final Duration timeout;
+  private final Lock turn = new ReentrantLock();
+
+  /** Holds true for each answer, and false once the shell has exited. */
+  private final BlockingQueue<Boolean> answers = new LinkedBlockingQueue<>();
+
+  private SignalShell(RunningProgram shell, Duration timeout) {
     this.shell = shell;
+    this.timeout = timeout;
   }
 
   /** Starts the shell and returns when it is ready. */
   public static SignalShell start() throws IOException {
+    return start(ANSWER_TIMEOUT);
+  }
+
+  static SignalShell start(Duration timeout) throws IOException {
     RunningProgram process = Program.of("/bin/sh", "-c", LOOP).output(Redirect.PIPE).start();
-    if (process.readLine() == null) {
-      throw new IOException("the shell that sends signals has exited");
+    SignalShell signals = new SignalShell(process, timeout);
+    process.read("signal shell", signals::countAnswers);
+    if (!signals.awaitAnswer()) {
+      throw new IOException("the shell that sends signals does not answer");
     }
-    return new SignalShell(process);
+    return signals;
   }
 
   /** Sends the signal to these processes in the given order, without waiting. */
@@ -47,19 +68,57 @@ public final class SignalShell implements Closeable {
 
   /**
    * Sends the signal to one process and waits until it has been sent. Returns false if the shell
-   * has exited.
+   * has exited or hangs.
    */
-  public boolean sends(String name, long pid) {
-    answers.lock();
+  public boolean trySend(String name, long pid) {
+    turn.lock();
     try {
       send(name, pid);
       shell.send("\n");
-      return shell.readLine() != null;
+      return awaitAnswer();
     } catch (IOException e) {
       return false;
     } finally {
-      answers.unlock();
+      turn.unlock();
     }
+  }
+
+  long pid() {
+    return shell.pid();
+  }
+
+  private void countAnswers(InputStream output) throws IOException {
+    try {
+      while (output.read() >= 0) {
+        answers.add(true);
+      }
+    } finally {
+      answers.add(false);
+    }
+  }
+
+  /** Kills a shell that does not answer, so that it cannot send an outdated signal later. */
+  private boolean awaitAnswer() {
+    Deadline deadline = Deadline.after(timeout);
+    boolean interrupted = false;
+    boolean answered;
+    while (true) {
+      try {
+        answered =
+            Objects.equals(
+                answers.poll(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS), true);
+        break;
+      } catch (InterruptedException e) {
+        interrupted = true; // An answer that stayed in the queue would confirm the next signal.
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    if (!answered) {
+      close();
+    }
+    return answered;
   }
 
   @Override

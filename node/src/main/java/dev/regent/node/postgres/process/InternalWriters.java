@@ -191,7 +191,7 @@ public final class InternalWriters {
 
   private static void send(SignalShell signals, String signal, ProcessHandle child)
       throws IOException, InterruptedException {
-    if (!signals.sends(signal, child.pid())) {
+    if (!signals.trySend(signal, child.pid())) {
       Processes.signal(signal, child.pid());
     }
   }

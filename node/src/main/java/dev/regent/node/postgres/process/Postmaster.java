@@ -157,7 +157,7 @@ public final class Postmaster {
    */
   private void signal(String name, long pid) throws IOException, InterruptedException {
     SignalShell current = signals;
-    if (current == null || !current.sends(name, pid)) {
+    if (current == null || !current.trySend(name, pid)) {
       Processes.signal(name, pid);
     }
   }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -57,6 +58,20 @@ class ProcessesTest {
       assertThat(List.of(victim.pid(), later.pid())).allMatch(Processes::isStopped);
     } finally {
       later.destroyForcibly();
+    }
+  }
+
+  @Test
+  void aSignalShellThatHangsIsKilledBeforeItCanSendAnOutdatedSignal() throws Exception {
+    try (SignalShell signals = SignalShell.start(Duration.ofSeconds(3))) {
+      ProcessHandle shell = ProcessHandle.of(signals.pid()).orElseThrow();
+      assertThat(signals.trySend("CONT", victim.pid())).isTrue();
+      signals.send("STOP", signals.pid());
+
+      assertThat(signals.trySend("KILL", victim.pid())).isFalse();
+
+      shell.onExit().get(1, TimeUnit.MINUTES);
+      assertThat(victim.isAlive()).isTrue();
     }
   }
 
