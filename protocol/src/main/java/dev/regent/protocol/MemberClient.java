@@ -111,9 +111,28 @@ public final class MemberClient<T> {
     try (OutputStream out = connection.getOutputStream()) {
       out.write(body);
     }
+    return body(connection);
+  }
+
+  /**
+   * Sends a health check, whose answer is in the status and the headers. The body is discarded, so
+   * that the connection can be used again.
+   *
+   * @param deadline how long to wait for the connection, and then for the response
+   */
+  public static HttpURLConnection check(URI uri, Duration deadline) throws IOException {
+    HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+    connection.setConnectTimeout((int) deadline.toMillis());
+    connection.setReadTimeout((int) deadline.toMillis());
+    connection.setInstanceFollowRedirects(false);
+    var unused = body(connection);
+    return connection;
+  }
+
+  private static String body(HttpURLConnection connection) throws IOException {
     boolean accepted = connection.getResponseCode() < HttpURLConnection.HTTP_BAD_REQUEST;
     try (InputStream in = accepted ? connection.getInputStream() : connection.getErrorStream()) {
-      return BoundedText.readAll(in, MAX_RESPONSE_BYTES);
+      return in == null ? "" : BoundedText.readAll(in, MAX_RESPONSE_BYTES);
     }
   }
 

@@ -4,14 +4,10 @@ import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.ConnectionTimeouts;
+import dev.regent.protocol.MemberClient;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpHeaders;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,13 +41,6 @@ public final class MemberWatch implements AutoCloseable {
   private static final int NOT_FOUND = 404;
   private static final Pattern SEPARATOR = Pattern.compile(",");
   private static final Pattern MILLIS = Pattern.compile("\\d{1,15}");
-
-  private final HttpClient http =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .proxy(HttpClient.Builder.NO_PROXY)
-          .connectTimeout(TIMEOUT)
-          .build();
 
   private final Function<Boolean, String> path;
   private final Duration interval;
@@ -239,41 +228,36 @@ public final class MemberWatch implements AutoCloseable {
   private void poll(Endpoint member) {
     // From now on, this process needs no name server to reach the member.
     var unused = AddressBook.ofProcess().of(member.host());
-    try {
-      while (!Thread.interrupted()) {
-        boolean waiting = paused;
-        String request = path.apply(waiting);
-        Answer answer = answer(member, request);
-        if (answer.status() == NOT_FOUND
-            && request.startsWith("pooler")) { // Older versions do not have /pooler.
-          answer = answer(member, "primary");
-        }
-        answers.add(answer);
-        if (waiting == paused) {
-          Deadline.park(waiting ? SHORT_INTERVAL : interval);
-        }
+    while (!Thread.interrupted()) {
+      boolean waiting = paused;
+      String request = path.apply(waiting);
+      Answer answer = answer(member, request);
+      // Older versions do not have /pooler.
+      if (answer.status() == NOT_FOUND && request.startsWith("pooler")) {
+        answer = answer(member, "primary");
       }
-    } catch (InterruptedException e) {
-      // The member is no longer watched.
+      answers.add(answer);
+      if (waiting == paused) {
+        Deadline.park(waiting ? SHORT_INTERVAL : interval);
+      }
     }
   }
 
-  private Answer answer(Endpoint member, String request) throws InterruptedException {
+  private Answer answer(Endpoint member, String request) {
     try {
-      URI uri = member.healthCheck(request, InetAddress::getByName);
-      HttpResponse<?> response =
-          http.send(
-              HttpRequest.newBuilder(uri).timeout(TIMEOUT).build(), BodyHandlers.discarding());
-      HttpHeaders headers = response.headers();
-      if (response.statusCode() == OK) {
-        checkRequests.accept(headers.firstValue(PoolerRoutes.CHECK).orElse(""));
+      HttpURLConnection response =
+          MemberClient.check(member.healthCheck(request, InetAddress::getByName), TIMEOUT);
+      Function<String, Optional<String>> headers =
+          name -> Optional.ofNullable(response.getHeaderField(name));
+      if (response.getResponseCode() == OK) {
+        checkRequests.accept(headers.apply(PoolerRoutes.CHECK).orElse(""));
       }
       return new Answer(
           member,
-          response.statusCode(),
+          response.getResponseCode(),
           endpoints(headers, PoolerRoutes.MEMBER).stream().findFirst(),
           endpoints(headers, PoolerRoutes.MEMBERS),
-          headers.firstValue(PoolerRoutes.UPGRADE).isPresent(),
+          headers.apply(PoolerRoutes.UPGRADE).isPresent(),
           millis(headers, PoolerRoutes.LEASE)
               .flatMap(
                   lease ->
@@ -284,17 +268,18 @@ public final class MemberWatch implements AutoCloseable {
     }
   }
 
-  private static Optional<Duration> millis(HttpHeaders headers, String name) {
+  private static Optional<Duration> millis(
+      Function<String, Optional<String>> headers, String name) {
     return headers
-        .firstValue(name)
+        .apply(name)
         .filter(MILLIS.asMatchPredicate())
         .map(Long::parseLong)
         .map(Duration::ofMillis);
   }
 
-  private static List<Endpoint> endpoints(HttpHeaders headers, String name) {
+  private static List<Endpoint> endpoints(Function<String, Optional<String>> headers, String name) {
     try {
-      return headers.firstValue(name).stream()
+      return headers.apply(name).stream()
           .flatMap(SEPARATOR::splitAsStream)
           .map(Endpoint::parse)
           .toList();
