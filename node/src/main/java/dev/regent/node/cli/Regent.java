@@ -129,7 +129,7 @@ public final class Regent {
               if (failure instanceof SettingsException wrong) {
                 ErrorOutput.printConfigurationError(
                     command.getErr(), String.valueOf(wrong.getMessage()));
-                if (String.valueOf(wrong.getMessage()).contains(Overlay.ORIGIN)) {
+                if (wrong.hasValueFrom(Overlay.ORIGIN)) {
                   command.getErr().println(CLUSTER_SETTING_HINT);
                 }
                 return ExitStatus.CONFIGURATION;

@@ -306,7 +306,8 @@ public final class Section {
             || SecretSettings.mayHoldSecret(name, String.valueOf(value.unwrapped()));
     return new Mistake(
         isHidden ? located : "%s = %s%s: %s".formatted(name, written, origin(value), why.text()),
-        located);
+        located,
+        Optional.of(value.origin()));
   }
 
   private static boolean isTypographic(String text) {

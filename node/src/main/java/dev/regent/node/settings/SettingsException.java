@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 public final class SettingsException extends RuntimeException {
   private final String withoutQuotation;
   private final transient Optional<Config> parseablePart;
+  private final transient List<Mistake> mistakes;
 
   /** Joins the lines of the message into one. The message must not quote a configuration file. */
   public SettingsException(String message) {
@@ -29,6 +30,7 @@ public final class SettingsException extends RuntimeException {
     super(oneLine(mistakes, Mistake::text));
     this.withoutQuotation = oneLine(mistakes, Mistake::withoutQuotation);
     this.parseablePart = rest;
+    this.mistakes = List.copyOf(mistakes);
   }
 
   private static String oneLine(List<Mistake> mistakes, Function<Mistake, String> text) {
@@ -39,6 +41,13 @@ public final class SettingsException extends RuntimeException {
   /** Returns the message for a reader without credentials. */
   public String withoutQuotation() {
     return withoutQuotation;
+  }
+
+  /** Whether one of the wrong values comes from the origin with this description. */
+  public boolean hasValueFrom(String origin) {
+    return mistakes.stream()
+        .flatMap(mistake -> mistake.origin().stream())
+        .anyMatch(it -> it.description().equals(origin));
   }
 
   /** Returns the parseable part of a file with a syntax error, merged with the defaults. */

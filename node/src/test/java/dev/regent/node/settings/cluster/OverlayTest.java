@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,19 @@ class OverlayTest {
             text + "\nregent.witness.directory = \"" + folder + "\"",
             ConfigParseOptions.defaults().setOriginDescription("application.conf"))
         .withFallback(Statuses.config(1));
+  }
+
+  @Test
+  void anErrorKnowsWhetherAClusterSettingCausedIt() {
+    Config stored = Overlay.with(files(""), Map.of("timing.lease", "soon"));
+    Config written = files("regent.timing.lease = \"regent config set\"");
+
+    assertThatThrownBy(() -> SettingsReader.read(stored))
+        .isInstanceOfSatisfying(
+            SettingsException.class, it -> assertThat(it.hasValueFrom(Overlay.ORIGIN)).isTrue());
+    assertThatThrownBy(() -> SettingsReader.read(written))
+        .isInstanceOfSatisfying(
+            SettingsException.class, it -> assertThat(it.hasValueFrom(Overlay.ORIGIN)).isFalse());
   }
 
   @Test
