@@ -1,8 +1,7 @@
 package dev.regent.node.reload;
 
 import dev.regent.core.replication.RemoteWrite;
-import dev.regent.node.network.gossip.CurrentMembers;
-import dev.regent.node.network.messaging.ScatterGather;
+import dev.regent.node.network.messaging.AllMembers;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.Answer;
@@ -18,17 +17,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Asks the standbys to prepare for {@code remote_write}, and enables it as {@link RemoteWrite}
  * allows.
  */
 public record RemoteWriteSwitch(
-    Postgres postgres,
-    CurrentMembers currentMembers,
-    ActorRef<ScatterGather.Command> scatterGather,
-    Supplier<CompletionStage<MemberStatus>> status) {
+    Postgres postgres, AllMembers members, Supplier<CompletionStage<MemberStatus>> status) {
   private static final String LEVEL = "remote_write";
   private static final Duration DEADLINE = Duration.ofSeconds(1);
 
@@ -48,14 +43,11 @@ public record RemoteWriteSwitch(
     }
     RemoteWrite round =
         RemoteWrite.begin(
-            currentMembers.otherData().stream().map(Member::name).toList(),
-            currentMembers.inMySite().names());
+            members.current().otherData().stream().map(Member::name).toList(),
+            members.current().inMySite().names());
     Map<MemberId, Answer> answers =
-        ScatterGather.ask(
-                scatterGather,
-                Set.copyOf(round.unready()),
-                new Request.ConfirmFromMemory(),
-                DEADLINE)
+        members
+            .ask(Set.copyOf(round.unready()), new Request.ConfirmFromMemory(), DEADLINE)
             .toCompletableFuture()
             .join();
     for (Map.Entry<MemberId, Answer> each : answers.entrySet()) {

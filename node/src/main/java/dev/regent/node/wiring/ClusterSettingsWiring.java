@@ -1,7 +1,7 @@
 package dev.regent.node.wiring;
 
 import dev.regent.node.network.gossip.CurrentMembers;
-import dev.regent.node.network.messaging.ScatterGather;
+import dev.regent.node.network.messaging.AllMembers;
 import dev.regent.node.network.settings.Members;
 import dev.regent.node.network.settings.SettingsCommand;
 import dev.regent.node.network.settings.SettingsReplica;
@@ -42,17 +42,16 @@ final class ClusterSettingsWiring {
 
   ClusterSettingsWiring(
       ActorSystem<?> system,
-      CurrentMembers currentMembers,
+      AllMembers all,
       SettingsReplica replica,
-      ActorRef<ScatterGather.Command> scatterGather,
       ActorRef<SettingsReload.Command> reload,
       Supplier<CompletionStage<MemberStatus>> status) {
     this.system = system;
-    this.currentMembers = currentMembers;
+    this.currentMembers = all.current();
     this.replica = replica;
     this.reload = reload;
     this.status = status;
-    this.members = (to, request, within) -> ScatterGather.ask(scatterGather, to, request, within);
+    this.members = all::ask;
     this.spread = new SettingsSpread(replica, this::others, members, this::runBlocking);
   }
 

@@ -202,12 +202,13 @@ final class Guardian {
         new ConfigurationSources(
             services::files, services::withDerived, !services.isShared(), replica);
     Optional<Postgres> postgres = data.map(LocalDatabase::postgres);
+    AllMembers members = new AllMembers(currentMembers, scatterGather);
     SettingsReload.Target target =
         new SettingsReload.Target(
             settings,
             node.inForce(),
             postgres,
-            postgres.map(it -> new RemoteWriteSwitch(it, currentMembers, scatterGather, status)),
+            postgres.map(it -> new RemoteWriteSwitch(it, members, status)),
             addOns::checkReload,
             next -> setTiming(next, coordinator, heartbeat),
             events);
@@ -217,12 +218,10 @@ final class Guardian {
             "settings-reload",
             DispatcherSelector.blocking());
     ClusterSettingsWiring clusterSettings =
-        new ClusterSettingsWiring(
-            context.getSystem(), currentMembers, replica, scatterGather, settingsReload, status);
+        new ClusterSettingsWiring(context.getSystem(), members, replica, settingsReload, status);
     clusterSettings.start();
     RingRoutes pages = new RingRoutes();
     Liveness liveness = new Liveness(currentMembers, context.getSystem(), data.isPresent());
-    AllMembers members = new AllMembers(currentMembers, scatterGather);
     LastAnswers answers = new LastAnswers(System::nanoTime);
     RingWiring ring = new RingWiring(members, witness, events, answers, pages, liveness);
     StatusRoutes statusRoutes =

@@ -53,6 +53,7 @@ final class NewTablespaces {
       if (!PgBackRest.isLocked(e)) {
         LOG.warn("cannot record the gap after CREATE TABLESPACE: {}", Failures.describe(e));
       }
+      return stanza;
     }
     return earliest.isEmpty() ? stanza : repository.stanza();
   }
