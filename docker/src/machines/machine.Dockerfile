@@ -25,3 +25,8 @@ FROM plain AS database
 RUN apt-get install -qq --no-install-recommends curl nftables pgbackrest postgresql python3-apt >/dev/null
 # The build uses the host's network, and Debian chooses another port if 5432 is in use there.
 RUN sed -i 's/^port = [0-9]*/port = 5432/' /etc/postgresql/*/main/postgresql.conf
+
+# The same machine with Debian's Patroni, etcd and HAProxy, none of which is configured or enabled.
+FROM database AS patroni
+RUN apt-get install -qq --no-install-recommends patroni python3-etcd etcd-server haproxy openjdk-25-jre-headless >/dev/null \
+ && systemctl disable etcd haproxy && pg_dropcluster 17 main

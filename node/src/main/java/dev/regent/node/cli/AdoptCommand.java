@@ -5,6 +5,8 @@ import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
+import dev.regent.node.database.supervisors.Supervisor;
+import dev.regent.node.database.supervisors.SupervisorSearch;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.adopt.AdoptionRequest;
 import dev.regent.node.runtime.Failures;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -78,6 +81,10 @@ final class AdoptCommand extends ResultCommand {
               + " asked to confirm if there are any.")
   private boolean emptyUnlogged;
 
+  /** Setup passes this option for a dry run if it is going to stop the supervisor. */
+  @Option(names = "--supervised", hidden = true)
+  private boolean supervised;
+
   AdoptCommand(Supplier<Config> configuration) {
     super(configuration);
   }
@@ -131,6 +138,10 @@ final class AdoptCommand extends ResultCommand {
   }
 
   private int adopt(AdoptionRequest request, NodeSettings settings) throws Exception {
+    List<String> obstacles = supervised && dryRun ? List.of() : ofSupervisors(settings);
+    if (!obstacles.isEmpty()) {
+      return reject(settings, obstacles, List.of());
+    }
     if (request.needsRecovery() && !dryRun) {
       say("Recovering the backup to the target in its recovery settings.");
       request.recover();
@@ -151,10 +162,7 @@ final class AdoptCommand extends ResultCommand {
     say(found.title());
     found.remarks().forEach(remark -> say("  " + remark));
     if (!found.obstacles().isEmpty()) {
-      result(settings, false, found.obstacles(), found.remarks());
-      return notDone(
-          "the directory cannot be adopted as it is, and nothing was changed:\n  "
-              + String.join("\n  ", found.obstacles()));
+      return reject(settings, found.obstacles(), found.remarks());
     }
     if (found.server().isPresent() && !(dryRun && stop)) {
       return notDone(
@@ -189,6 +197,26 @@ final class AdoptCommand extends ResultCommand {
                         + " primary's timeline history"));
     result(settings, true, List.of(), found.remarks());
     return ExitStatus.OK;
+  }
+
+  private static List<String> ofSupervisors(NodeSettings settings) {
+    Supervisor.Database database =
+        new Supervisor.Database(
+            List.of(settings.postgres().dataDirectory()),
+            Set.of(),
+            Optional.of(settings.postgres().port()));
+    return SupervisorSearch.ofThisMachine().stream()
+        .filter(Supervisor::isActive)
+        .filter(other -> other.subject(database) == Supervisor.Subject.THIS_DATABASE)
+        .map(Supervisor::conflict)
+        .toList();
+  }
+
+  private int reject(NodeSettings settings, List<String> obstacles, List<String> remarks) {
+    result(settings, false, obstacles, remarks);
+    return notDone(
+        "the directory cannot be adopted as it is, and nothing was changed:\n  "
+            + String.join("\n  ", obstacles));
   }
 
   private void result(

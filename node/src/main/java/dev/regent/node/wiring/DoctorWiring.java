@@ -5,6 +5,8 @@ import dev.regent.node.api.Check;
 import dev.regent.node.api.MemberExtension;
 import dev.regent.node.database.catalog.Extensions;
 import dev.regent.node.database.directory.Placement;
+import dev.regent.node.database.supervisors.Supervisor;
+import dev.regent.node.database.supervisors.SupervisorSearch;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.LocalDisk;
@@ -39,6 +41,7 @@ import dev.regent.node.observation.doctor.check.PreloadedLibraries;
 import dev.regent.node.observation.doctor.check.RemoteSettings;
 import dev.regent.node.observation.doctor.check.ReplicationLimits;
 import dev.regent.node.observation.doctor.check.SavedRuleset;
+import dev.regent.node.observation.doctor.check.SecondSupervisor;
 import dev.regent.node.observation.doctor.check.SourceAddress;
 import dev.regent.node.observation.doctor.check.Stalls;
 import dev.regent.node.observation.doctor.check.StandbyDelay;
@@ -122,6 +125,14 @@ record DoctorWiring(
         .map(primary -> new Upstream(primary.name(), primary.host(), primary.postgresPort()));
   }
 
+  private Supervisor.Database database() {
+    Optional<String> id = member.get().status().clusterState().flatMap(ClusterState::systemId);
+    return new Supervisor.Database(
+        data.map(side -> directory()).stream().toList(),
+        id.stream().collect(Collectors.toSet()),
+        data.map(side -> node.settings().postgres().port()));
+  }
+
   private int confirmations() {
     return Integer.parseInt(node.inForce().now().value("replication.confirmations"));
   }
@@ -147,6 +158,7 @@ record DoctorWiring(
     checks.add(new HostNames(members, settings.hooks()));
     checks.add(
         new Ports(member, members, port -> data.map(it -> it.fence().portTo(port)).orElse(port)));
+    checks.add(new SecondSupervisor(SupervisorSearch::ofThisMachine, this::database));
     checks.add(new LargePackets(members::others));
     checks.add(HostFeatures.ofThisMachine(data.map(side -> side.fence()::isRemovable)));
     checks.add(new DiskSpeed(new LocalDisk(), folders()));

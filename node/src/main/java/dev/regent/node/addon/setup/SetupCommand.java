@@ -143,7 +143,7 @@ final class SetupCommand implements Callable<Integer> {
       names = "--protect-data",
       description =
           "Hide this member's data directory from Debian's cluster tools again, after another"
-              + " program has changed /etc/postgresql.")
+              + " program has changed /etc/postgresql. Also keep Patroni, repmgr and pg_auto_failover from starting on its database.")
   private boolean protectData;
 
   /** The package passes this option when it is replaced with a version before 0.4.0. */

@@ -110,6 +110,7 @@ public record ClusterFolder(Host host, Path path) {
       }
       // The setup script of 0.3.0 reads this file.
       Files.copy(path.resolve(MEMBERS), content.resolve(MEMBERS));
+      copySystemId(path, content);
       if (member.isData()) {
         host.copy(secrets(), content.resolve(MemberFiles.SECRETS));
       }
@@ -199,6 +200,13 @@ public record ClusterFolder(Host host, Path path) {
   public void copyAuthorityFrom(ClusterFolder other) throws IOException {
     for (String name : List.of(Credentials.AUTHORITY, AUTHORITY_KEY)) {
       Files.copy(other.path.resolve(name), path.resolve(name));
+    }
+    copySystemId(other.path, path);
+  }
+
+  private static void copySystemId(Path from, Path to) throws IOException {
+    if (Files.exists(from.resolve(MemberFiles.SYSTEM_ID))) {
+      Files.copy(from.resolve(MemberFiles.SYSTEM_ID), to.resolve(MemberFiles.SYSTEM_ID));
     }
   }
 

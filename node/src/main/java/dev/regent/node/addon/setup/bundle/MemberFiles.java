@@ -11,12 +11,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** A directory with a member's configuration and credentials, such as an unpacked bundle. */
 public record MemberFiles(Path folder) {
   public static final String SECRETS = "secrets";
   public static final String TLS = "tls";
+
+  /**
+   * The file with the system identifier of the adopted database, by which setup finds its copies.
+   */
+  public static final String SYSTEM_ID = "adopted-system-id";
+
+  public Set<String> adoptedSystemIds() throws IOException {
+    Path file = folder.resolve(SYSTEM_ID);
+    return Files.exists(file) ? Set.copyOf(Files.readAllLines(file)) : Set.of();
+  }
 
   public Path configurationFile() {
     return folder.resolve(ClusterConfiguration.FILE);

@@ -69,10 +69,13 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
     // The operator may have stored passwords in advance.
     Map<String, String> secrets = new TreeMap<>(MemberFiles.contents(folder.secrets()));
     secrets.putAll(new BackupRepository(repository).keys(host.environment()));
+    SupervisorChecks supervisors = SupervisorChecks.ofPort(host, ports.postgres());
+    supervisors.requireNone(acceptChanges);
     String configuration = configuration(members, founder, secrets, acceptChanges);
     try (TemporaryFolder temporary = TemporaryFolder.create()) {
       ClusterFolder draft = new ClusterFolder(host, temporary.path());
       draft.store(members, configuration, secrets);
+      Files.write(draft.path().resolve(MemberFiles.SYSTEM_ID), supervisors.systemIds());
       host.programs().run("regent-secrets", draft.secrets().toString()).orFail();
       for (ListedMember member : members) {
         draft.packMember(member);

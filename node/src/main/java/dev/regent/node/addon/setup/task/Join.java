@@ -100,6 +100,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     // An earlier release may have created the bundle, so its warnings are tolerated.
     NodeSettings settings =
         SettingsReader.read(AddOn.configured(host.addOns(), files::configuration).get());
+    SupervisorChecks.ofMember(host, settings, files).requireNone(acceptChanges);
     Member me = settings.me();
     boolean isFounder = settings.founder().equals(me);
     files.repository().checkProgram(host, me);
@@ -180,6 +181,8 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
   }
 
   private void finish() throws IOException {
+    MemberFiles installed = new MemberFiles(host.path(Host.CONFIGURATION));
+    SupervisorChecks.ofMember(host, installed.settings(), installed).blockAll();
     Durable.rename(host.configuration(JOINING), host.configuration(JOINED));
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.node.addon.setup.task;
 
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
+import dev.regent.node.addon.setup.bundle.MemberFiles;
 import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.debian.HandBack;
 import dev.regent.node.addon.setup.debian.MemberSlots;
@@ -9,6 +10,7 @@ import dev.regent.node.addon.setup.debian.ServerFiles;
 import dev.regent.node.addon.setup.debian.TakenCluster;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.addon.setup.host.SupervisorGuard;
 import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.NodeSettings;
@@ -60,6 +62,7 @@ public record Undo(Host host) {
       host.say(CLEANUP, settings.postgres().secrets());
     }
     host.say("This machine's other files remain in %s and %s.", Host.STATE, Host.CONFIGURATION);
+    new SupervisorGuard(host).explain();
   }
 
   /** Ends the membership, and returns the settings that the member had. */
@@ -98,7 +101,7 @@ public record Undo(Host host) {
     }
   }
 
-  /** Hides the data of this machine's member from Debian's tools. */
+  /** Hides the data of this machine's member from Debian's tools, and blocks other supervisors. */
   public void protectData() throws IOException {
     if (!Files.exists(host.configuration(ClusterConfiguration.FILE))) {
       host.say("This machine is not a member. %s", Host.UNCHANGED);
@@ -106,6 +109,8 @@ public record Undo(Host host) {
     }
     TakenCluster.protectAgain(
         host, dataOf(settings(ClusterConfiguration.FILE)), portOf(ClusterConfiguration.FILE));
+    MemberFiles files = new MemberFiles(host.path(Host.CONFIGURATION));
+    SupervisorChecks.ofMember(host, settings(ClusterConfiguration.FILE), files).blockAll();
   }
 
   /** Reverts {@link #protectData} for a version before 0.4.0, which does not expect it. */
