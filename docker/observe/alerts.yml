@@ -47,6 +47,13 @@ groups:
           summary: "{{ $labels.member }} took over ({{ $labels.cause }})."
           description: "Run regent history for the cause and the duration of each stage."
 
+      - alert: RegentWouldHaveFailedOver
+        expr: increase(regent_failovers_withheld_total[10m]) > 0
+        labels: {severity: warning, code: FAILOVER_AWAITS_COMMAND}
+        annotations:
+          summary: "{{ $labels.member }} would have taken over, but failover is manual."
+          description: "Run regent history for the time and the cause. If there is still no primary, run regent failover."
+
       - alert: RegentSlotKeepsWal
         expr: regent_replication_slot_active == 0 and regent_replication_slot_retained_bytes > 1e9
         for: 10m

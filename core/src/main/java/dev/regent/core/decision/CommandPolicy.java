@@ -36,6 +36,8 @@ final class CommandPolicy {
     return switch (event.command()) {
       case OperatorCommand.SwitchOver command ->
           switchOver(phase, command, event.replyId(), context);
+      case OperatorCommand.Failover command ->
+          ManualFailoverPolicy.onCommand(phase, command, event.replyId(), context);
       case OperatorCommand.Pause pause -> pause(phase, true, event.replyId(), context);
       case OperatorCommand.Resume(boolean force) -> resume(phase, force, event.replyId(), context);
       case OperatorCommand.ForcePromotion command ->
@@ -357,6 +359,7 @@ final class CommandPolicy {
           .decline(replyId, "%s cannot be elected: %s".formatted(context.me(), clusterState), true)
           .to(phase);
     }
+    ManualFailoverPolicy.permit(context);
     return context.accept(replyId, "%s is requesting votes".formatted(context.me())).to(candidate);
   }
 
@@ -441,7 +444,7 @@ final class CommandPolicy {
         .or(() -> SuccessorPolicy.health(context));
   }
 
-  private static Phase rejectWhilePaused(Phase phase, long replyId, DecisionContext context) {
+  static Phase rejectWhilePaused(Phase phase, long replyId, DecisionContext context) {
     return context
         .decline(replyId, "the cluster is paused: run regent resume first", false)
         .to(phase);

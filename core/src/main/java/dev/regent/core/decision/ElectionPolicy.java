@@ -76,6 +76,10 @@ final class ElectionPolicy {
     } else {
       voteRound = voteRound.retryIfDue(context);
     }
+    // The mode may have changed during the round, or a vote may have named a later primary.
+    if (voteRound.isPastPreVote() && context.needsFailoverCommand()) {
+      return ManualFailoverPolicy.withhold(base, context);
+    }
     if (voteRound.isLostToRival(context)) {
       ElectionDelayPolicy.yieldToRival(context);
     }

@@ -96,6 +96,7 @@ final class FullDiskPolicy {
         data.shortage().isPresent()
             && !data.shortageSince().isNewerThan(GRACE_PERIOD, context.now())
             && !phase.committed().paused()
+            && !context.facts().failover().manual()
             && SuccessorPolicy.isSettled(phase, context);
     if (!due) {
       return Optional.empty();

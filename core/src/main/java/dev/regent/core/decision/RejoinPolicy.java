@@ -181,6 +181,7 @@ final class RejoinPolicy {
   }
 
   static Phase rollBack(DecisionContext context) {
+    ManualFailoverPolicy.notePlannedChange(context);
     context.warn("switching back to the data from before the upgrade or restore");
     return stop(RejoinStep.STOPPING_TO_ROLL_BACK, context);
   }

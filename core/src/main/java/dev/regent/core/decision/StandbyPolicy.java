@@ -73,6 +73,7 @@ public final class StandbyPolicy {
           }
           case Event.PromotionRequested e -> {
             context.log("promotion requested: asking the witnesses for their votes");
+            ManualFailoverPolicy.permit(context);
             yield before.candidacyRequested(
                 now, new CandidacyRequest(now.plus(SINGLE_ROUND), true));
           }
@@ -231,6 +232,7 @@ public final class StandbyPolicy {
           now.isBefore(phase.candidateAt())
               || CandidatePriorityPolicy.yieldsToAnother(phase, clusterState, context)
               || ElectionDelayPolicy.mustWait(phase, clusterState, context)
+              || context.facts().failover().awaitsCommand()
               || SnapshotPolicy.mustWait(phase, clusterState, context);
       Optional<Standby> fetching =
           !early || SnapshotPolicy.mustFetch(context)
@@ -339,6 +341,7 @@ public final class StandbyPolicy {
 
   /** Becomes a candidate soon, because another member asked for it. */
   static Standby requested(Standby phase, DecisionContext context) {
+    ManualFailoverPolicy.permit(context);
     Moment now = context.now();
     return phase.candidacyRequested(
         now, new CandidacyRequest(now.plus(context.rules().lease()), false));

@@ -41,6 +41,9 @@ import java.util.stream.Collectors;
  * thread-safe.
  */
 public final class ChangeRecorder {
+  /** The reason in the entry for a failover that did not begin because failover is manual. */
+  public static final String WITHHELD_FAILOVER = "failover-withheld";
+
   /**
    * The prefix of the entry for a cancelled switchover. The CLI of Regent 0.3.0 and earlier matches
    * on it.
@@ -126,9 +129,22 @@ public final class ChangeRecorder {
           (upgrading.clusterState().isRestoring() ? RESTORE_CANCELLED : UPGRADE_CANCELLED) + reason,
           Map.of("cancelled", reason));
     }
+    withheldFailover(before.facts(), after.facts());
     access(before.facts(), after);
     health(before, after);
     outage.decided(event, after, now).ifPresent(changes::add);
+  }
+
+  private void withheldFailover(Facts before, Facts after) {
+    if (after.failover().awaitsCommand() && !before.failover().awaitsCommand()) {
+      MemberId primary = after.clusterState().orElseThrow().primary();
+      Takeover.Cause cause = Takeover.noticed(after, rules.me(), false, false, 0).cause();
+      add(
+          Change.Kind.OUTAGE,
+          "%s would have replaced %s now, but failover is manual: %s"
+              .formatted(rules.me(), primary, cause.describe(primary)),
+          Map.of("reason", WITHHELD_FAILOVER, "from", primary.name(), "cause", cause.key()));
+    }
   }
 
   private void addTakeover(Primary primary, State after) {

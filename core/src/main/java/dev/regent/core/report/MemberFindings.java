@@ -24,7 +24,7 @@ public final class MemberFindings {
     return warning(
         ProblemCode.DISK_ALMOST_FULL,
         message,
-        "a standby stops receiving WAL, and a primary switches over to a standby",
+        "a standby stops receiving WAL, and a primary switches over to a standby unless failover is manual",
         "enlarge the disk, or delete files that do not belong to PostgreSQL; the member then resumes automatically");
   }
 

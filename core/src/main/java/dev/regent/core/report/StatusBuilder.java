@@ -90,7 +90,8 @@ public final class StatusBuilder {
             List.of(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            facts.failover().manual());
     return status.withFindings(finding(rules, state, now).stream().toList());
   }
 
@@ -218,6 +219,8 @@ public final class StatusBuilder {
     return switch (state.phase()) {
       case Phase.Starting p -> new Description(PhaseCode.STARTING, starting(rules, p));
       case Phase.Arbiter p -> new Description(PhaseCode.VOTING, "voting");
+      case Phase.Standby p when p.isRunning() && state.facts().failover().awaitsCommand() ->
+          new Description(PhaseCode.AWAITING_FAILOVER, "waits for regent failover");
       case Phase.Standby p ->
           p.upstream()
               .map(

@@ -60,6 +60,10 @@ record Takeover(
       return name().toLowerCase(Locale.ROOT);
     }
 
+    String describe(MemberId oldPrimary) {
+      return sentence.formatted(oldPrimary);
+    }
+
     Change.Kind kind() {
       return kind;
     }

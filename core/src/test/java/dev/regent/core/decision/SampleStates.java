@@ -506,6 +506,10 @@ final class SampleStates {
     all.put(
         "a restart was ordered", new Event.CommandReceived(new OperatorCommand.Restart(SLAVE), 77));
     all.put("commits do not wait any more", new Event.CommitsChanged(NO_WAITING));
+    all.put("failover is manual", new Event.FailoverModeSet(true));
+    all.put(
+        "a failover was ordered",
+        new Event.CommandReceived(new OperatorCommand.Failover(Optional.empty()), 77));
     all.put(
         "a third member was ordered",
         new Event.CommandReceived(new OperatorCommand.Add(MemberLists.data(Fixtures.THIRD)), 77));

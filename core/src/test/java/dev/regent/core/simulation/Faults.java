@@ -92,6 +92,9 @@ final class Faults {
     if (!isDirected() && world.setting().leasesDiffer()) {
       reloadLease();
     }
+    if (!isDirected() && world.setting().seed() % 13 < 3) {
+      world.manualFailovers().begin();
+    }
     if (world.setting().newcomer().isPresent()) {
       scheduler.after(scheduler.between(0, 2 * Scheduler.SECOND), this::changeMembers);
     }

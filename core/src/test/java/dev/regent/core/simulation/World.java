@@ -51,6 +51,7 @@ final class World implements Environment, Overview, Watch {
   private final Faults faults;
   private final Messages post;
   private final Pooler pooler;
+  private final ManualFailovers manualFailovers;
   private @Nullable Interruption interruption;
   private double failures;
   private Pace pace;
@@ -88,6 +89,7 @@ final class World implements Environment, Overview, Watch {
     post = new Messages(this);
     faults = new Faults(this);
     pooler = new Pooler(setting.seed(), scheduler);
+    manualFailovers = new ManualFailovers(this);
   }
 
   void boot(Member member) {
@@ -126,6 +128,10 @@ final class World implements Environment, Overview, Watch {
 
   Faults faults() {
     return faults;
+  }
+
+  ManualFailovers manualFailovers() {
+    return manualFailovers;
   }
 
   Invariants laws() {
@@ -259,6 +265,7 @@ final class World implements Environment, Overview, Watch {
     if (!setting.scenario().revertsDisks()) {
       expectNotRestored(node.member(), transition.next().facts());
     }
+    manualFailovers.decided(node.member(), event, transition);
     faults.onDecision(node.member(), transition);
     pooler.decided(node.member(), transition);
     trace(

@@ -23,6 +23,7 @@ final class SequenceTest {
           Map.entry("proxy", "runs throughout"),
           Map.entry("doctor", "runs after every step"),
           Map.entry("certificates", "CERTIFICATES runs it through the Compose service"),
+          Map.entry("failover", "needs failover = manual, but the other steps expect failovers"),
           Map.entry("help", "does not use the cluster"),
           Map.entry("generate-completion", "does not use the cluster"),
           Map.entry("watch", "repeats the status on a terminal"),

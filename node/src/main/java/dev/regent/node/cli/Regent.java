@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.api.AddOn;
 import dev.regent.node.cli.admin.AddCommand;
+import dev.regent.node.cli.admin.FailoverCommand;
 import dev.regent.node.cli.admin.PauseCommand;
 import dev.regent.node.cli.admin.PromoteCommand;
 import dev.regent.node.cli.admin.ReaddressCommand;
@@ -76,6 +77,7 @@ public final class Regent {
     commands.put("explain", ExplainCommand::new);
     commands.put("url", () -> new UrlCommand(configuration));
     commands.put("switchover", () -> new SwitchoverCommand(configuration));
+    commands.put("failover", () -> new FailoverCommand(configuration));
     commands.put("promote", () -> new PromoteCommand(configuration));
     commands.put("pause", () -> PauseCommand.pause(configuration));
     commands.put("resume", () -> PauseCommand.resume(configuration));

@@ -53,6 +53,7 @@ public final class CommandAudit {
     return switch (command) {
       case OperatorCommand.SwitchOver(var to, var during) ->
           "switch over" + to.map(member -> " to " + member.name()).orElse("");
+      case OperatorCommand.Failover failover -> "fail over";
       case OperatorCommand.Pause pause -> "pause";
       case OperatorCommand.Resume resume -> "resume";
       case OperatorCommand.Reload reload -> "reload";

@@ -6,6 +6,7 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Sends each command of an operator to the members that can execute it. */
 public record CommandDispatcher(
@@ -45,6 +47,7 @@ public record CommandDispatcher(
       case OperatorCommand.Restart it -> askNamed(it.member(), it);
       case OperatorCommand.Reload it -> reload(it);
       case OperatorCommand.Resume it -> resume(it);
+      case OperatorCommand.Failover it -> own.get().thenCompose(status -> askInSync(status, it));
       case OperatorCommand.SwitchOver it -> askPrimary(it);
       case OperatorCommand.Pause it -> askPrimary(it);
       case OperatorCommand.Add it -> askPrimary(it);
@@ -82,6 +85,21 @@ public record CommandDispatcher(
                             new Request.ExecuteCommand(command),
                             COMMAND_TIMEOUT)
                         .thenApply(all -> best(all, answer)));
+  }
+
+  private CompletionStage<Answer> askInSync(MemberStatus status, OperatorCommand command) {
+    Set<MemberId> inSync =
+        status.clusterState().stream()
+            .flatMap(known -> known.inSync().copies().stream())
+            .map(Copy::member)
+            .collect(Collectors.toSet());
+    if (inSync.isEmpty()) {
+      return declined("no standby is in sync, so none can take over without losing commits");
+    }
+    Answer silence = new Answer.Declined("no in-sync standby answers", true);
+    return members
+        .ask(inSync, new Request.ExecuteCommand(command), COMMAND_TIMEOUT)
+        .thenApply(all -> best(all, all.values().stream().findFirst().orElse(silence)));
   }
 
   private CompletionStage<Answer> askPrimary(OperatorCommand command) {

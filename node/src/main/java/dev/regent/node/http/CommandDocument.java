@@ -64,6 +64,7 @@ public final class CommandDocument {
     String order = document.path("order").asText("");
     return switch (order) {
       case "switch-over" -> new OperatorCommand.SwitchOver(member(document, "to"), epoch(document));
+      case "failover" -> new OperatorCommand.Failover(epoch(document));
       case "pause" -> new OperatorCommand.Pause();
       case "resume" -> new OperatorCommand.Resume(document.path("force").asBoolean());
       case "reload" -> new OperatorCommand.Reload();

@@ -31,11 +31,18 @@ public record NodeSettings(
     Fence fence,
     Management management,
     Tls tls,
-    Hooks hooks)
+    Hooks hooks,
+    Failover failover)
     implements NodeSettingsBuilder.With {
 
   public NodeSettings {
     members = List.copyOf(members);
+  }
+
+  /** Whether a failed primary is replaced automatically, or only by {@code regent failover}. */
+  public enum Failover {
+    AUTOMATIC,
+    MANUAL
   }
 
   /**

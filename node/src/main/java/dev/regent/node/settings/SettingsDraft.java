@@ -81,6 +81,7 @@ final class SettingsDraft {
     regent.text(
         // This key is only validated here. Pekko's configuration refers to it directly.
         "listen", ConfiguredMembers.HOST, ADDRESS);
+    NodeSettings.Failover failover = regent.choice("failover", NodeSettings.Failover.values());
     replication = regent.section("replication");
     String synchronousCommit = replication.choice("synchronous-commit", SYNCHRONOUS_COMMITS);
     Map<String, Duration> delays = delays(replication);
@@ -127,7 +128,8 @@ final class SettingsDraft {
             fence,
             management,
             tls,
-            hooks);
+            hooks,
+            failover);
   }
 
   NodeSettings settings() {

@@ -154,6 +154,7 @@ final class Guardian {
   private Consumer<Effect.ToActuator> startActors(
       ActorContext<Coordinator.Command> context, ActorRef<Event> events) {
     Timing timing = settings.timing();
+    events.tell(failoverMode(settings)); // No sensor exists yet, so no election precedes this.
     Peers peers =
         new Peers(
             context.getSystem(),
@@ -210,7 +211,10 @@ final class Guardian {
             postgres,
             postgres.map(it -> new RemoteWriteSwitch(it, members, status)),
             addOns::checkReload,
-            next -> setTiming(next, coordinator, heartbeat),
+            next -> {
+              setTiming(next, coordinator, heartbeat);
+              events.tell(failoverMode(next));
+            },
             events);
     ActorRef<SettingsReload.Command> settingsReload =
         context.spawn(
@@ -343,6 +347,10 @@ final class Guardian {
     data.ifPresent(it -> it.fence().setTiming(next.lease(), next.hold()));
     heartbeat.tell(new Heartbeat.SetTiming(next.heartbeatInterval(), next.lease()));
     coordinator.tell(new Coordinator.SetTiming(rules(inForce).timing()));
+  }
+
+  private static Event failoverMode(NodeSettings settings) {
+    return new Event.FailoverModeSet(settings.failover() == NodeSettings.Failover.MANUAL);
   }
 
   private void setMembers(MemberList memberList) {

@@ -54,7 +54,7 @@ class ManualCommandsTest {
     assertThat(error("reinit", false)).isEmpty();
     assertThat(error("reinit", true)).isPresent();
     assertThat(error("status --wrong", false)).isPresent();
-    assertThat(error("failover", false)).isPresent();
+    assertThat(error("takeover", false)).isPresent();
   }
 
   private static List<String> errors(boolean inBlocks) throws IOException {

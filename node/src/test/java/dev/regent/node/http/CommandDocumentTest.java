@@ -35,6 +35,7 @@ class CommandDocumentTest {
         new OperatorCommand.SwitchOver(Optional.empty(), Optional.empty()),
         new OperatorCommand.Pause(),
         new OperatorCommand.Resume(true),
+        new OperatorCommand.Failover(Optional.of(new Epoch(3))),
         new OperatorCommand.Add(new Member(b, Member.Role.DATA, "h", 1, 2, 3, 4, 5, true, false)),
         new OperatorCommand.Add(
             new Member(b, Member.Role.ARBITER, "h", 1, 2, 3, 4, 0, false, false)),

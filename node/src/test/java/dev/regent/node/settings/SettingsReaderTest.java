@@ -113,7 +113,8 @@ class SettingsReaderTest {
                     Reading.OPEN,
                     Map.of(new MemberId("pg-slave"), "localhost:17626")),
                 new Tls(true, Path.of("/run/regent/tls")),
-                new Hooks(Duration.ofSeconds(10), Map.of())));
+                new Hooks(Duration.ofSeconds(10), Map.of()),
+                NodeSettings.Failover.AUTOMATIC));
   }
 
   @Test

@@ -45,6 +45,7 @@ import java.util.stream.Stream;
  * @param backups what the backup repository can restore; empty if none is configured
  * @param nearMisses its pauses and delays of the last 24 hours; empty in Regent 0.3.0 or earlier
  * @param cache its part in cache warming; empty if it has none
+ * @param manualFailover whether it replaces a failed primary only on a command
  */
 @RecordBuilder
 public record MemberStatus(
@@ -74,7 +75,8 @@ public record MemberStatus(
     List<Finding> findings,
     Optional<BackupStatus> backups,
     Optional<NearMisses> nearMisses,
-    Optional<CacheStatus> cache) {
+    Optional<CacheStatus> cache,
+    boolean manualFailover) {
 
   /**
    * The maximum length of {@code trouble} and {@code loss}, in characters. The limit is needed

@@ -12,6 +12,7 @@ import java.util.Set;
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "order")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = OperatorCommand.SwitchOver.class, name = "switch-over"),
+  @JsonSubTypes.Type(value = OperatorCommand.Failover.class, name = "failover"),
   @JsonSubTypes.Type(value = OperatorCommand.Pause.class, name = "pause"),
   @JsonSubTypes.Type(value = OperatorCommand.Resume.class, name = "resume"),
   @JsonSubTypes.Type(value = OperatorCommand.ForcePromotion.class, name = "force-promotion"),
@@ -40,6 +41,13 @@ public sealed interface OperatorCommand {
    *     rejected in any other epoch, so that a repeated command does not cause a second switchover
    */
   record SwitchOver(Optional<MemberId> to, Optional<Epoch> during) implements OperatorCommand {}
+
+  /**
+   * Allows the in-sync standbys to replace a failed primary although failover is manual.
+   *
+   * @param during the epoch of the failed primary. The command is rejected in any other epoch
+   */
+  record Failover(Optional<Epoch> during) implements OperatorCommand {}
 
   /**
    * Suspends all failover decisions until {@link Resume}. PostgreSQL is left as it is on every

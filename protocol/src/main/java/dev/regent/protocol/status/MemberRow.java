@@ -29,6 +29,7 @@ import java.util.Optional;
  * @param findings the problems that the member reports about itself
  * @param nearMisses its pauses and delays of the last 24 hours; empty in Regent 0.3.0 or earlier
  * @param cache its part in cache warming; empty if it has none
+ * @param manualFailover whether it replaces a failed primary only on a command
  */
 @RecordBuilder
 public record MemberRow(
@@ -69,7 +70,8 @@ public record MemberRow(
     PhaseCode phaseCode,
     List<Finding> findings,
     Optional<NearMisses> nearMisses,
-    Optional<CacheStatus> cache) {
+    Optional<CacheStatus> cache,
+    boolean manualFailover) {
 
   /** Fills in the fields that another version does not send. */
   public MemberRow {

@@ -13,6 +13,8 @@ public enum PhaseCode {
   FOLLOWING,
   /** A standby is running, but knows no primary to follow. */
   WAITING_FOR_PRIMARY,
+  /** A standby would replace the primary, but failover is manual. */
+  AWAITING_FAILOVER,
   /** The data directory is empty. */
   NO_DATA,
   /** PostgreSQL is starting or restarting on a standby. */

@@ -83,6 +83,7 @@ final class Samples {
             new OperatorCommand.SwitchOver(Optional.empty(), Optional.empty())),
         new Request.ExecuteCommand(new OperatorCommand.Pause()),
         new Request.ExecuteCommand(new OperatorCommand.Resume(false)),
+        new Request.ExecuteCommand(new OperatorCommand.Failover(Optional.of(new Epoch(3)))),
         new Request.ExecuteCommand(new OperatorCommand.Reload()),
         new Request.ExecuteCommand(new OperatorCommand.Restart(SLAVE)),
         new Request.ExecuteCommand(
@@ -191,7 +192,8 @@ final class Samples {
         List.of(Finding.warning(ProblemCode.DISK_ALMOST_FULL, "the disk is full", "enlarge it")),
         Optional.empty(),
         Optional.of(new NearMisses(3, 1, 2100, 0, 400, 300)),
-        Optional.of(new CacheStatus(CacheStatus.WARMING, 7, 8192, 4096, 1024)));
+        Optional.of(new CacheStatus(CacheStatus.WARMING, 7, 8192, 4096, 1024)),
+        false);
   }
 
   private static MemberStatus arbiter() {
@@ -222,6 +224,7 @@ final class Samples {
         List.of(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 }

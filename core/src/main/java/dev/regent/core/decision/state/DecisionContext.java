@@ -138,6 +138,18 @@ public final class DecisionContext {
     facts = facts.withElections(next);
   }
 
+  public void recordFailover(FailoverMode next) {
+    facts = facts.withFailover(next);
+  }
+
+  /** Whether failover is manual, and no command allows this member to replace the primary. */
+  public boolean needsFailoverCommand() {
+    return facts
+        .clusterState()
+        .filter(it -> facts.failover().needsCommand(it, me(), now))
+        .isPresent();
+  }
+
   public void recordSiteCheck(SiteCheck next) {
     facts = FactsBuilder.from(facts).siteCheck(next).build();
   }

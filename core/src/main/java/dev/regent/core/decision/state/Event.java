@@ -253,6 +253,9 @@ public sealed interface Event {
   /** The configuration was reloaded, and the settings for synchronous commits have changed. */
   record CommitsChanged(Rules.Commits commits) implements FromOperator {}
 
+  /** The setting {@code failover}. It is reported before any other event, and after each reload. */
+  record FailoverModeSet(boolean manual) implements FromOperator {}
+
   /**
    * An operator created the trigger file. That requests an election, and does not force a
    * promotion.

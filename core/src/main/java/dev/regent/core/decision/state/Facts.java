@@ -31,6 +31,7 @@ import java.util.Set;
  * @param siteCheck what is known about a forced promotion in another site
  * @param snapshotCheck what is known about a restore of this member from a snapshot
  * @param elections what this member remembers of recent elections
+ * @param failover whether a failover needs a command
  * @param forced the last forced promotion that this node has begun
  * @param round the number of the last request
  */
@@ -48,6 +49,7 @@ public record Facts(
     SiteCheck siteCheck,
     SnapshotCheck snapshotCheck,
     Elections elections,
+    FailoverMode failover,
     Optional<ForcedPromotion> forced,
     long round)
     implements FactsBuilder.With {
@@ -187,6 +189,7 @@ public record Facts(
         SiteCheck.NONE,
         SnapshotCheck.NONE,
         Elections.NONE,
+        FailoverMode.AUTOMATIC,
         Optional.empty(),
         0);
   }
@@ -200,6 +203,7 @@ public record Facts(
           FactsBuilder.from(this).stoppingSince(stoppingSince.or(() -> Optional.of(now))).build();
       case Event.CommitsChanged e ->
           FactsBuilder.from(this).commits(Optional.of(e.commits())).build();
+      case Event.FailoverModeSet e -> withFailover(failover.withManual(e.manual()));
       case Event.CommandReceived e -> this;
       case Event.PromotionRequested e -> this;
       case Event.Ticked e -> this;

@@ -43,6 +43,8 @@ public record VoteRound(
     ASKING_WOULD_YOU,
     /** The pre-vote succeeded late, so this member checks whether the primary is back. */
     PROBING_PRIMARY,
+    /** The pre-vote succeeded, but the round ends because failover is manual. */
+    WITHHELD,
     /** This member's own witness is asked to promise the epoch. */
     PROMISING,
     /** The other witnesses are asked for their votes. */
@@ -97,7 +99,7 @@ public record VoteRound(
                 .witnesses()
                 .resignedAt()
                 .isNewerThan(context.rules().lease(), context.now());
-    if (vacant) {
+    if (vacant && !context.needsFailoverCommand()) {
       return requestPromise(context.facts().witnesses().promise().next(), context);
     }
     Epoch epoch = context.facts().witnesses().promise().next();
@@ -268,7 +270,7 @@ public record VoteRound(
             .build();
       }
       case COLLECTING -> majority ? elected() : this;
-      case PROBING_PRIMARY, ELECTED -> this;
+      case PROBING_PRIMARY, WITHHELD, ELECTED -> this;
     };
   }
 
@@ -287,7 +289,7 @@ public record VoteRound(
             && !granted.containsKey(known.primary())
             && facts.elections().primaryAnsweredAt().isEmpty();
     if (!probes) {
-      return requestPromise(epoch, context);
+      return requestVotes(context);
     }
     context.emit(new Effect.ProbePrimary(known.primary()));
     return stage(Stage.PROBING_PRIMARY, epoch, round, context);
@@ -307,7 +309,18 @@ public record VoteRound(
 
   /** Requests the votes, because the primary did not answer the probe. */
   public VoteRound proceedAfterProbe(DecisionContext context) {
-    return isLost(context) ? this : requestPromise(epoch, context);
+    return isLost(context) ? this : requestVotes(context);
+  }
+
+  private VoteRound requestVotes(DecisionContext context) {
+    return context.needsFailoverCommand()
+        ? withStage(Stage.WITHHELD)
+        : requestPromise(epoch, context);
+  }
+
+  /** Whether this round has gone beyond the pre-vote, which binds no witness. */
+  public boolean isPastPreVote() {
+    return stage != Stage.ASKING_WOULD_YOU && stage != Stage.PROBING_PRIMARY;
   }
 
   /** Whether this member's own witness, or too many others, have promised the epoch to a rival. */
@@ -347,6 +360,7 @@ public record VoteRound(
       case PROBING_PRIMARY ->
           context.facts().witnesses().promise().compareTo(epoch) >= 0
               || context.facts().witnesses().heardAt().isAfter(askedAt);
+      case WITHHELD -> true;
       case PROMISING -> !refusals.isEmpty();
       case COLLECTING -> {
         Set<MemberId> left = context.rules().members();

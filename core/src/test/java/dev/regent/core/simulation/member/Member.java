@@ -27,6 +27,7 @@ public final class Member {
   private boolean wanted = true;
   private long fullUntil;
   private int starts;
+  private boolean manualFailover;
 
   /** The commit settings, if they were changed during the run. */
   private Optional<Rules.Commits> commits = Optional.empty();
@@ -58,6 +59,18 @@ public final class Member {
   /** Changes the lease like {@code regent reload}. The next start reads its own configuration. */
   public void reloadLease(Duration lease) {
     rules = rules.withTiming(TimingBuilder.from(rules.timing()).lease(lease).build());
+  }
+
+  /** Changes the setting {@code failover}, which a running node reloads at once. */
+  public void manualFailover(boolean manual) {
+    manualFailover = manual;
+    if (node != null) {
+      node.readFailoverMode();
+    }
+  }
+
+  boolean hasManualFailover() {
+    return manualFailover;
   }
 
   /** Whether {@code replication.strict} is set. */

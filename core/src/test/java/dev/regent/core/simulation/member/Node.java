@@ -74,6 +74,12 @@ public final class Node {
    * directory.
    */
   public void start() {
+    if (member.hasManualFailover()) {
+      state =
+          new State(
+              state.facts().learn(new Event.FailoverModeSet(true), new Moment(now())),
+              state.phase());
+    }
     scheduler.in(
         life,
         scheduler.around(5 * Scheduler.MILLI),
@@ -81,6 +87,10 @@ public final class Node {
           member.kernel().install();
           scheduler.in(life, scheduler.around(20 * Scheduler.MILLI), this::begin);
         });
+  }
+
+  void readFailoverMode() {
+    scheduler.in(life, 0, () -> tell(new Event.FailoverModeSet(member.hasManualFailover())));
   }
 
   private void begin() {

@@ -93,7 +93,9 @@ public final class PauseCommand extends ResultCommand {
             ? Json.line(new Output(pause))
             : pause
                 ? "paused: no automatic failover until regent resume"
-                : "resumed: failover is automatic again");
+                : settings.failover() == NodeSettings.Failover.MANUAL
+                    ? "resumed: failover stays manual"
+                    : "resumed: failover is automatic again");
     return ExitStatus.OK;
   }
 

@@ -149,7 +149,13 @@ public final class PatroniRoutes {
    */
   private static String state(MemberRow row) {
     return switch (row.phaseCode()) {
-      case ACCEPTING_CLIENTS, DEGRADED, HANDING_OVER, WAITING_FOR_PRIMARY, CANDIDATE, UNKNOWN ->
+      case ACCEPTING_CLIENTS,
+          DEGRADED,
+          HANDING_OVER,
+          WAITING_FOR_PRIMARY,
+          AWAITING_FAILOVER,
+          CANDIDATE,
+          UNKNOWN ->
           "running";
       case FOLLOWING -> {
         if (row.upstream().filter(PostgresSettings.Remote.ARCHIVE::equals).isPresent()) {

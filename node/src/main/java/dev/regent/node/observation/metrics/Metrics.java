@@ -216,6 +216,10 @@ public final class Metrics {
         now -> now.status().clusterState().map(known -> known.epoch().number()).orElse(0L));
     value("regent_timeline", "PostgreSQL's timeline.", now -> now.status().timeline());
     value(
+        "regent_manual_failover",
+        "1 while this member replaces a failed primary only on a command.",
+        now -> is(now.status().manualFailover()));
+    value(
         "regent_paused",
         "1 while automatic failover is paused.",
         now -> is(now.status().clusterState().filter(known -> known.paused()).isPresent()));

@@ -21,6 +21,11 @@ public final class Tally {
           .help("How often this member became the primary, by cause.")
           .labelNames("kind", "cause")
           .build();
+  private final Counter withheld =
+      Counter.builder()
+          .name("regent_failovers_withheld_total")
+          .help("How often this member would have replaced the primary, but failover was manual.")
+          .build();
   private final Histogram stages =
       Histogram.builder()
           .name("regent_promotion_stage_seconds")
@@ -69,6 +74,7 @@ public final class Tally {
 
   void register(PrometheusRegistry registry) {
     registry.register(promotions);
+    registry.register(withheld);
     registry.register(stages);
     registry.register(changes);
     registry.register(holds);
@@ -101,6 +107,9 @@ public final class Tally {
   /** Counts a history entry. */
   public void count(Change change) {
     changes.labelValues(change.kind().key()).inc();
+    if (ChangeRecorder.WITHHELD_FAILOVER.equals(change.facts().get("reason"))) {
+      withheld.inc();
+    }
     if (change.kind() == Kind.SESSIONS && !"held".equals(change.facts().get("state"))) {
       holds.labelValues(String.valueOf(change.facts().get("state"))).inc();
     }

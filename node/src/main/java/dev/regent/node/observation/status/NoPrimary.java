@@ -30,6 +30,7 @@ record NoPrimary(ClusterStatus status) {
                     .or(() -> paused(state))
                     .or(() -> withoutCandidate(state))
                     .or(() -> withoutHealthyCandidate(state))
+                    .or(() -> awaitingCommand(state))
                     .orElseGet(this::election))
         .orElseGet(this::notInitialized);
   }
@@ -229,6 +230,29 @@ record NoPrimary(ClusterStatus status) {
     return row.findings().stream()
         .filter(finding -> finding.code().preventsPromotion())
         .findFirst();
+  }
+
+  private Optional<Finding> awaitingCommand(RecordedState state) {
+    List<MemberRow> waiting =
+        status.members().stream()
+            .filter(row -> row.phaseCode() == PhaseCode.AWAITING_FAILOVER)
+            .toList();
+    Optional<MemberRow> former = status.member(state.primary());
+    return waiting.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            bad(
+                    ProblemCode.FAILOVER_AWAITS_COMMAND,
+                    "%s would replace %s, but failover is manual"
+                        .formatted(names(waiting), state.primary()),
+                    "clients cannot connect until %s is back or is replaced"
+                        .formatted(state.primary()),
+                    (former.filter(MemberRow::reachable).isPresent()
+                            ? "wait until %s has recovered, or run regent failover"
+                            : "start %s, or run regent failover")
+                        .formatted(state.primary()))
+                .withCommand("regent failover")
+                .since(former.flatMap(MemberRow::silentMillis)));
   }
 
   private Finding election() {

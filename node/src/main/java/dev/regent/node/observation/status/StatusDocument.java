@@ -193,6 +193,7 @@ public final class StatusDocument {
         .trouble(nonEmpty(answer.trouble()))
         .nearMisses(answer.nearMisses())
         .cache(answer.cache())
+        .manualFailover(answer.manualFailover())
         .loss(nonEmpty(answer.loss()))
         .replayDelayMillis(Optional.of(answer.replayDelayMillis()).filter(millis -> millis > 0))
         .upstream(nonEmpty(answer.upstream()));

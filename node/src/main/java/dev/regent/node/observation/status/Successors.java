@@ -26,9 +26,11 @@ record Successors(ClusterStatus status, MemberRow primary) {
         .formatted(
             String.join(" or ", able),
             able.size() == 1 ? "" : ", whichever has the most WAL,",
-            lease == 0
-                ? ""
-                : " in about %d s".formatted(Math.round((lease + PROMOTION_MILLIS) / 1000.0)));
+            isManual()
+                ? " only when you run regent failover"
+                : lease == 0
+                    ? ""
+                    : " in about %d s".formatted(Math.round((lease + PROMOTION_MILLIS) / 1000.0)));
   }
 
   /** Returns why no member could take over, if that is the case. */
@@ -88,6 +90,13 @@ record Successors(ClusterStatus status, MemberRow primary) {
                     .formatted(votes, voters.size(), majority),
                 UnreachableTime.start(status)))
         : Optional.empty();
+  }
+
+  /** A single in-sync standby with automatic failover is enough to start an election. */
+  private boolean isManual() {
+    return status.members().stream()
+        .filter(member -> member.inSync() && member.reachable())
+        .allMatch(MemberRow::manualFailover);
   }
 
   private boolean isAloneInItsSite() {

@@ -103,7 +103,8 @@ class StatusDocumentTest {
                 "phaseCode": "ACCEPTING_CLIENTS",
                 "findings": [ ],
                 "nearMisses": null,
-                "cache": null
+                "cache": null,
+                "manualFailover": false
               }, {
                 "member": "s",
                 "host": "127.0.0.2",
@@ -148,7 +149,8 @@ class StatusDocumentTest {
                 "phaseCode": "FOLLOWING",
                 "findings": [ ],
                 "nearMisses": null,
-                "cache": null
+                "cache": null,
+                "manualFailover": false
               }, {
                 "member": "a",
                 "host": "127.0.0.3",
@@ -193,7 +195,8 @@ class StatusDocumentTest {
                 "phaseCode": "VOTING",
                 "findings": [ ],
                 "nearMisses": null,
-                "cache": null
+                "cache": null,
+                "manualFailover": false
               } ],
               "summary": [ {
                 "title": "Primary",

@@ -116,7 +116,8 @@ public final class Statuses {
         List.of(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   public static MemberStatus standby(String copy) {
@@ -147,7 +148,8 @@ public final class Statuses {
         List.of(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   /** Returns an arbiter that knows an older cluster state than the other members. */
@@ -179,6 +181,7 @@ public final class Statuses {
         List.of(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 }

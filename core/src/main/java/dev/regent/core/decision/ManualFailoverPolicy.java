@@ -1,0 +1,119 @@
+package dev.regent.core.decision;
+
+import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Facts;
+import dev.regent.core.decision.state.FailoverMode;
+import dev.regent.core.decision.state.Phase;
+import dev.regent.core.decision.state.Phase.Standby;
+import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Resignation;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * With {@code failover = manual}, a standby replaces a failed primary only on a command. It still
+ * holds the pre-vote, which binds no witness, to find out whether a failover would begin. The
+ * command only ends the wait, so the election that follows keeps every safety rule.
+ */
+final class ManualFailoverPolicy {
+  private ManualFailoverPolicy() {}
+
+  /** How long a command is valid, so that one that had no effect causes no failover much later. */
+  private static final Duration PERMIT_TIME = Duration.ofSeconds(30);
+
+  /** Notes a planned handover, and ends the wait if its cause has gone. */
+  static void learn(Event event, DecisionContext context) {
+    Facts facts = context.facts();
+    if (!facts.failover().manual() && !facts.failover().awaitsCommand()) {
+      return;
+    }
+    // This is remembered, because the final resignation after a slow shutdown looks like a crash.
+    facts
+        .witnesses()
+        .resignation()
+        .filter(Resignation::isPlanned)
+        .filter(it -> facts.clusterState().filter(m -> m.epoch().equals(it.epoch())).isPresent())
+        .ifPresent(it -> notePlannedChange(context));
+    FailoverMode mode = context.facts().failover();
+    boolean lasts =
+        facts
+            .clusterState()
+            .filter(known -> mode.withheld().equals(Optional.of(known.epoch())))
+            .filter(known -> context.needsFailoverCommand() && facts.isNamedIn(known))
+            .filter(known -> !known.paused() && !(event instanceof Event.HeartbeatHeard))
+            .isPresent();
+    if (mode.awaitsCommand() && !lasts) {
+      context.recordFailover(mode.withWithheld(Optional.empty()));
+    }
+  }
+
+  /** Notes that an operator has ended the current epoch, so that its primary has not failed. */
+  static void notePlannedChange(DecisionContext context) {
+    Facts facts = context.facts();
+    if (facts.failover().manual()) {
+      context.recordFailover(
+          facts.failover().withPlanned(facts.clusterState().map(ClusterState::epoch)));
+    }
+  }
+
+  /** Allows this member to replace the current primary, if the other rules allow that. */
+  static void permit(DecisionContext context) {
+    FailoverMode mode = context.facts().failover();
+    Optional<FailoverMode.Permit> permit =
+        context
+            .facts()
+            .clusterState()
+            .map(known -> new FailoverMode.Permit(known.epoch(), context.now().plus(PERMIT_TIME)));
+    if (mode.manual()) {
+      context.recordFailover(mode.withPermit(permit).withWithheld(Optional.empty()));
+    }
+  }
+
+  /** Starts to wait for the command, because a majority would vote for this member. */
+  static Standby withhold(Standby phase, DecisionContext context) {
+    ClusterState known = context.facts().clusterState().orElseThrow();
+    if (context.needsFailoverCommand() && StandbyPolicy.mayBeCandidate(phase, known, context)) {
+      context
+          .warn(
+              "would replace primary %s now, but failover is manual: run regent failover, or wait for %1$s",
+              known.primary())
+          .recordFailover(context.facts().failover().withWithheld(Optional.of(known.epoch())));
+    }
+    return phase;
+  }
+
+  static Phase onCommand(
+      Phase phase, OperatorCommand.Failover command, long replyId, DecisionContext context) {
+    if (context.facts().paused()) {
+      return CommandPolicy.rejectWhilePaused(phase, replyId, context);
+    }
+    Optional<String> objection =
+        context
+            .facts()
+            .clusterState()
+            .map(known -> objection(command, known, context))
+            .orElse(Optional.of("%s has not joined a cluster yet".formatted(context.me())));
+    if (objection.isPresent()) {
+      return context.decline(replyId, objection.get(), true).to(phase);
+    }
+    permit(context);
+    return context.accept(replyId, "%s is requesting votes".formatted(context.me())).to(phase);
+  }
+
+  private static Optional<String> objection(
+      OperatorCommand.Failover command, ClusterState known, DecisionContext context) {
+    Facts facts = context.facts();
+    if (command.during().filter(epoch -> !epoch.equals(known.epoch())).isPresent()) {
+      return Optional.of("the cluster is in epoch %s now".formatted(known.epoch()));
+    }
+    if (!facts.isNamedIn(known)) {
+      return Optional.of(
+          "%s is not in sync: commits that it lacks would be lost".formatted(context.me()));
+    }
+    return facts.witnesses().hears(known, context.now()) && !facts.hasResigned(known.epoch())
+        ? Optional.of("primary %s still sends heartbeats".formatted(known.primary()))
+        : Optional.empty();
+  }
+}

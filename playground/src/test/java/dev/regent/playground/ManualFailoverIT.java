@@ -1,0 +1,73 @@
+package dev.regent.playground;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.playground.Operator.Outcome;
+import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Status;
+import dev.regent.playground.load.Load;
+import dev.regent.protocol.status.PhaseCode;
+import dev.regent.testing.Area;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import org.junit.jupiter.api.Test;
+
+/** With {@code failover = manual}, only a command replaces a failed primary. */
+@OnPlayground(patient = true)
+@Area("failover")
+final class ManualFailoverIT {
+  @Test
+  void aCrashedPostgresIsRestartedAndAKilledMemberIsReplacedOnCommand(TestCluster trial)
+      throws Exception {
+    Status before = trial.redundant();
+    Member primary = trial.primary();
+    Member standby = trial.standby();
+    Operator operator = new Operator(trial.cluster(), "arbiter");
+    assertThat(operator.types("config", "set", "failover", "manual").status()).isZero();
+    assertThat(operator.types("status").out()).contains("only when you run regent failover");
+    assertThat(operator.types("failover").err()).contains("run regent switchover");
+    standby.stop(); // The mode must survive a restart.
+    standby.start();
+    trial.redundant();
+    try (Load load = trial.write()) {
+      primary.crashPostgres();
+      trial.await("served in a new epoch", now -> now.servedAfter(before));
+      assertThat(trial.redundant().primary()).contains(primary.name());
+
+      primary.kill();
+      trial.await("the standby waits", now -> isWaiting(now, standby));
+      assertThat(operator.types("status").out())
+          .contains("would replace " + primary.name(), "run regent failover");
+      assertThat(operator.types("history").out())
+          .contains("%s would have replaced %s".formatted(standby.name(), primary.name()));
+      assertThat(metrics(standby))
+          .contains("regent_manual_failover 1")
+          .containsPattern("regent_failovers_withheld_total [1-9]");
+
+      Outcome failover = operator.types("failover");
+      assertThat(failover.out()).as(failover.err()).startsWith(standby.name() + " is now primary");
+      primary.start();
+      assertThat(trial.redundant().primary()).contains(standby.name());
+
+      assertThat(operator.types("switchover").out()).contains(primary.name() + " is now primary");
+      trial.redundant();
+      trial.nothingLost(load);
+    }
+  }
+
+  private static boolean isWaiting(Status status, Member standby) {
+    return status
+        .row(standby.name())
+        .filter(row -> row.phaseCode() == PhaseCode.AWAITING_FAILOVER)
+        .isPresent();
+  }
+
+  private static String metrics(Member member) throws IOException {
+    URI metrics = URI.create("http://%s/metrics".formatted(member.managementAddress()));
+    try (InputStream in = metrics.toURL().openStream()) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
+  }
+}
