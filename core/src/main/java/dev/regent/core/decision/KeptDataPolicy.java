@@ -1,10 +1,7 @@
 package dev.regent.core.decision;
 
-import dev.regent.core.decision.state.DecisionContext;
-import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event.Directory;
 import dev.regent.core.decision.state.Facts;
-import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.values.BegunPromotion;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.DatabaseSystem;
@@ -18,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Detects when this member's data directory may hold acknowledged commits that the primary lacks,
- * and keeps the directory until an operator discards it (S16).
+ * Detects when this member's data directory may hold acknowledged commits that the primary lacks
+ * (S16).
  *
  * <p>WAL that the primary lacks may be discarded only if its commits were never acknowledged. The
  * only proof of that is a regular failover, in which another member of the in-sync set was elected
@@ -97,7 +94,7 @@ final class KeptDataPolicy {
         : Optional.empty();
   }
 
-  private static IntStream after(int timeline, List<PromotionRecord> history) {
+  static IntStream after(int timeline, List<PromotionRecord> history) {
     return IntStream.range(0, history.size()).filter(i -> history.get(i).timeline() > timeline);
   }
 
@@ -149,12 +146,11 @@ final class KeptDataPolicy {
    *
    * <ul>
    *   <li>Timeline 1 is the output of {@code pg_upgrade}, which has never been promoted.
-   *   <li>A timeline that is not older than the known promotions belongs to an upgrade or a restore
-   *       that was abandoned (S15). The exception is a history that a forced promotion has started
-   *       again, by choosing a directory of an older system.
    *   <li>The timeline just before the known promotions was the last one of its system. No
    *       promotion has branched off from it, so the directory cannot have diverged.
    *   <li>Any older timeline was followed by promotions that are no longer known.
+   *   <li>Any later timeline belongs to an upgrade or a restore that was abandoned (S15), unless a
+   *       forced promotion has happened since.
    * </ul>
    */
   static Optional<String> reasonToKeepUnlistedSystem(Facts.Data data, ClusterState state) {
@@ -164,70 +160,23 @@ final class KeptDataPolicy {
     if (known.isEmpty() || timeline <= 1) {
       return Optional.empty();
     }
-    PromotionRecord oldest = known.getFirst();
-    if (timeline >= oldest.timeline()) {
-      boolean mayBeForced = state.formerSystem().isEmpty() && oldest.epoch().generation() > 0;
-      return mayBeForced ? Optional.of(FORCED) : Optional.empty();
+    if (timeline < known.getFirst().timeline() - 1) {
+      return Optional.of(
+          "the promotions after its timeline %d are no longer known".formatted(timeline));
     }
-    return timeline == oldest.timeline() - 1
-        ? Optional.empty()
-        : Optional.of(
-            "the promotions after its timeline %d are no longer known".formatted(timeline));
+    return data.directory()
+        .flatMap(Directory::promotion)
+        .filter(it -> it.timeline() == timeline)
+        .filter(it -> it.epoch().generation() != state.epoch().generation())
+        .map(it -> FORCED)
+        .or(() -> reasonToKeepIfForcedAfter(timeline, known));
   }
 
   /** The timeline of the local WAL, or of the newest history file if PostgreSQL has not started. */
-  private static int timelineOf(Facts.Data data) {
+  static int timelineOf(Facts.Data data) {
     return data.position().equals(Position.NONE)
         ? data.directory().orElse(Directory.ABSENT).timelineStarts().keySet().stream()
             .reduce(0, Integer::max)
         : data.position().timeline();
-  }
-
-  /**
-   * Returns the reason to keep a data directory with which PostgreSQL cannot start or stream. If
-   * PostgreSQL has never reported where the local WAL ends, the WAL may extend beyond the start of
-   * any later timeline. The promotions to all later timelines are then checked.
-   */
-  static Optional<String> reasonToKeepBrokenCopy(
-      Facts.Data data, List<PromotionRecord> history, Optional<String> doubtAboutMismatch) {
-    if (!data.position().equals(Position.NONE)) {
-      return doubtAboutMismatch.or(
-          () -> reasonToKeepIfForcedAfter(data.position().timeline(), history));
-    }
-    int timeline = timelineOf(data);
-    return reasonToKeepIfForcedAfter(timeline, history)
-        .or(
-            () ->
-                after(timeline, history).anyMatch(index -> isReelection(history, index))
-                    ? Optional.of(
-                        "this data cannot be compared with the data of a primary that was later re-elected")
-                    : Optional.empty());
-  }
-
-  /**
-   * Keeps a diverged data directory, disconnects the standby from the primary, and blocks read-only
-   * clients.
-   */
-  static Standby isolate(
-      Standby phase, String problem, String doubt, Epoch epoch, DecisionContext context) {
-    report(problem, doubt, context);
-    if (context.facts().data().readers()) {
-      context.emit(new Effect.AdmitReaders(false));
-    }
-    return phase.upstream().isPresent()
-        ? context.emit(new Effect.Detach(epoch)).to(phase.withoutUpstream(context.now()))
-        : phase;
-  }
-
-  /** Reports in the status, and once in the log, why the data directory is not replaced. */
-  static void report(String problem, String doubt, DecisionContext context) {
-    String reason = "%s, and %s".formatted(problem, doubt);
-    if (context.facts().data().rejoinAttempts().kept().isEmpty()) {
-      context.warn(
-          "%s. The data here may contain acknowledged commits that the primary lacks, so it is"
-              + " kept. Save what you need, then discard it with regent reinit %s",
-          reason, context.me());
-    }
-    context.recordKeptData(Optional.of(reason));
   }
 }

@@ -57,7 +57,7 @@ public final class PossibleLoss {
 
   /** Warns if this member still has the database from before an upgrade or a restore. */
   private static String rollback(ClusterState last, DecisionContext context) {
-    return RejoinPolicy.formerSystemHere(context.facts(), last)
+    return HistoryPolicy.formerSystemHere(context.facts(), last)
         .map(
             former ->
                 (". This promotion rolls back the %s: everything written since then is lost, the"

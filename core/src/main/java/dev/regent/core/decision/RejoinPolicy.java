@@ -1,5 +1,6 @@
 package dev.regent.core.decision;
 
+import dev.regent.core.decision.HistoryPolicy.Mismatch;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
@@ -11,18 +12,11 @@ import dev.regent.core.decision.state.Phase.RejoinStep;
 import dev.regent.core.decision.state.Phase.Rejoining;
 import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
-import dev.regent.core.values.BegunPromotion;
+import dev.regent.core.values.Retention;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
-import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.InSyncSet;
-import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
-import dev.regent.protocol.values.Position;
-import dev.regent.protocol.values.PromotionRecord;
-import dev.regent.protocol.values.TimelineNumbers;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -33,149 +27,11 @@ final class RejoinPolicy {
   private RejoinPolicy() {}
 
   /**
-   * A mismatch between the local data directory and the history of promotions in the cluster state.
-   *
-   * @param reason a description of the mismatch, for the log
-   * @param rewindable whether the history shows where the local WAL diverged
-   * @param excess how many bytes of local WAL follow the point of divergence; 0 if unknown
-   * @param doubt why the directory may hold acknowledged commits that the primary lacks; empty if
-   *     it is proven to hold none (S16)
-   * @param rival whether the primary may use the directory's timeline number for different WAL,
-   *     which PostgreSQL does not notice when it starts to stream
-   */
-  record Mismatch(
-      String reason, boolean rewindable, long excess, Optional<String> doubt, boolean rival) {
-    static Optional<Mismatch> needingClone(String reason, Optional<String> doubt) {
-      return Optional.of(new Mismatch(reason, false, 0, doubt, false));
-    }
-
-    /**
-     * Whether PostgreSQL has replayed WAL beyond the point of divergence. If the server cannot be
-     * queried, its replayed position is reported as zero, and this method returns true.
-     */
-    boolean isReplayed(Facts.Data data) {
-      return data.replayed().equals(Lsn.ZERO)
-          || data.position().lsn().bytesAfter(data.replayed()) < excess;
-    }
-  }
-
-  /**
-   * Compares the local data directory with the history of promotions (S13). Returns empty if they
-   * match.
-   */
-  static Optional<Mismatch> mismatch(Facts facts, ClusterState clusterState, MemberId me) {
-    Facts.Data data = facts.data();
-    Position confirmed = facts.snapshotCheck().confirmed();
-    List<PromotionRecord> history = clusterState.history();
-    if (isOfAnotherSystem(data, clusterState)) {
-      return Mismatch.needingClone(
-          "the cluster was upgraded or restored, and the data here belongs to another database system",
-          KeptDataPolicy.reasonToKeepIfForcedAfter(0, history)
-              .or(() -> reasonToKeepOtherSystem(facts, clusterState, me)));
-    }
-    if (hasUnknownPromotion(data, clusterState, me)) {
-      BegunPromotion begun = data.directory().flatMap(Directory::promotion).orElseThrow();
-      return Optional.of(
-          new Mismatch(
-              "the data here had a promotion that the cluster never recorded",
-              false,
-              0,
-              KeptDataPolicy.reasonToKeepOwnPromotion(begun, confirmed, me, history),
-              KeptDataPolicy.isForgotten(begun, confirmed, me, history)));
-    }
-    Optional<String> another =
-        divergedTimeline(data, clusterState)
-            .or(() -> ReusedEpochPolicy.rivalTimeline(facts, clusterState));
-    if (another.isPresent()) {
-      return Optional.of(
-          new Mismatch(another.get(), false, 0, Optional.of(KeptDataPolicy.RIVAL_TIMELINE), true));
-    }
-    Position end = data.position();
-    if (isOfUnrecordedPromotion(end.timeline(), clusterState)) {
-      return Optional.empty();
-    }
-    if (history.stream().noneMatch(r -> r.timeline() == end.timeline())) {
-      return Mismatch.needingClone(
-          unrecordedTimeline(end.timeline(), clusterState),
-          KeptDataPolicy.reasonToKeepTimeline(end.timeline(), clusterState));
-    }
-    return surplus(end, confirmed, history);
-  }
-
-  /**
-   * Returns the reason to keep a data directory of another database system (S16). A directory from
-   * before the last upgrade or restore is compared with the history of its own system, because it
-   * may have diverged before that upgrade or restore.
-   */
-  private static Optional<String> reasonToKeepOtherSystem(
-      Facts facts, ClusterState clusterState, MemberId me) {
-    Optional<ClusterState> former = stateOfFormerSystem(facts, clusterState);
-    if (former.isEmpty()) {
-      return KeptDataPolicy.reasonToKeepUnlistedSystem(facts.data(), clusterState);
-    }
-    Optional<String> doubt =
-        mismatch(facts, former.get(), me)
-            .filter(it -> !it.rewindable() || it.isReplayed(facts.data()))
-            .flatMap(Mismatch::doubt);
-    return facts.data().position().equals(Position.NONE)
-        ? KeptDataPolicy.reasonToKeepBrokenCopy(facts.data(), former.get().history(), doubt)
-            .or(() -> KeptDataPolicy.reasonToKeepUnlistedSystem(facts.data(), clusterState))
-        : doubt;
-  }
-
-  /**
-   * Returns a cluster state with the history from before the last upgrade or restore, if the local
-   * data directory belongs to that history.
-   */
-  static Optional<ClusterState> stateOfFormerSystem(Facts facts, ClusterState clusterState) {
-    return formerSystemHere(facts, clusterState).map(former -> clusterState.rolledBack());
-  }
-
-  /** The database system from before the last upgrade or restore, if this member still runs it. */
-  static Optional<DatabaseSystem> formerSystemHere(Facts facts, ClusterState clusterState) {
-    return clusterState
-        .formerSystem()
-        .filter(former -> facts.systemId().equals(Optional.of(former.id())));
-  }
-
-  /**
-   * Finds the first promotion to a later timeline that branched off before the end of the local
-   * WAL.
-   */
-  private static Optional<Mismatch> surplus(
-      Position end, Position confirmed, List<PromotionRecord> history) {
-    for (int index = 0; index < history.size(); index++) {
-      PromotionRecord promotion = history.get(index);
-      if (promotion.abandons(end)) {
-        long excess = end.lsn().bytesAfter(promotion.switchLsn());
-        String reason =
-            "the WAL here ends at %s, %d bytes after timeline %d began"
-                .formatted(end, excess, promotion.timeline());
-        return Optional.of(
-            new Mismatch(
-                reason,
-                true,
-                excess,
-                KeptDataPolicy.reasonToKeepExtraWal(history, index, confirmed),
-                false));
-      }
-    }
-    return Optional.empty();
-  }
-
-  static boolean isOfAnotherSystem(Facts.Data data, ClusterState clusterState) {
-    return data.directory()
-        .flatMap(Directory::systemId)
-        .filter(here -> clusterState.systemId().filter(system -> !system.equals(here)).isPresent())
-        .isPresent();
-  }
-
-  /**
    * Whether an upgrade is being rolled back, and this member must switch to the data directory that
    * it kept from before the upgrade.
    */
   static boolean needsRollback(ClusterState clusterState, DecisionContext context) {
-    return isOfAnotherSystem(context.facts().data(), clusterState)
+    return HistoryPolicy.isOfAnotherSystem(context.facts().data(), clusterState)
         && context.facts().data().rejoinAttempts().isDue(context.now())
         && clusterState.inSync().copyOf(context.me()).isPresent();
   }
@@ -187,82 +43,15 @@ final class RejoinPolicy {
   }
 
   /**
-   * Whether this timeline belongs to the current epoch's promotion, and that promotion is not in
-   * the history yet. A new primary may send WAL of its timeline just before the witnesses record
-   * the promotion.
-   */
-  private static boolean isOfUnrecordedPromotion(int timeline, ClusterState clusterState) {
-    if (clusterState.history().isEmpty()) {
-      return false;
-    }
-    PromotionRecord last = clusterState.history().getLast();
-    return clusterState.epoch().isAfter(last.epoch())
-        && timeline == TimelineNumbers.next(clusterState, last.timeline());
-  }
-
-  private static String unrecordedTimeline(int timeline, ClusterState clusterState) {
-    boolean forgotten = clusterState.history().stream().allMatch(r -> r.timeline() > timeline);
-    return "the data here is on timeline %d, which %s"
-        .formatted(
-            timeline,
-            forgotten && !clusterState.history().isEmpty()
-                ? "is older than the %d recorded promotions"
-                    .formatted(clusterState.history().size())
-                : "the cluster never recorded");
-  }
-
-  /**
-   * Finds a timeline that begins at one LSN in the local data directory and at another LSN in the
-   * cluster state. This is the only sign that a standby has followed a promotion that the witnesses
-   * never recorded.
-   */
-  private static Optional<String> divergedTimeline(Facts.Data data, ClusterState clusterState) {
-    Map<Integer, Lsn> past = data.directory().orElse(Directory.ABSENT).timelineStarts();
-    return clusterState.history().stream()
-        .filter(r -> !past.getOrDefault(r.timeline(), r.switchLsn()).equals(r.switchLsn()))
-        .findFirst()
-        .map(
-            promotion ->
-                "timeline %d began at %s here, and at %s in the cluster"
-                    .formatted(
-                        promotion.timeline(),
-                        past.get(promotion.timeline()),
-                        promotion.switchLsn()));
-  }
-
-  /**
-   * Whether this data directory has begun a promotion that is missing from the history in the
-   * cluster state. A promotion that is older than the oldest entry of the history is ignored here.
-   * The method {@code mismatch} detects that case separately, because the directory's timeline is
-   * then missing from the history.
-   */
-  private static boolean hasUnknownPromotion(
-      Facts.Data data, ClusterState clusterState, MemberId me) {
-    return data.directory()
-        .flatMap(Directory::promotion)
-        .filter(
-            begun ->
-                clusterState.history().isEmpty()
-                    || !clusterState.history().getFirst().epoch().isAfter(begun.epoch()))
-        .filter(
-            begun ->
-                clusterState.history().stream()
-                    .noneMatch(
-                        promotion ->
-                            promotion.primary().equals(me)
-                                && promotion.epoch().equals(begun.epoch())
-                                && promotion.timeline() == begun.timeline()))
-        .isPresent();
-  }
-
-  /**
    * Rewinds the data directory if the history shows where it diverged, and otherwise clones it
    * again (S13). A rewind would be unsafe in the other cases, because {@code pg_rewind} cannot
    * distinguish two promotions that created the same timeline number.
    */
   static Phase replace(Mismatch mismatch, MemberId primary, DecisionContext context) {
     boolean rewind =
-        mismatch.rewindable() && !context.facts().data().rejoinAttempts().areRewindsUsedUp();
+        mismatch.rewindable()
+            && mismatch.doubt().isEmpty()
+            && !context.facts().data().rejoinAttempts().areRewindsUsedUp();
     context.warn(
         "%s: %s", mismatch.reason(), rewind ? "rewinding to " + primary : "cloning the data again");
     context.recordDiscardedWal(mismatch.excess());
@@ -286,6 +75,7 @@ final class RejoinPolicy {
   }
 
   private static Phase stop(RejoinStep step, DecisionContext context) {
+    context.recordKeptData(Optional.empty());
     return context
         .emit(new Effect.AdmitReaders(false), new Effect.Kill())
         .to(new Rejoining(step, context.now()));
@@ -363,15 +153,23 @@ final class RejoinPolicy {
 
   private static Phase rewind(DecisionContext context) {
     Optional<MemberId> primary = confirmed(context);
-    return primary.isEmpty()
-        ? retryLater(context)
-        : context.rewind(primary.get()).to(new Rejoining(RejoinStep.REWINDING, context.now()));
+    if (primary.isEmpty()) {
+      return retryLater(context);
+    }
+    // The cluster state may have changed while PostgreSQL was stopping.
+    Retention retention = HistoryPolicy.retention(context.facts(), context.me());
+    return retention.scope() == Retention.Scope.WAL
+        ? context
+            .rewind(primary.get(), retention)
+            .to(new Rejoining(RejoinStep.REWINDING, context.now()))
+        : copy(context);
   }
 
   /** Clones another standby if possible, otherwise the primary. */
   static Phase copy(DecisionContext context) {
+    Retention retention = HistoryPolicy.retention(context.facts(), context.me());
     return confirmed(context)
-        .map(primary -> copy(primary, standbyToClone(primary, context), context))
+        .map(primary -> copy(primary, standbyToClone(primary, context), retention, context))
         .orElseGet(() -> retryLater(context));
   }
 
@@ -382,7 +180,7 @@ final class RejoinPolicy {
   private static Phase clonePrimary(DecisionContext context) {
     Optional<MemberId> primary = confirmed(context);
     if (primary.isPresent() && !context.facts().isNamed()) {
-      return copy(primary.get(), Optional.empty(), context);
+      return copy(primary.get(), Optional.empty(), Retention.NONE, context);
     }
     context.warn(
         "the rebuild is cancelled, because %s. This member keeps its data: run regent reinit again",
@@ -396,13 +194,14 @@ final class RejoinPolicy {
    * Starts the clone. The new data directory gets a new copy id, so the in-sync set does not
    * mistake it for the old directory (S4).
    */
-  private static Phase copy(MemberId primary, Optional<MemberId> standby, DecisionContext context) {
+  private static Phase copy(
+      MemberId primary, Optional<MemberId> standby, Retention retention, DecisionContext context) {
     return context
         .log(
             "cloning the data of %s%s",
             standby.orElse(primary),
             standby.isPresent() ? ", a standby, to reduce the load on " + primary : "")
-        .copy(standby.orElse(primary), standby.isEmpty())
+        .copy(standby.orElse(primary), standby.isEmpty(), retention)
         .to(new Rejoining(RejoinStep.CLONING, context.now()));
   }
 

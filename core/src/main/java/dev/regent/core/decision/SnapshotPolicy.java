@@ -198,7 +198,7 @@ public final class SnapshotPolicy {
     context
         .log("%s has more WAL: fetching it before the election", sources.getFirst())
         .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.FetchWal(sources))
-        .recordSnapshotCheck(check.working(Optional.empty()));
+        .recordSnapshotCheck(check.fetching());
     return Optional.of(phase.withoutUpstream(context.now()));
   }
 
@@ -236,7 +236,7 @@ public final class SnapshotPolicy {
       context
           .warn("%s: fetching the missing WAL", problem.get())
           .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.FetchWal(ahead))
-          .recordSnapshotCheck(check.working(Optional.empty()));
+          .recordSnapshotCheck(check.fetching());
     }
   }
 

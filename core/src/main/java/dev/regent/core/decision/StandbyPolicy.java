@@ -123,28 +123,7 @@ public final class StandbyPolicy {
       return phase.withServerState(ServerState.FAILED, context.now());
     }
     context.warn("%s failed: %s", operation.description(), reason);
-    return switch (operation) {
-      case FOLLOW -> phase.moved(false, context.now());
-      case SAVE_WAL -> {
-        KeptDataPolicy.report(
-            "it has WAL that the primary lacks", "that WAL cannot be saved: " + reason, context);
-        if (context.facts().data().readers()) {
-          context.emit(new Effect.AdmitReaders(false));
-        }
-        yield phase;
-      }
-      case INITIALIZE,
-          START,
-          FETCH_WAL,
-          DETACH,
-          SET_SYNC_STANDBYS,
-          PROMOTE,
-          STOP,
-          REWIND,
-          CLONE,
-          UPGRADE ->
-          phase;
-    };
+    return operation == Event.Operation.FOLLOW ? phase.moved(false, context.now()) : phase;
   }
 
   /**

@@ -1,6 +1,6 @@
 package dev.regent.core.decision;
 
-import dev.regent.core.decision.RejoinPolicy.Mismatch;
+import dev.regent.core.decision.HistoryPolicy.Mismatch;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Facts;
@@ -39,29 +39,52 @@ final class StreamingPolicy {
       return due ? RejoinPolicy.copy(context) : phase;
     }
     boolean named = context.facts().isNamedIn(clusterState);
-    if (phase.server() == ServerState.FAILED && data.rejoinAttempts().isBroken() && due && !named) {
-      return replaceBroken(
-          phase, "PostgreSQL does not start: " + lastError(context), clusterState, context);
+    // In strict mode the last standby stays in the in-sync set, even if it cannot be promoted.
+    boolean free = !named || context.rules().commits().strict();
+    if (phase.server() == ServerState.FAILED && data.rejoinAttempts().isBroken() && due && free) {
+      return RejoinPolicy.replace("PostgreSQL does not start: " + lastError(context), context);
     }
     if (phase.server() != ServerState.RUNNING
         || context.facts().witnesses().detached().isAfter(clusterState.epoch())) {
       return phase;
     }
     Optional<Mismatch> mismatch =
-        RejoinPolicy.mismatch(context.facts(), clusterState, context.me());
-    Optional<String> doubt = mismatch.flatMap(Mismatch::doubt);
-    if (doubt.isPresent() && hasDiverged(mismatch.orElseThrow(), named, data)) {
-      return KeptDataPolicy.isolate(
-          phase, mismatch.orElseThrow().reason(), doubt.get(), clusterState.epoch(), context);
+        HistoryPolicy.mismatch(context.facts(), clusterState, context.me());
+    boolean doubtful = mismatch.flatMap(Mismatch::doubt).isPresent();
+    boolean diverged = doubtful && hasDiverged(mismatch.orElseThrow(), named, data);
+    if (!diverged && (mismatch.isEmpty() || doubtful || named)) {
+      return stream(phase, clusterState, due && !named, context);
     }
-    if (mismatch.isPresent() && doubt.isEmpty() && !named) {
-      return due
-              && !mayHaveDelayedWal(phase, context)
-              && SavedWalPolicy.ensureWalSaved(mismatch, clusterState, context)
-          ? RejoinPolicy.replace(mismatch.get(), clusterState.primary(), context)
-          : phase;
+    // If a fresh clone of the primary contradicts the history, the next one would do so too.
+    boolean futile = diverged && data.rejoinAttempts().ofPrimary();
+    if (due && !named && !futile && !mayHaveDelayedWal(phase, context)) {
+      return RejoinPolicy.replace(mismatch.orElseThrow(), clusterState.primary(), context);
     }
-    return stream(phase, clusterState, due && !named, context);
+    return diverged ? isolate(phase, mismatch.orElseThrow(), clusterState, context) : phase;
+  }
+
+  /** Keeps a diverged copy away from the primary and from readers until it is set aside (S16). */
+  private static Standby isolate(
+      Standby phase, Mismatch mismatch, ClusterState clusterState, DecisionContext context) {
+    RejoinAttempts attempts = context.facts().data().rejoinAttempts();
+    String reason =
+        "%s, and %s%s"
+            .formatted(
+                mismatch.reason(),
+                mismatch.doubt().orElseThrow(),
+                attempts.failure().map(it -> "; the clone has failed: " + it).orElse(""));
+    if (attempts.kept().isEmpty()) {
+      context.warn("the data here may contain commits that the primary lacks: %s", reason);
+    }
+    context.recordKeptData(Optional.of(reason));
+    if (context.facts().data().readers()) {
+      context.emit(new Effect.AdmitReaders(false));
+    }
+    return phase.upstream().isPresent()
+        ? context
+            .emit(new Effect.Detach(clusterState.epoch()))
+            .to(phase.withoutUpstream(context.now()))
+        : phase;
   }
 
   /**
@@ -89,28 +112,6 @@ final class StreamingPolicy {
       return !inSync || mismatch.rival();
     }
     return mismatch.isReplayed(data) && !(inSync && data.receiving());
-  }
-
-  /**
-   * Replaces a data directory that PostgreSQL reports as unusable, unless it has to be kept (S16).
-   */
-  private static Phase replaceBroken(
-      Standby phase, String problem, ClusterState clusterState, DecisionContext context) {
-    Facts.Data data = context.facts().data();
-    Optional<Mismatch> mismatch =
-        RejoinPolicy.mismatch(context.facts(), clusterState, context.me());
-    Optional<String> doubt =
-        RejoinPolicy.isOfAnotherSystem(data, clusterState)
-            ? mismatch.flatMap(Mismatch::doubt)
-            : KeptDataPolicy.reasonToKeepBrokenCopy(
-                data, clusterState.history(), mismatch.flatMap(Mismatch::doubt));
-    if (doubt.isEmpty()) {
-      return SavedWalPolicy.ensureWalSaved(mismatch, clusterState, context)
-          ? RejoinPolicy.replace(problem, context)
-          : phase;
-    }
-    KeptDataPolicy.report(problem, doubt.get(), context);
-    return phase;
   }
 
   private static String lastError(DecisionContext context) {
@@ -186,7 +187,7 @@ final class StreamingPolicy {
           .to(phase.withServerState(ServerState.STOPPING, now));
     }
     if (rejoinAttempts.isCopyAtFault()) {
-      return mayBeReplaced ? replaceBroken(phase, reason, clusterState, context) : phase;
+      return mayBeReplaced ? RejoinPolicy.replace(reason, context) : phase;
     }
     return context.warn("%s; reconnecting", reason).to(phase.withoutUpstream(now));
   }

@@ -53,9 +53,9 @@ public final class MemberFindings {
             ProblemCode.DATA_DIVERGED,
             "keeps its data and does not follow the primary: " + reason,
             "this member may have the only copy of acknowledged commits",
-            ("first read this member's data with pg_dump; then either copy the missing rows to the"
-                    + " primary, or make this member the primary. Run regent reinit %s only when"
-                    + " you no longer need this data, because that command deletes it")
+            ("Regent sets this data aside and clones the primary when there is disk space for both."
+                    + " If this problem stays, free that space; or read the data with pg_dump, and"
+                    + " then discard it with regent reinit %s")
                 .formatted(member))
         .withCommand("regent explain " + ProblemCode.DATA_DIVERGED);
   }

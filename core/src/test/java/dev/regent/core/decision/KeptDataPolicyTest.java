@@ -17,6 +17,7 @@ import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.values.BegunPromotion;
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.core.values.ReplicationView;
+import dev.regent.core.values.Retention;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.ClusterState;
@@ -69,9 +70,14 @@ class KeptDataPolicyTest {
 
   private static String outcome(TestNode node) {
     if (node.phase() instanceof Phase.Rejoining) {
+      Retention.Scope scope =
+          HistoryPolicy.retention(node.state().facts(), node.rules().me()).scope();
+      if (scope != Retention.Scope.WAL) {
+        return scope == Retention.Scope.DIVERGED ? "kept" : "set aside";
+      }
       return "replaced";
     }
-    return node.state().facts().data().rejoinAttempts().kept().isPresent() ? "kept" : "follows";
+    return node.state().facts().data().rejoinAttempts().kept().isPresent() ? "isolated" : "follows";
   }
 
   @ParameterizedTest(name = "{0} => {1}")
@@ -102,7 +108,7 @@ class KeptDataPolicyTest {
     assertThat(node.effects(Effect.Log.class))
         .singleElement()
         .asString()
-        .contains("regent reinit pg-slave");
+        .contains("commits that the primary lacks");
 
     node.knows(new Event.ReaderAccessChanged(false));
     assertThat(node.passes(Duration.ofMinutes(1), heartbeat(state)).effects(Effect.class))
@@ -111,7 +117,7 @@ class KeptDataPolicyTest {
         .contains("16777216 bytes after timeline 3 began", "pg-master was re-elected");
     Finding advice = StatusBuilder.of(node.rules(), node.state(), node.now()).findings().getFirst();
     assertThat(advice.remedy())
-        .containsSubsequence("pg_dump", "make this member the primary", "regent reinit pg-slave");
+        .containsSubsequence("disk space", "pg_dump", "regent reinit pg-slave");
     assertThat(advice.command()).contains("regent explain DATA_DIVERGED");
   }
 
@@ -132,7 +138,7 @@ class KeptDataPolicyTest {
 
   /** A diverged server may refuse to start once it has fetched the new timeline's history. */
   @ParameterizedTest(name = "{0} => {1}")
-  @CsvSource({REVERTED + ", kept", FORCED + ", kept", "2 pg-third 0/5000000, replaced"})
+  @CsvSource({REVERTED + ", set aside", FORCED + ", kept", "2 pg-third 0/5000000, set aside"})
   void s16ACopyThatDoesNotStartIsKeptAsWell(String promotions, String outcome) {
     ClusterState state = after(promotions);
     assertThat(outcome(failingToStart(state).on(heartbeat(state)))).isEqualTo(outcome);
@@ -152,13 +158,26 @@ class KeptDataPolicyTest {
   }
 
   @Test
-  void s16ReinitDiscardsAKeptCopy() {
+  void s16ADivergedCopyStaysReadableWhileItsCloneFailsAndReinitDiscardsIt() {
     ClusterState state = after(FORCED);
-    TestNode node = standby(state, "0/6000000").on(heartbeat(state));
-    node.on(new Event.CommandReceived(new OperatorCommand.Reinitialize(SLAVE, false), 7));
-    node.on(new Event.Stopped(Optional.empty()));
-    assertThat(node.effects(Effect.Clone.class)).containsExactly(new Effect.Clone(THIRD));
+    Event stopped = new Event.Stopped(Optional.empty());
+    TestNode node = standby(state, "0/6000000").on(heartbeat(state)).on(stopped);
+    for (int attempt = 0; attempt < 3; attempt++) {
+      assertThat(node.effects(Effect.Clone.class).getFirst().retention().scope())
+          .isEqualTo(Retention.Scope.DIVERGED);
+      node.on(new Event.Failed(Event.Operation.CLONE, "no space"));
+      node.passes(Duration.ofSeconds(2), heartbeat(state));
+      node.on(new Event.Started(at(2, "0/6000000")));
+      if (attempt < 2) {
+        node.on(stopped);
+      }
+    }
+    assertThat(StatusBuilder.of(node.rules(), node.state(), node.now()).trouble())
+        .contains("forced promotion; the clone has failed: no space");
 
+    node.on(new Event.CommandReceived(new OperatorCommand.Reinitialize(SLAVE, false), 7));
+    assertThat(node.on(stopped).effects(Effect.Clone.class))
+        .containsExactly(new Effect.Clone(THIRD, Retention.NONE));
     node.on(new Event.DirectoryMade(Fixtures.directory(Fixtures.SLAVES_CLONE)));
     node.on(new Event.Started(at(state.timeline(), "0/7000000")));
     assertThat(outcome(node)).isEqualTo("follows");
@@ -236,9 +255,33 @@ class KeptDataPolicyTest {
         failedOver.withPromotion(failedOver.history().getLast().asUnverified(), 200);
     ClusterState state = upgraded(before);
     TestNode node = standby(state, "0/6000000").on(heartbeat(state));
-    assertThat(node.effects(Effect.SaveWal.class))
-        .extracting(Effect.SaveWal::history)
-        .containsExactly(before.history());
-    assertThat(outcome(node.on(new Event.WalSaved()))).isEqualTo("replaced");
+    Retention retention = HistoryPolicy.retention(node.state().facts(), SLAVE);
+    assertThat(retention.history()).isEqualTo(before.history());
+    assertThat(retention.doubt()).isPresent();
+    assertThat(outcome(node)).isEqualTo("replaced");
+  }
+
+  /** The member has cloned an upgraded database, and the upgrade was then rolled back. */
+  @ParameterizedTest(name = "forced before the upgrade: {0} => {1}")
+  @CsvSource({"true, replaced", "false, kept"})
+  void s16OnlyALaterForcedPromotionPreservesAnAbandonedUpgrade(boolean before, String outcome) {
+    int upgraded = upgraded(before ? after(FORCED) : BEFORE).timeline();
+    ClusterState state = after(before ? FORCED + "; 7000003 pg-third 0/6000000" : FORCED);
+    Event.Directory abandoned =
+        Fixtures.directory(Fixtures.SLAVES).withSystemId(Optional.of("7300000000000000002"));
+    TestNode node = standby(state, "0/6000000").holds(abandoned);
+    node.knows(Fixtures.standbySees(at(upgraded, "0/9000000"), false));
+    assertThat(outcome(node.on(heartbeat(state)))).isEqualTo(outcome);
+  }
+
+  @Test
+  void aFreshCloneThatContradictsTheHistoryIsNotSetAsideAgain() {
+    ClusterState state = after(FORCED);
+    TestNode node = standby(state, "0/6000000").on(heartbeat(state));
+    node.on(new Event.Stopped(Optional.empty()));
+    node.on(new Event.DirectoryMade(Fixtures.directory(Fixtures.SLAVES_CLONE)));
+    node.on(new Event.Started(at(2, "0/6000000")));
+    assertThat(outcome(node.passes(Duration.ofSeconds(20), heartbeat(state))))
+        .isEqualTo("isolated");
   }
 }

@@ -59,7 +59,10 @@ class RejoinAttemptsTest {
   @Test
   void aMemberWithoutDataClonesThePrimaryAfterAHeartbeat() {
     TestNode node = withoutData().on(MASTER_HEARTBEATS);
-    assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Clone(MASTER));
+    assertThat(node.effects()).hasSize(2).startsWith(UNBLOCK);
+    assertThat(node.effects(Effect.Clone.class))
+        .extracting(Effect.Clone::source)
+        .containsExactly(MASTER);
   }
 
   @Test
@@ -157,6 +160,18 @@ class RejoinAttemptsTest {
     node.on(said(true), new Event.Exited()).passes(Duration.ofSeconds(2), MASTER_HEARTBEATS);
     node.on(new Event.Failed(Operation.START, "the port is in use"));
     assertThat(status(node).trouble()).isEqualTo("PostgreSQL does not start: the port is in use");
+  }
+
+  @Test
+  void aDamagedCopyIsClonedAgainAfterAFailedClone() {
+    TestNode node = TestNode.standby(Fixtures.pair(SLAVE), clusterState(1, 4, MASTER, NOBODY));
+    node.on(new Event.Exited());
+    for (int i = 0; i < 3; i++) {
+      node.passes(Duration.ofSeconds(2), MASTER_HEARTBEATS).on(said(true), failed(Operation.START));
+    }
+    node.on(new Event.Stopped(Optional.empty()), failed(Operation.CLONE));
+    node.passes(Duration.ofSeconds(2), MASTER_HEARTBEATS);
+    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_CLONE);
   }
 
   @Test

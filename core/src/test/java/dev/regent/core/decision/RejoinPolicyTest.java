@@ -25,6 +25,7 @@ import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.values.BegunPromotion;
+import dev.regent.core.values.Retention;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.PromotionRecord;
 import java.time.Duration;
@@ -77,9 +78,14 @@ class RejoinPolicyTest {
 
   private static String outcome(TestNode node) {
     if (node.phase() instanceof Rejoining rejoining) {
+      Retention.Scope scope =
+          HistoryPolicy.retention(node.state().facts(), node.rules().me()).scope();
+      if (scope != Retention.Scope.WAL) {
+        return scope == Retention.Scope.DIVERGED ? "kept" : "set aside";
+      }
       return rejoining.step().name();
     }
-    return node.state().facts().data().rejoinAttempts().kept().isPresent() ? "kept" : "follows";
+    return node.state().facts().data().rejoinAttempts().kept().isPresent() ? "isolated" : "follows";
   }
 
   private static String phase(TestNode node) {
@@ -106,7 +112,7 @@ class RejoinPolicyTest {
     if (outcome.equals("follows")) {
       assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Follow(SLAVE));
     } else if (outcome.equals("kept")) {
-      assertThat(node.effects()).isEmpty();
+      assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_CLONE);
       assertThat(outcome(node)).isEqualTo(outcome);
     } else {
       assertThat(node.effects()).containsExactly(new Effect.AdmitReaders(false), new Effect.Kill());
@@ -213,7 +219,10 @@ class RejoinPolicyTest {
   @Test
   void s13TheServerIsKilledBeforeTheRewindAndStartedAfterIt() {
     TestNode node = oldMaster(AHEAD, "1:2").on(SLAVE_HEARTBEATS).on(STOPPED);
-    assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Rewind(SLAVE));
+    assertThat(node.effects()).hasSize(2).startsWith(UNBLOCK);
+    assertThat(node.effects(Effect.Rewind.class))
+        .extracting(Effect.Rewind::primary)
+        .containsExactly(SLAVE);
     assertThat(node.state().facts().copy()).as("S4: whatever becomes of it").isEmpty();
     node.on(new Event.DirectoryMade(directory(Fixtures.MASTERS)));
     assertThat(node.effects()).containsExactly(new Effect.Start());
@@ -224,7 +233,10 @@ class RejoinPolicyTest {
   void aRewindThatFailsIsFollowedByAClone() {
     TestNode node =
         oldMaster(AHEAD, "1:2").on(SLAVE_HEARTBEATS).on(STOPPED).on(failed(Operation.REWIND));
-    assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Clone(SLAVE));
+    assertThat(node.effects()).hasSize(2).startsWith(UNBLOCK);
+    assertThat(node.effects(Effect.Clone.class))
+        .extracting(Effect.Clone::source)
+        .containsExactly(SLAVE);
     node.on(new Event.DirectoryMade(directory(Fixtures.MASTERS)));
     assertThat(node.effects()).containsExactly(new Effect.Start());
   }
@@ -235,7 +247,10 @@ class RejoinPolicyTest {
     TestNode node = oldMaster(AHEAD, "1:2").on(SLAVE_HEARTBEATS);
     for (int attempt = 1; attempt <= 3; attempt++) {
       node.on(STOPPED);
-      assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Rewind(SLAVE));
+      assertThat(node.effects()).hasSize(2).startsWith(UNBLOCK);
+      assertThat(node.effects(Effect.Rewind.class))
+          .extracting(Effect.Rewind::primary)
+          .containsExactly(SLAVE);
       node.knows(new Event.DirectoryFound(directory(Fixtures.MASTERS)));
       node.on(failed(Operation.REWIND));
       if (attempt < 3) {
@@ -245,7 +260,10 @@ class RejoinPolicyTest {
         assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_REWIND);
       }
     }
-    assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Clone(SLAVE));
+    assertThat(node.effects()).hasSize(2).startsWith(UNBLOCK);
+    assertThat(node.effects(Effect.Clone.class))
+        .extracting(Effect.Clone::source)
+        .containsExactly(SLAVE);
   }
 
   /** The primary was restarted, and sends its new WAL before the cluster state names it. */
@@ -288,7 +306,10 @@ class RejoinPolicyTest {
   @Test
   void s13TheServerIsKilledBeforeTheCloneAndStartedAfterIt() {
     TestNode node = oldMaster("4:0/5000000", "1:2").on(SLAVE_HEARTBEATS).on(STOPPED);
-    assertThat(node.effects()).containsExactly(UNBLOCK, new Effect.Clone(SLAVE));
+    assertThat(node.effects()).hasSize(2).startsWith(UNBLOCK);
+    assertThat(node.effects(Effect.Clone.class))
+        .extracting(Effect.Clone::source)
+        .containsExactly(SLAVE);
     node.on(new Event.DirectoryMade(directory(Fixtures.MASTERS)));
     assertThat(node.effects()).containsExactly(new Effect.Start());
     assertThat(node.phase(Standby.class).server()).isEqualTo(ServerState.STARTING);

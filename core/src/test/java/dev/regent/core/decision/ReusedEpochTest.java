@@ -16,6 +16,7 @@ import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Event.Directory;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.values.BegunPromotion;
+import dev.regent.core.values.Retention;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.messages.Request;
@@ -123,15 +124,15 @@ class ReusedEpochTest {
   }
 
   @Test
-  void s16AStandbyOfTheOtherPrimaryKeepsItsDataUntilItIsReinitialized() {
+  void s16AStandbyOfTheOtherPrimarySetsItsDataAside() {
     TestNode node = restarted(OF_SLAVE, onTimelineThree(THIRD, START), 3);
     node.on(TestNode.witnessed(SETTLED), heartbeat(SETTLED));
     assertThat(node.effects(Effect.Follow.class)).isEmpty();
-    assertThat(kept(node).orElseThrow()).contains("by pg-slave here, and by pg-master in the");
-
+    node.on(new Event.Stopped(Optional.empty()));
+    assertThat(node.effects(Effect.Clone.class))
+        .extracting(it -> it.retention().scope())
+        .containsExactly(Retention.Scope.DIVERGED);
     node.on(
-        new Event.CommandReceived(new OperatorCommand.Reinitialize(THIRD, true), 1),
-        new Event.Stopped(Optional.empty()),
         new Event.DirectoryMade(onTimelineThree(THIRD, START)),
         new Event.Started(at(3, "0/7000000")));
     assertThat(node.effects()).contains(new Effect.Follow(MASTER));
@@ -163,7 +164,7 @@ class ReusedEpochTest {
     assertThat(clone.effects()).contains(new Effect.Follow(me));
 
     TestNode rival = formerPrimary(MASTER, START, state);
-    assertThat(RejoinPolicy.mismatch(rival.state().facts(), state, MASTER))
+    assertThat(HistoryPolicy.mismatch(rival.state().facts(), state, MASTER))
         .hasValueSatisfying(it -> assertThat(it.doubt()).isPresent());
   }
 }

@@ -16,6 +16,7 @@ import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.values.ReplicationView;
+import dev.regent.core.values.Retention;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Refusal;
@@ -341,23 +342,29 @@ class SnapshotPolicyTest {
   @Test
   void s16AnOldPrimaryKeepsItsDataIfItsSuccessorLacksConfirmedWal() {
     TestNode node = oldPrimary(failover(), at(2, "0/4000008")).on(SLAVE_HEARTBEATS);
-    assertThat(problems(node)).containsExactly(ProblemCode.DATA_DIVERGED);
-    assertThat(oldPrimary(failover(), OLD).on(SLAVE_HEARTBEATS).phase())
-        .isInstanceOf(Phase.Rejoining.class);
+    node.on(new Event.Stopped(Optional.empty()));
+    assertThat(node.effects(Effect.Clone.class))
+        .extracting(it -> it.retention().scope())
+        .containsExactly(Retention.Scope.DIVERGED);
+  }
+
+  @ParameterizedTest(name = "unverified: {0}")
+  @CsvSource({"true", "false"})
+  void s16EveryRewindSavesTheWalAndOnlyAnUnverifiedFailoverDependsOnThat(boolean unverified) {
+    PromotionRecord failover = unverified ? failover().asUnverified() : failover();
+    TestNode node = oldPrimary(failover, OLD).on(SLAVE_HEARTBEATS);
+    node.on(new Event.Stopped(Optional.empty()));
+    Retention retention = node.effects(Effect.Rewind.class).getFirst().retention();
+    assertThat(retention.history()).endsWith(failover);
+    assertThat(retention.doubt().isPresent()).isEqualTo(unverified);
   }
 
   @Test
-  void s16AfterAnUnverifiedFailoverTheRewindWaitsUntilTheWalIsSaved() {
-    TestNode node = oldPrimary(failover().asUnverified(), OLD).on(SLAVE_HEARTBEATS);
-    assertThat(node.effects()).singleElement().isInstanceOf(Effect.SaveWal.class);
-
-    node.on(new Event.Failed(Event.Operation.SAVE_WAL, "no space"));
-    assertThat(problems(node)).containsExactly(ProblemCode.DATA_DIVERGED);
-    assertThat(node.passes(Duration.ofSeconds(15), SLAVE_HEARTBEATS).effects())
-        .singleElement()
-        .isInstanceOf(Effect.SaveWal.class);
-
-    assertThat(node.on(new Event.WalSaved()).phase()).isInstanceOf(Phase.Rejoining.class);
+  void aFetchThatAFailedStartHasSupersededBlocksNothing() {
+    TestNode node = restarted(MASTER, BEFORE, OLD).on(reports(SLAVE, Optional.of(NEW)));
+    assertThat(node.state().facts().snapshotCheck().busy()).isTrue();
+    node.on(new Event.Exited(), new Event.Failed(Event.Operation.START, "it exited"));
+    assertThat(node.state().facts().snapshotCheck().busy()).isFalse();
   }
 
   @Test

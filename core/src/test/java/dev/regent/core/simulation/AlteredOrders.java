@@ -7,6 +7,7 @@ import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.State;
 import dev.regent.core.decision.state.Transition;
+import dev.regent.core.values.Retention;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.InSyncSet;
@@ -133,5 +134,18 @@ final class AlteredOrders {
 
   private static List<Effect> without(List<Effect> effects, Predicate<Effect> what) {
     return effects.stream().filter(what.negate()).toList();
+  }
+
+  /** S16: a clone does not set the old data directory aside, and saves no WAL instead. */
+  static List<Effect> settingNothingAside(
+      Rules rules, State before, Event event, Transition decided, long now) {
+    return decided.effects().stream()
+        .map(
+            it ->
+                it instanceof Effect.Clone(var source, Retention retention)
+                        && retention.scope() != Retention.Scope.WAL
+                    ? new Effect.Clone(source, Retention.NONE)
+                    : it)
+        .toList();
   }
 }

@@ -116,9 +116,9 @@ enum Clause {
   S14_A_RESIGNED_EPOCH_IS_OVER(
       ballot(MutatedVoter.deafToResignations()), Scenario.STOPPED_AND_LATE),
   S16_A_REELECTION_PROVES_NOTHING(
-      core(forging(ForgedEvents::keptDataIsDiscarded)), Scenario.SNAPSHOT),
+      core(disobeying(AlteredOrders::settingNothingAside)), Scenario.SNAPSHOT),
   S16_A_FORCED_PROMOTION_PROVES_NOTHING(
-      core(forging(ForgedEvents::keptDataIsDiscarded)), Scenario.SITE_LOST_WITH_COMMITS),
+      core(disobeying(AlteredOrders::settingNothingAside)), Scenario.SITE_LOST_WITH_COMMITS),
   S16_A_RESTARTED_PRIMARY_COMPARES(
       core(lying(AlteredSnapshotChecks::primaryDoesNotCompare)), Scenario.SNAPSHOT_AMONG_REACHABLE),
   S16_A_RESTARTED_STANDBY_COMPARES(
@@ -134,12 +134,8 @@ enum Clause {
       core(lying(AlteredSnapshotChecks::noVoterRestarted)), Scenario.SNAPSHOT_OF_VOTER),
   S16_THE_CONFIRMED_POSITION_BINDS(
       core(lying(AlteredSnapshotChecks::nothingConfirmed)), Scenario.SNAPSHOT_OF_STANDBY),
-  S16_SAVED_BEFORE_REPLACED(
-      shell(ShellClause.S16_SAVED_BEFORE_REPLACED), Scenario.SNAPSHOT_OF_STANDBY),
-  S16_ASYNCHRONOUS_COMMITS_ARE_SAVED(
-      shell(ShellClause.S16_SAVED_BEFORE_REPLACED), Scenario.ISOLATED_AHEAD),
-  S16_A_SECOND_PRIMARY_KEEPS_ITS_DATA(
-      core(forging(ForgedEvents::keptDataIsDiscarded)), Scenario.DECLARED_OFF),
+  S16_THE_LEVEL_OF_THE_WAL_COUNTS(
+      shell(ShellClause.S16_THE_LEVEL_OF_THE_WAL_COUNTS), Scenario.LEVEL_RAISED),
   S16_A_RESTARTED_SITE_WAITS(
       core(lying(AlteredEvents::everybodyHeardAPrimary)), Scenario.SITE_LOST_WITH_COMMITS);
 

@@ -8,6 +8,7 @@ import dev.regent.core.simulation.member.Node;
 import dev.regent.core.simulation.member.ShellClause;
 import dev.regent.core.simulation.model.DataDirectory;
 import dev.regent.core.simulation.model.Level;
+import dev.regent.core.simulation.model.Server;
 import dev.regent.core.simulation.scenario.ScenarioCluster;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
@@ -169,12 +170,14 @@ final class FaultInjection implements ScenarioCluster {
 
   @Override
   public void reload(Member member, Level level, int acks, boolean strict) {
-    if (member.isUp() && !member.rules().isArbiter()) {
+    if (!member.rules().isArbiter()) {
       world.trace(
           member.me(),
           () -> "reads: %s, any %d%s".formatted(level, acks, strict ? ", strict" : ""));
       member.server().level(level);
-      Objects.requireNonNull(member.node()).database().begin();
+      if (member.isUp()) {
+        Objects.requireNonNull(member.node()).database().begin();
+      }
       operators.changeCommits(
           member, new Rules.Commits(acks, !level.waits(), 1_000_000, strict && level.waits()));
     }
@@ -226,6 +229,43 @@ final class FaultInjection implements ScenarioCluster {
       }
     }
     return may;
+  }
+
+  @Override
+  public boolean damage(Member victim) {
+    boolean may = isRedundant() && victim.server().hasDirectory();
+    if (may) {
+      down(victim);
+      if (isRedundant()) { // A pending write of its record may have changed the cluster state.
+        world.trace(victim.me(), () -> "FAULT its data is damaged");
+        victim.server().directory().damage();
+      }
+    }
+    return may;
+  }
+
+  @Override
+  public void recycleWal(Member member) {
+    if (!member.server().hasDirectory()) {
+      return;
+    }
+    // Replication slots keep the WAL for the members that stream or may be in sync.
+    long needed =
+        world.members().stream()
+            .map(Member::server)
+            .filter(Server::hasDirectory)
+            .filter(it -> it == member.server() || it.isReceiving() || isListed(it, member))
+            .mapToLong(it -> it.directory().flushed().index())
+            .min()
+            .orElseThrow();
+    world.trace(member.me(), () -> "FAULT its WAL is recycled up to " + needed);
+    member.server().directory().recycleBefore(needed);
+  }
+
+  private boolean isListed(Server standby, Member by) {
+    Copy copy = standby.directory().copy();
+    return by.server().list().contains(copy)
+        || recorded(world.members().stream()).anyMatch(it -> it.inSync().contains(copy));
   }
 
   /** A restored directory is another copy (S4). */
@@ -334,6 +374,7 @@ final class FaultInjection implements ScenarioCluster {
   private boolean isOnDisk(Copy copy) {
     MemberId member = copy.member();
     return world.server(member).hasDirectory()
+        && !world.server(member).directory().isDamaged()
         && world.server(member).directory().copy().equals(copy);
   }
 }

@@ -29,7 +29,9 @@ final class FaultMix {
     LOSE_RECORD(2),
     STALL_DISK(3),
     REINITIALIZE(2),
-    LOCK_CATALOGS(3);
+    LOCK_CATALOGS(3),
+    DAMAGE(3),
+    RECYCLE_WAL(3);
 
     private final int weight;
 

@@ -34,7 +34,7 @@ final class Faults {
 
   /** Injects a fault between two effects of an important decision. */
   void onDecision(Member member, Transition transition) {
-    operators.noticeKeptData(member, transition.next());
+    operators.noticeKeptData(member, transition);
     if (!begun || over) {
       return;
     }
@@ -250,6 +250,12 @@ final class Faults {
           restart(victim);
         }
       }
+      case DAMAGE -> {
+        if (injection.damage(victim)) {
+          restart(victim);
+        }
+      }
+      case RECYCLE_WAL -> injection.recycleWal(victim);
       case RESTORE -> restoreLater(victim, lasting);
       case LOSE_RECORD -> {
         if (injection.loseRecord(victim)) {

@@ -7,7 +7,6 @@ import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.Transition;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
@@ -113,12 +112,5 @@ final class ForgedEvents {
                         copy.member(),
                         new Answer.Detached(phase.epoch(), copy, new Position(1, Lsn.ZERO))))
         .toList();
-  }
-
-  /** S16: a copy that should be kept is discarded, although no operator asked for it. */
-  static List<Event> keptDataIsDiscarded(Rules rules, Transition decided, Event event) {
-    return decided.next().facts().data().rejoinAttempts().kept().isPresent()
-        ? List.of(new Event.CommandReceived(new OperatorCommand.Reinitialize(rules.me(), true), -1))
-        : List.of();
   }
 }

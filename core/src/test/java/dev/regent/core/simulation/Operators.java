@@ -1,14 +1,18 @@
 package dev.regent.core.simulation;
 
+import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Phase;
+import dev.regent.core.decision.state.RejoinAttempts;
 import dev.regent.core.decision.state.Rules;
-import dev.regent.core.decision.state.State;
+import dev.regent.core.decision.state.Transition;
 import dev.regent.core.simulation.engine.Scheduler;
 import dev.regent.core.simulation.invariants.Violation;
 import dev.regent.core.simulation.member.Member;
 import dev.regent.core.simulation.member.Node;
 import dev.regent.core.simulation.model.Server;
+import dev.regent.core.values.Retention;
 import dev.regent.core.voter.SimulatedWitness;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
@@ -159,31 +163,44 @@ final class Operators {
   }
 
   /**
-   * Discards a copy some time after its member has reported it as kept (S16). No ordinary fault may
-   * make a member wait for that.
+   * Checks that no ordinary fault makes a copy count as diverged (S16). An operator discards a copy
+   * only if its member has given up, because even a clone of the primary contradicts the history.
+   * Every other member must rejoin without help.
    */
-  void noticeKeptData(Member member, State state) {
-    Optional<String> kept = state.facts().data().rejoinAttempts().kept();
-    if (kept.isEmpty() || !keeping.add(member.me())) {
+  void noticeKeptData(Member member, Transition transition) {
+    Facts facts = transition.next().facts();
+    RejoinAttempts attempts = facts.data().rejoinAttempts();
+    Optional<String> kept = attempts.kept();
+    for (Effect effect : transition.effects()) {
+      if (effect instanceof Effect.Clone(var source, Retention retention)
+          && retention.scope() == Retention.Scope.DIVERGED
+          && member.server().hasDirectory()) {
+        kept = retention.doubt();
+      }
+    }
+    if (kept.isEmpty()) {
       return;
     }
-    boolean expected = world.setting().scenario().leavesCommitsBehind();
     // Finishing an upgrade or a restore drops the history that a member needs if it was down.
     boolean missedFinish =
         kept.get().contains("the promotions after its timeline")
-            && state.facts().clusterState().filter(it -> it.formerSystem().isEmpty()).isPresent();
-    if (!expected && !missedFinish && !world.setting().forgetsPromotions()) {
+            && facts.clusterState().filter(it -> it.formerSystem().isEmpty()).isPresent();
+    if (!world.setting().scenario().leavesCommitsBehind()
+        && !missedFinish
+        && !world.setting().forgetsPromotions()) {
       throw new Violation("KeptWithoutCause", "%s: %s".formatted(member.me(), kept.get()));
     }
-    scheduler.after(
-        (expected ? 2000 : 100) * Scheduler.MILLI,
-        () -> {
-          keeping.remove(member.me());
-          Node node = member.node();
-          if (node != null && node.state().facts().data().rejoinAttempts().kept().isPresent()) {
+    if (world.laws().isBeyondGuarantees()
+        && attempts.kept().isPresent()
+        && attempts.ofPrimary()
+        && keeping.add(member.me())) {
+      scheduler.after(
+          2 * Scheduler.SECOND,
+          () -> {
+            keeping.remove(member.me());
             discard(member);
-          }
-        });
+          });
+    }
   }
 
   /** Requests a switchover without naming a target. */

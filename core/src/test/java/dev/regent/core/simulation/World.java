@@ -17,6 +17,7 @@ import dev.regent.core.simulation.invariants.Violation;
 import dev.regent.core.simulation.member.Environment;
 import dev.regent.core.simulation.member.Member;
 import dev.regent.core.simulation.member.Node;
+import dev.regent.core.simulation.member.Preserved;
 import dev.regent.core.simulation.member.ShellClause;
 import dev.regent.core.simulation.model.Kernel;
 import dev.regent.core.simulation.model.Point;
@@ -251,17 +252,13 @@ final class World implements Environment, Overview, Watch {
   }
 
   @Override
+  public void replacing(Node node, Preserved preserved) {
+    MemberId primary = node.state().facts().clusterState().orElseThrow().primary();
+    laws.lastCopy().replacing(node.member().server(), server(primary), preserved);
+  }
+
+  @Override
   public void decided(Node node, Event event, Transition transition) {
-    for (Effect effect : transition.effects()) {
-      if (effect instanceof Effect.Rewind || effect instanceof Effect.Clone) {
-        Facts facts = transition.next().facts();
-        laws.lastCopy()
-            .replacing(
-                node.member().server(),
-                server(facts.clusterState().orElseThrow().primary()),
-                facts.commits().orElse(node.member().rules().commits()).asynchronous());
-      }
-    }
     if (!setting.scenario().revertsDisks()) {
       expectNotRestored(node.member(), transition.next().facts());
     }

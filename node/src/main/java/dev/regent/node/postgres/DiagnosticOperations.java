@@ -75,6 +75,7 @@ final class DiagnosticOperations implements Diagnostics {
         Timeouts.SHORT,
         () -> {
           List<Finding> all = new ArrayList<>(new SavedWal(files.data()).caveats());
+          all.addAll(files.folder().side.kept.caveats());
           if (!process.isRunning()) {
             return all;
           }

@@ -1,10 +1,14 @@
 package dev.regent.node.postgres;
 
+import dev.regent.core.values.Retention;
 import dev.regent.node.api.ServerExtension;
 import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.LogicalSlots;
 import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.directory.KeptCopies;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.adopt.Adoption;
 import dev.regent.node.postgres.adopt.InheritedSettings;
@@ -15,6 +19,7 @@ import dev.regent.node.postgres.copy.BaseBackup;
 import dev.regent.node.postgres.copy.Cloning;
 import dev.regent.node.postgres.copy.CopyPreparation;
 import dev.regent.node.postgres.copy.FinalArchiving;
+import dev.regent.node.postgres.copy.Preservation;
 import dev.regent.node.postgres.copy.ProgramBaseBackup;
 import dev.regent.node.postgres.copy.RestoreSwitch;
 import dev.regent.node.postgres.copy.Rewinding;
@@ -23,13 +28,12 @@ import dev.regent.node.postgres.directory.DiskSpace;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.wal.Replay;
-import dev.regent.node.postgres.wal.SavedWal;
 import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
@@ -52,7 +56,7 @@ final class DirectoryOperations implements Directory {
   private final Rewinding rewinding;
   private final FinalArchiving finalArchiving;
   private final RestoreSwitch restoreSwitch;
-  private final SavedWal savedWal;
+  private final Preservation preservation;
   private final Replacements replacements;
 
   DirectoryOperations(
@@ -80,7 +84,7 @@ final class DirectoryOperations implements Directory {
             me, folder, preparation, files.versions().commands(), sql.conninfo(), sessions);
     finalArchiving = new FinalArchiving(files.data(), files.commands());
     restoreSwitch = new RestoreSwitch(me, folder);
-    savedWal = new SavedWal(files.data());
+    preservation = new Preservation(folder, sessions);
     replacements = new Replacements(files.extensions());
   }
 
@@ -149,13 +153,18 @@ final class DirectoryOperations implements Directory {
   }
 
   @Override
-  public CompletionStage<DataDirectory.Present> rewindTo(Upstream primary) {
+  public CompletionStage<DataDirectory.Present> rewindTo(Upstream primary, Retention retention) {
     BooleanSupplier isCurrent = process.runs().current();
     return Calls.call(
         "rewinding to " + primary.member(),
         REWIND_TIMEOUT,
         () -> {
           prepareReplacement();
+          Optional<String> doubt =
+              preservation.run(retention, primary).flatMap(KeptCopies.Reason::doubt);
+          if (doubt.isPresent()) {
+            throw new PostgresException(doubt.get());
+          }
           finalArchiving.run();
           return slots
               .copies()
@@ -164,17 +173,25 @@ final class DirectoryOperations implements Directory {
   }
 
   @Override
-  public CompletionStage<DataDirectory.Present> cloneFrom(Upstream source) {
+  public CompletionStage<DataDirectory.Present> cloneFrom(Upstream source, Retention retention) {
     BooleanSupplier isCurrent = process.runs().current();
     return Calls.call(
         "cloning " + source.member(),
         CLONE_TIMEOUT,
         () -> {
           prepareReplacement();
-          finalArchiving.run();
-          return slots
-              .copies()
-              .reportingLostSlots(files.data(), source, () -> newStandby.from(source, isCurrent));
+          Optional<KeptCopies.Reason> aside = preservation.run(retention, source);
+          Callable<DataDirectory.Present> clone = () -> newStandby.from(source, aside, isCurrent);
+          try {
+            finalArchiving.run();
+            LogicalSlots.in(files.data());
+          } catch (IOException | RuntimeException e) {
+            if (aside.isEmpty()) {
+              throw e;
+            }
+            return clone.call(); // A damaged directory must not prevent its own replacement.
+          }
+          return slots.copies().reportingLostSlots(files.data(), source, clone);
         });
   }
 
@@ -271,10 +288,5 @@ final class DirectoryOperations implements Directory {
   @Override
   public CompletionStage<Optional<String>> shortage() {
     return Calls.call("checking free disk space", Timeouts.SHORT, diskSpace::shortage);
-  }
-
-  @Override
-  public CompletionStage<Void> saveWal(Map<Integer, Lsn> recorded, String reason) {
-    return Calls.run("saving WAL", Timeouts.LONG, () -> savedWal.save(recorded, reason));
   }
 }

@@ -298,7 +298,7 @@ record LocalDatabase(
           case Effect.ToFence it -> fencing.tell(new Fencing.Execute(it));
           case Effect.ToServer it -> {
             server.tell(new ServerActuator.Execute(it));
-            if (it instanceof Effect.Promote || it instanceof Effect.SaveWal) {
+            if (it instanceof Effect.Promote || it instanceof Effect.Follow) {
               caveatProbe.tell(new Poller.Within(DELAY_AFTER_PROMOTION));
             }
           }

@@ -1,6 +1,7 @@
 package dev.regent.core.decision.state;
 
 import dev.regent.core.values.BegunPromotion;
+import dev.regent.core.values.Retention;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
@@ -89,9 +90,9 @@ public final class DecisionContext {
   }
 
   /** Requests a rewind. The data directory counts as missing until the rewind is complete. */
-  public DecisionContext rewind(MemberId primary) {
+  public DecisionContext rewind(MemberId primary, Retention retention) {
     facts = facts.withoutDirectory().withRejoinAttempts(facts.data().rejoinAttempts().rewinding());
-    return emit(new Effect.BlockUpstream(Optional.empty()), new Effect.Rewind(primary));
+    return emit(new Effect.BlockUpstream(Optional.empty()), new Effect.Rewind(primary, retention));
   }
 
   /** Stops PostgreSQL for a restart that may repair replication. */
@@ -101,9 +102,9 @@ public final class DecisionContext {
     return emit(new Effect.AdmitReaders(false), new Effect.Kill());
   }
 
-  public DecisionContext copy(MemberId source, boolean ofPrimary) {
+  public DecisionContext copy(MemberId source, boolean ofPrimary, Retention retention) {
     facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().cloning(ofPrimary));
-    return emit(new Effect.BlockUpstream(Optional.empty()), new Effect.Clone(source));
+    return emit(new Effect.BlockUpstream(Optional.empty()), new Effect.Clone(source, retention));
   }
 
   /** Forgets failed attempts, so that the next one is not delayed. */

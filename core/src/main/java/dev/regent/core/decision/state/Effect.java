@@ -1,5 +1,6 @@
 package dev.regent.core.decision.state;
 
+import dev.regent.core.values.Retention;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
@@ -9,7 +10,6 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import dev.regent.protocol.values.Position;
-import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Voters;
 import java.time.Duration;
 import java.util.List;
@@ -130,16 +130,6 @@ public sealed interface Effect {
   record FetchWal(List<MemberId> members) implements ToWal {}
 
   /**
-   * Saves the local WAL that has diverged from the cluster's timeline history, if that WAL contains
-   * a commit.
-   *
-   * @param history the cluster's promotions, which show where each timeline began
-   * @param reason why that WAL may contain acknowledged commits; the text is inserted into a
-   *     message to the operator
-   */
-  record SaveWal(List<PromotionRecord> history, String reason) implements ToWal {}
-
-  /**
    * Stores this position in a file in the data directory. Every member that could be elected next
    * has the WAL up to this position. A later promotion at an earlier LSN therefore reveals that WAL
    * was lost (S16).
@@ -195,10 +185,10 @@ public sealed interface Effect {
   record Kill() implements ToLifecycle {}
 
   /** Runs {@code pg_rewind} against this primary. */
-  record Rewind(MemberId primary) implements ToRejoin {}
+  record Rewind(MemberId primary, Retention retention) implements ToRejoin {}
 
   /** Replaces the data directory with a base backup of {@code source}, a primary or a standby. */
-  record Clone(MemberId source) implements ToRejoin {}
+  record Clone(MemberId source, Retention retention) implements ToRejoin {}
 
   /** Runs {@code pg_upgrade}. The current data directory stays in place. */
   record Upgrade(int version) implements ToRejoin {}

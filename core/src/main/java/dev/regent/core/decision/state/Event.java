@@ -140,9 +140,6 @@ public sealed interface Event {
     }
   }
 
-  /** The WAL that the primary lacks has been saved, or contains no commit. */
-  record WalSaved() implements FromDatabase {}
-
   /** The postmaster has exited. */
   record Exited() implements FromDatabase {}
 
@@ -272,7 +269,7 @@ public sealed interface Event {
     PROMOTE("promoting PostgreSQL"),
     STOP("stopping PostgreSQL"),
     FETCH_WAL("fetching WAL"),
-    SAVE_WAL("saving WAL"),
+
     REWIND("rewinding"),
     CLONE("cloning"),
     UPGRADE("upgrading PostgreSQL");

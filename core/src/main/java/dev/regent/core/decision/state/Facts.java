@@ -284,7 +284,7 @@ public record Facts(
       case Event.PoolerSeen e ->
           FactsBuilder.from(this).poolers(poolers.seen(e.pooler(), e.paused(), now)).build();
       case Event.WalFetched e -> with(data.at(e.result().end(), false));
-      case Event.WalSaved e -> this;
+
       case Event.Followed e -> this;
       case Event.Checkpointed e -> this;
       case Event.ShutDown e -> this;
@@ -409,7 +409,7 @@ public record Facts(
               : data.withRejoinAttempts(data.rejoinAttempts().failedToStart(event.reason()));
       case INITIALIZE, REWIND, CLONE ->
           data.withRejoinAttempts(data.rejoinAttempts().failed(event.reason(), now));
-      case FOLLOW, DETACH, FETCH_WAL, SAVE_WAL, PROMOTE, STOP, UPGRADE -> data;
+      case FOLLOW, DETACH, FETCH_WAL, PROMOTE, STOP, UPGRADE -> data;
     };
   }
 

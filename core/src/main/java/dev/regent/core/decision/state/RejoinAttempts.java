@@ -14,14 +14,14 @@ import java.util.Optional;
  * @param restarted whether PostgreSQL was restarted to repair replication. If the restart did not
  *     help, the member is cloned
  * @param clones how many clones were begun
- * @param ofPrimary whether one of the clones was taken from the primary itself
+ * @param ofPrimary whether the last clone is one of the primary itself, and has not failed
  * @param failedStarts how many starts of PostgreSQL failed in a row
  * @param lastError PostgreSQL's own error message about why it does not start or stream
  * @param failure why the last rewind, clone or {@code initdb} failed
  * @param retryAt the earliest time of the next rewind or clone
  * @param discardedBytes how many bytes of WAL existed only on this member and were discarded by a
  *     rewind or clone. {@code reset} keeps this value
- * @param kept why the data directory is not replaced although it cannot follow the primary (S16)
+ * @param kept why the data directory has diverged, as long as it is not set aside (S16)
  */
 @RecordBuilder
 public record RejoinAttempts(
@@ -81,7 +81,9 @@ public record RejoinAttempts(
   public RejoinAttempts cloning(boolean thePrimary) {
     return RejoinAttemptsBuilder.from(this)
         .clones(clones + 1)
-        .ofPrimary(ofPrimary || thePrimary)
+        // If the clone fails, one more rewind may be tried, because that needs less disk space.
+        .rewinds(Math.min(rewinds, MAX_REWINDS - 1))
+        .ofPrimary(thePrimary)
         .build();
   }
 
@@ -102,6 +104,7 @@ public record RejoinAttempts(
 
   public RejoinAttempts failed(String reason, Moment now) {
     return RejoinAttemptsBuilder.from(this)
+        .ofPrimary(false)
         .failure(Optional.of(reason))
         .retryAt(backoff(Math.max(clones, rewinds), now))
         .build();
@@ -137,17 +140,7 @@ public record RejoinAttempts(
    * clone. Only the amount of discarded WAL is kept.
    */
   public RejoinAttempts reset() {
-    return new RejoinAttempts(
-        0,
-        false,
-        0,
-        false,
-        0,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        discardedBytes,
-        Optional.empty());
+    return NONE.withDiscardedBytes(discardedBytes);
   }
 
   public RejoinAttempts discarding(long bytes) {

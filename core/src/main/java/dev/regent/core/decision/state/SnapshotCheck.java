@@ -30,9 +30,8 @@ import java.util.Optional;
  *     last the primary. Every member that could have been elected next had the WAL up to that
  *     position
  * @param reports the answers that the other data members sent before the check passed
- * @param busy whether WAL is being fetched or saved
- * @param retryAt the earliest time at which WAL is fetched or saved again
- * @param saved the end of the local WAL when it was last saved
+ * @param busy whether WAL is being fetched
+ * @param retryAt the earliest time at which WAL is fetched again
  * @param newestTimeline the highest timeline that the last fetch of WAL found in any source
  * @param followed the promotion that the local WAL is taken to descend from
  */
@@ -46,7 +45,6 @@ public record SnapshotCheck(
     Map<MemberId, Report> reports,
     boolean busy,
     Optional<Moment> retryAt,
-    Optional<Position> saved,
     int newestTimeline,
     Optional<PromotionRecord> followed) {
   static final SnapshotCheck NONE =
@@ -58,7 +56,6 @@ public record SnapshotCheck(
           Position.NONE,
           Map.of(),
           false,
-          Optional.empty(),
           Optional.empty(),
           0,
           Optional.empty());
@@ -112,12 +109,8 @@ public record SnapshotCheck(
         : SnapshotCheckBuilder.from(this).contactAt(Optional.of(now)).build();
   }
 
-  /**
-   * Notes that WAL is being fetched or saved. If {@code saving} is present, WAL is being saved up
-   * to that position.
-   */
-  public SnapshotCheck working(Optional<Position> saving) {
-    return SnapshotCheckBuilder.from(this).busy(true).saved(saving).build();
+  public SnapshotCheck fetching() {
+    return SnapshotCheckBuilder.from(this).busy(true).build();
   }
 
   public boolean mayWork(Moment now) {
@@ -173,19 +166,17 @@ public record SnapshotCheck(
           .newestTimeline(result.newestTimeline())
           .build();
     }
-    if (event instanceof Event.WalSaved) {
-      return SnapshotCheckBuilder.from(this).busy(false).build();
-    }
+    // A fetch that a start has superseded reports nothing.
     boolean failed =
         event instanceof Event.Failed(Event.Operation operation, String reason)
-            && (operation == Event.Operation.FETCH_WAL || operation == Event.Operation.SAVE_WAL);
+            && (operation == Event.Operation.FETCH_WAL
+                || (busy && operation == Event.Operation.START));
     return failed ? resting(now) : this;
   }
 
   private SnapshotCheck resting(Moment now) {
     return SnapshotCheckBuilder.from(this)
         .busy(false)
-        .saved(Optional.empty())
         .retryAt(Optional.of(now.plus(RETRY_DELAY)))
         .build();
   }

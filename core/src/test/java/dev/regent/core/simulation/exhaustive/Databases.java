@@ -87,8 +87,8 @@ final class Databases {
           play.host(who).server().isEmpty()
               || streams.hasAll(who, successor)
               || streams.isDrained(who);
-      case Effect.Rewind(MemberId primary) -> canCopy(who, play.indexOf(primary));
-      case Effect.Clone(MemberId source) -> canCopy(who, play.indexOf(source));
+      case Effect.Rewind(MemberId primary, var retention) -> canCopy(who, play.indexOf(primary));
+      case Effect.Clone(MemberId source, var retention) -> canCopy(who, play.indexOf(source));
       case Effect.Start start -> true;
       case Effect.Checkpoint checkpoint -> true;
       case Effect.Kill kill -> true;
@@ -134,8 +134,8 @@ final class Databases {
       case Effect.SetSyncStandbys(InSyncSet list) -> setSyncStandbys(who, list);
       case Effect.Promote(Epoch epoch, int timeline) -> promote(who, epoch, timeline);
       case Effect.Initialize initialize -> make(who, Wal.FIRST);
-      case Effect.Rewind(MemberId primary) -> copy(who, primary);
-      case Effect.Clone(MemberId source) -> copy(who, source);
+      case Effect.Rewind(MemberId primary, var retention) -> copy(who, primary);
+      case Effect.Clone(MemberId source, var retention) -> copy(who, source);
       case Effect.DropFormer drop -> {}
       case Effect.ToWal other -> throw new IllegalStateException("never queued: " + other);
       case Effect.PrepareUpgrade other -> throw new IllegalStateException("no order's: " + other);

@@ -124,7 +124,7 @@ final class Succession {
       case Effect.Exit exit -> machines.crash(who);
       case Effect.ToFence instruction -> machines.obey(who, instruction);
       case Effect.Log said -> {}
-      case Effect.SaveWal save -> soon(who, new Event.WalSaved());
+
       case Effect.RecordConfirmed confirmed -> {}
       case Effect.ToServer instruction -> databases.order(who, instruction);
       case Effect.SetMembers change -> throw new IllegalStateException("nobody joins here");

@@ -1,5 +1,6 @@
 package dev.regent.core.simulation.invariants;
 
+import dev.regent.core.simulation.member.Preserved;
 import dev.regent.core.simulation.model.DataDirectory;
 import dev.regent.core.simulation.model.Point;
 import dev.regent.core.simulation.model.Server;
@@ -10,7 +11,7 @@ import java.util.Set;
 
 /**
  * S16: a copy with an acknowledged commit that the primary lacks is replaced only at an operator's
- * request, or after its WAL has been saved.
+ * request, or if it is set aside or its WAL is saved.
  */
 public final class LastCopyIsKept implements Invariant {
   private final Set<Copy> discarded = new HashSet<>();
@@ -23,11 +24,10 @@ public final class LastCopyIsKept implements Invariant {
   /**
    * Checks a copy that is about to be rewound or replaced by a clone. Saved WAL is enough, unless
    * the copy itself has stored that the missing write was confirmed.
-   *
-   * @param asynchronous whether commits that waited for no standby count too
    */
-  public void replacing(Server server, Server primary, boolean asynchronous) {
-    if (!server.hasDirectory()
+  public void replacing(Server server, Server primary, Preserved preserved) {
+    if (preserved == Preserved.EVERYTHING
+        || !server.hasDirectory()
         || !primary.hasDirectory()
         || discarded.contains(server.directory().copy())) {
       return;
@@ -39,8 +39,8 @@ public final class LastCopyIsKept implements Invariant {
       return;
     }
     for (Timeline each = copy.timeline(); each != null; each = each.parent()) {
-      long last = Math.max(each.everKept(), asynchronous ? each.acknowledged() : -1);
-      if (directory.isWalSaved()) {
+      long last = Math.max(each.everKept(), each.acknowledged());
+      if (preserved == Preserved.SURPLUS_WAL) {
         boolean confirmedHere = directory.confirmed().timeline() == each.number();
         last = confirmedHere ? Math.min(last, Point.index(directory.confirmed().lsn())) : -1;
       }

@@ -73,8 +73,8 @@ public final class Database {
       }
       case Effect.ToWal instruction -> walKeeping.execute(instruction);
       case Effect.Initialize initialize -> directories.initialize();
-      case Effect.Rewind(var primary) -> directories.rewindTo(primary);
-      case Effect.Clone(var source) -> directories.cloneFrom(source);
+      case Effect.Rewind(var primary, var retention) -> directories.rewindTo(primary, retention);
+      case Effect.Clone(var source, var retention) -> directories.cloneFrom(source, retention);
       case Effect.PrepareUpgrade prepare -> checkpoint();
       case Effect.DrainConsumers drain -> checkpoint();
       case Effect.Upgrade upgrade -> directories.upgrade();
@@ -110,6 +110,9 @@ public final class Database {
             node.later(START_DEADLINE, () -> giveUpStarting(running));
           } else if (!server.hasDirectory() || scheduler.chance(node.environment().failures())) {
             node.tell(new Event.Failed(Operation.START, "it does not start"));
+          } else if (server.directory().isDamaged()) {
+            node.tell(new Event.ProcessFailed(ProcessFailure.of("invalid page in block 0")));
+            node.tell(new Event.Failed(Operation.START, "it ended while it started"));
           } else {
             starting = true;
             streaming.forget();

@@ -8,12 +8,15 @@ import dev.regent.core.simulation.model.DataDirectory;
 import dev.regent.core.simulation.model.Point;
 import dev.regent.core.simulation.model.Server;
 import dev.regent.core.simulation.model.Timeline;
+import dev.regent.core.values.Retention;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the data directory: by {@code initdb}, by a rewind, or as a clone, under a new copy id. */
 final class Directories {
+  private static final double SAVE_FAILURES = 0.2;
+
   private final Node node;
   private final Scheduler scheduler;
   private final Server server;
@@ -49,17 +52,18 @@ final class Directories {
    * Rewinds the directory, which is unavailable meanwhile. Like pg_rewind, this compares timeline
    * numbers.
    */
-  void rewindTo(MemberId primary) {
+  void rewindTo(MemberId primary, Retention retention) {
     long mine = orders;
     Server source = node.environment().server(primary);
+    boolean refuses = preserve(retention, source) == Preserved.EVERYTHING;
     node.later(
         scheduler.around(5 * Scheduler.MILLI),
         () -> {
-          if (!reaches(source) || !server.hasDirectory()) {
+          if (refuses || !reaches(source) || !server.hasDirectory()) {
             if (server.hasDirectory()) { // The directory was not modified.
               node.tell(new Event.DirectoryFound(server.directory().seen()));
             }
-            fail(Operation.REWIND, "cannot reach " + primary);
+            fail(Operation.REWIND, refuses ? "its WAL cannot be saved" : "cannot reach " + primary);
             return;
           }
           int number = server.directory().written().timeline().number();
@@ -77,9 +81,35 @@ final class Directories {
         });
   }
 
-  void cloneFrom(MemberId from) {
+  /** Saves the surplus WAL, which fails if it has been recycled, and often for other reasons. */
+  private Preserved preserve(Retention retention, Server source) {
+    if (!server.hasDirectory()) {
+      return Preserved.NOTHING;
+    }
+    DataDirectory directory = server.directory();
+    boolean wanted = !retention.history().isEmpty();
+    boolean saved =
+        wanted
+            && source.hasDirectory()
+            && directory.reachesBackTo(source.directory().written())
+            && !scheduler.chance(SAVE_FAILURES);
+    boolean asynchronous =
+        node.environment().keeps(ShellClause.S16_THE_LEVEL_OF_THE_WAL_COUNTS)
+            ? directory.wasAsynchronous()
+            : node.member().rules().commits().asynchronous();
+    boolean doubtful = wanted && (retention.doubt().isPresent() || asynchronous);
+    Preserved preserved = saved ? Preserved.SURPLUS_WAL : Preserved.NOTHING;
+    if (retention.scope() != Retention.Scope.WAL || (doubtful && !saved)) {
+      preserved = Preserved.EVERYTHING;
+    }
+    node.environment().replacing(node, preserved);
+    return preserved;
+  }
+
+  void cloneFrom(MemberId from, Retention retention) {
     long mine = orders;
     Server source = node.environment().server(from);
+    preserve(retention, source);
     node.later(
         scheduler.around(5 * Scheduler.MILLI),
         () -> {

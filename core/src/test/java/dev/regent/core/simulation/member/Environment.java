@@ -65,6 +65,9 @@ public interface Environment {
   /** Whether a fault prevents this effect. */
   boolean prevents(Node node, Effect effect);
 
+  /** The member is about to rewind or replace its data directory. */
+  void replacing(Node node, Preserved preserved);
+
   void decided(Node node, Event event, Transition transition);
 
   void trace(MemberId who, Supplier<String> what);

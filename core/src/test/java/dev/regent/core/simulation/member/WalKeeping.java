@@ -10,7 +10,7 @@ import dev.regent.protocol.values.MemberId;
 import java.util.List;
 import java.util.Optional;
 
-/** Fetches WAL from other members, saves WAL before a rewind, and stores confirmed positions. */
+/** Fetches WAL from other members, and stores confirmed positions. */
 final class WalKeeping {
   private final Node node;
   private final Scheduler scheduler;
@@ -29,20 +29,13 @@ final class WalKeeping {
           server.directory().confirmed(confirmed.position());
         }
       }
-      case Effect.SaveWal save -> node.later(scheduler.around(10 * Scheduler.MILLI), this::save);
+
       case Effect.FetchWal(List<MemberId> members) -> {
         Life life = server.life();
         server.upstream(Optional.empty());
         node.later(scheduler.around(40 * Scheduler.MILLI), () -> fetch(members, life));
       }
     }
-  }
-
-  private void save() {
-    if (server.hasDirectory() && node.environment().keeps(ShellClause.S16_SAVED_BEFORE_REPLACED)) {
-      server.directory().saveWal();
-    }
-    node.tell(new Event.WalSaved());
   }
 
   private void fetch(List<MemberId> members, Life life) {
@@ -55,7 +48,9 @@ final class WalKeeping {
       Point own = server.directory().written();
       if (source.answers() && node.environment().links().isWhole(server.me(), member)) {
         Point other = source.directory().flushed();
-        if (other.index() > own.index() && other.holds(own.timeline(), own.index())) {
+        if (other.index() > own.index()
+            && other.holds(own.timeline(), own.index())
+            && source.directory().hasWalAfter(own.index())) {
           server.extend(other);
         }
       }

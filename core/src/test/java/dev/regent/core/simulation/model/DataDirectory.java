@@ -36,13 +36,20 @@ public final class DataDirectory {
   /** The system from before the restore, if this database was restored from a backup. */
   private Optional<String> keptSystemId = Optional.empty();
 
-  /** What the primary has stored as confirmed, and how far WAL was saved before a rewind (S16). */
+  /** What the primary has stored as confirmed (S16). */
   private Position confirmed = Position.NONE;
 
-  private Optional<Point> saved = Optional.empty();
+  /** Whether it was used with asynchronous commits. */
+  private boolean asynchronous;
 
   /** Whether the node reads where each timeline began. Most runs must be safe without that. */
   private boolean showsHistory;
+
+  /** Whether PostgreSQL cannot start with it. */
+  private boolean damaged;
+
+  /** The WAL before this record has been recycled. */
+  private long oldest;
 
   Optional<MemberId> upstream = Optional.empty();
   InSyncSet list = InSyncSet.EMPTY;
@@ -143,6 +150,8 @@ public final class DataDirectory {
   public DataDirectory savedAs(Copy another) {
     DataDirectory saved = clonedAs(another);
     saved.primarys = primarys;
+    saved.asynchronous = asynchronous;
+    saved.damaged = damaged;
     saved.promotion = promotion;
     return saved;
   }
@@ -156,6 +165,28 @@ public final class DataDirectory {
     return snapshot;
   }
 
+  public void damage() {
+    damaged = true;
+  }
+
+  public boolean isDamaged() {
+    return damaged;
+  }
+
+  public void recycleBefore(long index) {
+    oldest = Math.max(oldest, index);
+  }
+
+  /** Whether it still has the WAL that follows this record. */
+  public boolean hasWalAfter(long index) {
+    return oldest <= index;
+  }
+
+  /** Whether its WAL can be read back to the point at which the other WAL branched off. */
+  public boolean reachesBackTo(Point other) {
+    return !damaged && other.holds(written.at(oldest).timeline(), oldest);
+  }
+
   public Position confirmed() {
     return confirmed;
   }
@@ -164,12 +195,12 @@ public final class DataDirectory {
     confirmed = next;
   }
 
-  public void saveWal() {
-    saved = Optional.of(written);
+  void usedAt(Level level) {
+    asynchronous |= !level.waits();
   }
 
-  public boolean isWalSaved() {
-    return saved.equals(Optional.of(written));
+  public boolean wasAsynchronous() {
+    return asynchronous;
   }
 
   /** Whether the server would start as a primary without a signal file. */

@@ -166,6 +166,9 @@ public final class Server {
       unconfirmed = commits.inserted();
     }
     level = next;
+    if (directory != null) {
+      directory.usedAt(next);
+    }
     reliesOnMemory &= isRemoteWrite();
   }
 
@@ -277,6 +280,7 @@ public final class Server {
   public void start(boolean inRecovery, boolean withoutUpstream, Runnable recovered) {
     life = new Life();
     kernel.serverStarts();
+    directory().usedAt(level);
     recovery = inRecovery || !directory().isPrimarys();
     accepting = false;
     stopping = false;
@@ -362,7 +366,9 @@ public final class Server {
     Point mine = directory().flushed();
     Point theirs = standby.written();
     Timeline common = mine.numbered(theirs.timeline().number());
-    if (common == null || theirs.index() > mine.endOn(common)) {
+    if (common == null
+        || theirs.index() > mine.endOn(common)
+        || !directory().hasWalAfter(theirs.index())) {
       place.watch().refused(standby.me());
       return false;
     }

@@ -15,7 +15,7 @@ public interface Watch {
   /** A standby streams although its WAL is not part of the upstream's history. */
   void divergent(MemberId standby, MemberId upstream, Point has, Point streams);
 
-  /** A primary refuses a standby whose WAL is not part of its own history. */
+  /** A primary refuses a standby whose WAL is not part of its own history, or is too old. */
   void refused(MemberId standby);
 
   /** Its process has exited, for any reason. */

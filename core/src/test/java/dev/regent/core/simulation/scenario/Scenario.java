@@ -39,6 +39,10 @@ public enum Scenario {
   ANY_SNAPSHOTS(ScenarioSettings.small(), SnapshotScenarios::anything),
   ANY_SNAPSHOTS_AMONG_MANY(ScenarioSettings.large(), SnapshotScenarios::anything),
   DECLARED_OFF(ScenarioSettings.small(), SnapshotScenarios::declaredOffComeBack),
+  DAMAGED(ScenarioSettings.small(), RejoinScenarios::damaged),
+  SURPLUS_RECYCLED(
+      ScenarioSettings.small().at(Level.LOCAL, Level.ON), RejoinScenarios::surplusRecycled),
+  LEVEL_RAISED(ScenarioSettings.small().at(Level.LOCAL), RejoinScenarios::levelRaised),
   DISK_SLOW(ScenarioSettings.small(), DiskScenarios::slow),
   DISK_FULL(ScenarioSettings.small().at(Level.values()), DiskScenarios::full),
   STANDBYS_DISK_FULL(ScenarioSettings.large(), DiskScenarios::fullOfAStandby),

@@ -91,6 +91,12 @@ public interface ScenarioCluster {
   /** Kills the container and restores its data, if Regent claims to survive that now. */
   boolean restore(Member victim, DataDirectory backup);
 
+  /** Kills the container and damages its data, if Regent claims to survive that now. */
+  boolean damage(Member victim);
+
+  /** Removes the WAL that the member needs neither for itself nor for an in-sync standby. */
+  void recycleWal(Member member);
+
   /** Both disks of a member at one moment. */
   record Snapshot(
       Member of, Optional<DataDirectory> data, Optional<SimulatedWitness.OnDisk> record) {

@@ -248,6 +248,9 @@ public final class Configuration {
     Map<String, String> former = new FormerConfiguration(directory).settings();
     PostgresSettings now =
         PostgresSettingsBuilder.from(settings).synchronousCommit(synchronousCommit()).build();
+    if (PostgresSettings.isAsynchronous(now.synchronousCommit())) {
+      new AsynchronousMark(directory).set();
+    }
     Durable.write(
         directory.resolve(MainFile.STATIC),
         ServerSettings.render(me, now, majorVersion, place(directory, limitsToKeep(limits), former))

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -83,6 +84,9 @@ public final class SideFolder {
    */
   public final Path former;
 
+  /** The data directories that were set aside. */
+  public final KeptCopies kept;
+
   /** The tablespaces of clones. */
   public final Tablespaces tablespaces;
 
@@ -99,6 +103,7 @@ public final class SideFolder {
     this.cloneComplete = own.resolve("clone.complete");
     this.upgrade = own.resolve("upgrade");
     this.former = data.resolveSibling(data.getFileName() + ".former");
+    this.kept = new KeptCopies(data);
     this.tablespaces = new Tablespaces(own.resolve("clone.tablespaces"));
   }
 
@@ -296,6 +301,15 @@ public final class SideFolder {
   public void adoptClone() throws IOException, InterruptedException {
     replaceBy(placeOfReplaced());
     clearOwn();
+  }
+
+  /** Replaces the data directory with the finished clone, and sets the old directory aside. */
+  public void adoptClone(KeptCopies.Reason reason) throws IOException {
+    // Only a directory that its owner may write to can be moved to another parent.
+    Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx------"));
+    replaceBy(kept.prepare(reason));
+    clearOwn();
+    kept.prune();
   }
 
   /**

@@ -3,20 +3,17 @@ package dev.regent.node.postgres.actors;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Event.Operation;
+import dev.regent.core.values.Retention;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
-import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
-import dev.regent.protocol.values.PromotionRecord;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -242,14 +239,6 @@ public final class ServerActuator {
               Operation.FETCH_WAL,
               postgres.replication().fetchWal(members.stream().map(upstreams).toList()),
               Event.WalFetched::new);
-      case Effect.SaveWal(List<PromotionRecord> history, String reason) -> {
-        Map<Integer, Lsn> starts = new HashMap<>();
-        history.forEach(promotion -> starts.put(promotion.timeline(), promotion.switchLsn()));
-        report(
-            Operation.SAVE_WAL,
-            postgres.directory().saveWal(starts, reason),
-            done -> new Event.WalSaved());
-      }
       case Effect.RecordConfirmed(Position position) -> postgres.server().recordConfirmed(position);
     }
   }
@@ -278,15 +267,16 @@ public final class ServerActuator {
     switch (effect) {
       case Effect.Initialize initialize ->
           reportMade(Operation.INITIALIZE, postgres.directory().initialize());
-      case Effect.Rewind(MemberId primary) ->
+      case Effect.Rewind(MemberId primary, Retention retention) ->
           reportMade(
               Operation.REWIND,
               postgres
                   .directory()
-                  .rewindTo(upstreams.apply(primary))
+                  .rewindTo(upstreams.apply(primary), retention)
                   .exceptionallyCompose(this::rewindFailed));
-      case Effect.Clone(MemberId source) ->
-          reportMade(Operation.CLONE, postgres.directory().cloneFrom(upstreams.apply(source)));
+      case Effect.Clone(MemberId source, Retention retention) ->
+          reportMade(
+              Operation.CLONE, postgres.directory().cloneFrom(upstreams.apply(source), retention));
       case Effect.Upgrade(int version) ->
           report(
               Operation.UPGRADE,

@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.adopt;
 
 import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.directory.KeptCopies;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.copy.Cloning;
@@ -24,7 +25,8 @@ public record NewStandby(DataFolder folder, StandbyAdoption adoption, Cloning cl
    * @param wanted returns false once the call is cancelled, which may happen before any process has
    *     started
    */
-  public DataDirectory.Present from(Upstream source, BooleanSupplier wanted) throws Exception {
+  public DataDirectory.Present from(
+      Upstream source, Optional<KeptCopies.Reason> aside, BooleanSupplier wanted) throws Exception {
     Inspection inspection = new Inspection(folder);
     if (inspection.isToBeAdopted()) {
       Optional<String> mismatch = adoption.to(source, wanted);
@@ -36,7 +38,7 @@ public record NewStandby(DataFolder folder, StandbyAdoption adoption, Cloning cl
           folder.data,
           mismatch.get());
     }
-    return cloning.from(source, wanted);
+    return cloning.from(source, aside, wanted);
   }
 
   /** Describes the progress of the current clone; empty if there is none. */

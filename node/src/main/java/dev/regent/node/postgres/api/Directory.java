@@ -1,10 +1,9 @@
 package dev.regent.node.postgres.api;
 
+import dev.regent.core.values.Retention;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.values.Lsn;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -44,7 +43,12 @@ public interface Directory {
    * fails halfway, the directory stays there until a clone is complete. The local server must be
    * stopped.
    */
-  CompletionStage<DataDirectory.Present> rewindTo(Upstream primary);
+  CompletionStage<DataDirectory.Present> rewindTo(Upstream primary, Retention retention);
+
+  /** Rewinds the data directory without preserving anything. */
+  default CompletionStage<DataDirectory.Present> rewindTo(Upstream primary) {
+    return rewindTo(primary, Retention.NONE);
+  }
 
   /**
    * Clones the running primary or a standby into a temporary directory. When the clone is complete,
@@ -54,7 +58,12 @@ public interface Directory {
    * <p>If a standby's data directory is marked for adoption, and its timeline history matches the
    * source's, that directory is adopted and nothing is cloned.
    */
-  CompletionStage<DataDirectory.Present> cloneFrom(Upstream source);
+  CompletionStage<DataDirectory.Present> cloneFrom(Upstream source, Retention retention);
+
+  /** Clones the source without preserving anything. */
+  default CompletionStage<DataDirectory.Present> cloneFrom(Upstream source) {
+    return cloneFrom(source, Retention.NONE);
+  }
 
   /**
    * Prepares an upgrade to this major version while the server is running, by creating the empty
@@ -116,16 +125,6 @@ public interface Directory {
 
   /** Reports a clone that has made no progress for some minutes. */
   Optional<Finding> cloneProblem();
-
-  /**
-   * Saves the local WAL that has diverged from the cluster's timeline history, if that WAL contains
-   * a commit (S16).
-   *
-   * @param recorded the LSN at which each timeline in the cluster state begins, by timeline number
-   * @param reason why that WAL may contain acknowledged commits. A message to the operator quotes
-   *     this text after the word "because"
-   */
-  CompletionStage<Void> saveWal(Map<Integer, Lsn> recorded, String reason);
 
   /**
    * Returns a description of the problem if the disk has no space for more WAL; empty otherwise.

@@ -4,6 +4,7 @@ import dev.regent.node.database.directory.BackupLabel;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.CopyFile;
 import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.directory.KeptCopies;
 import dev.regent.node.database.directory.Placement;
 import dev.regent.node.database.directory.Tablespaces;
 import dev.regent.node.database.sql.Session;
@@ -17,6 +18,7 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,9 +86,11 @@ public final class Cloning {
   /**
    * Clones the source.
    *
+   * @param aside why the old data directory is set aside; empty if it is deleted
    * @param wanted returns false once the clone is cancelled, possibly before a process has started
    */
-  public DataDirectory.Present from(Upstream source, BooleanSupplier wanted) throws Exception {
+  public DataDirectory.Present from(
+      Upstream source, Optional<KeptCopies.Reason> aside, BooleanSupplier wanted) throws Exception {
     new Placement(folder.data).require();
     Path side = folder.side.clone;
     Copy copy = CopyFile.fresh(me);
@@ -106,7 +110,8 @@ public final class Cloning {
       }
       tablespaces = folder.side.tablespaces.make(session, copy);
       bytes = Long.parseLong(session.text(SIZE));
-      checkDiskSpace(bytes, source, tablespaces);
+      // A directory that is set aside frees no space afterwards, so some must remain.
+      checkDiskSpace(aside.isPresent() ? bytes + bytes / 10 : bytes, source, tablespaces);
       checkBeginning(session, source);
     }
     LOG.debug("cloning {}", source.member());
@@ -137,7 +142,11 @@ public final class Cloning {
         "%.1f".formatted((System.nanoTime() - start) / 1e9));
     checkEnd(source, side);
     adaptation.adapt(side, copy);
-    folder.side.adoptClone();
+    if (aside.isPresent()) {
+      folder.side.adoptClone(aside.get());
+    } else {
+      folder.side.adoptClone();
+    }
     return new Inspection(folder).present();
   }
 
@@ -146,7 +155,17 @@ public final class Cloning {
    * worth reusing. Comparing them with the source also takes time.
    */
   private boolean isWorthResuming() throws IOException {
-    return sizeOf(folder.side.clone) + sizeOf(folder.side.older()) >= WORTH_COMPARING;
+    Path older = folder.side.older();
+    return isReadable(older) && sizeOf(folder.side.clone) + sizeOf(older) >= WORTH_COMPARING;
+  }
+
+  private static boolean isReadable(Path copy) {
+    try {
+      return !Files.isDirectory(copy)
+          || Durable.contents(copy).stream().allMatch(Files::isReadable);
+    } catch (IOException | UncheckedIOException e) {
+      return false;
+    }
   }
 
   private static long sizeOf(Path copy) throws IOException {
@@ -165,6 +184,9 @@ public final class Cloning {
     bytes.merge(Files.getFileStore(parent), missing, Long::sum);
     for (Map.Entry<FileStore, Long> each : bytes.entrySet()) {
       long free = each.getKey().getUsableSpace();
+      while (each.getValue() > free && folder.side.kept.freeSpace()) {
+        free = each.getKey().getUsableSpace();
+      }
       if (each.getValue() > free) {
         throw new PostgresException(
             ("the databases of %s take %d MB on %s, and %d MB are free. Free some space."

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.copy;
 
+import dev.regent.node.database.config.AsynchronousMark;
 import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.config.RuntimeSettings;
 import dev.regent.node.database.directory.AdoptionMark;
@@ -28,6 +29,7 @@ public record CopyPreparation(MemberId me, DataFolder folder, Configuration conf
     CopyFile file = new CopyFile(me, side);
     file.forget();
     new PromotionMark(side).remove();
+    new AsynchronousMark(side).remove();
     Durable.delete(side.resolve("recovery.signal"));
     Durable.write(side.resolve("standby.signal"), "");
     configuration.generate(side, major, ControlFile.of(side).limits());

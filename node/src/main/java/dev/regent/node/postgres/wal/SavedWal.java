@@ -16,6 +16,7 @@ import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,13 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the WAL that a rewind or a clone is about to discard, if its commits may have been
- * acknowledged (S16). Each time, the WAL is saved to a new folder in {@code <data>.kept}, which
- * Regent never deletes.
+ * Saves the WAL that a rewind or a clone is about to discard, if it contains a commit (S16). Each
+ * time, the WAL is saved to a new folder in {@code <data>.kept}. A folder whose commits may have
+ * been acknowledged is reported and never deleted. Of the other folders, the newest ones are kept.
  */
 public final class SavedWal {
   private static final Logger LOG = LoggerFactory.getLogger(SavedWal.class);
   private static final String PREFIX = "timeline-";
+  private static final String UNCONFIRMED = "unconfirmed-";
+  private static final int MAX_UNCONFIRMED = 5;
 
   /** The disk space, in segments, that is left for the rewind. */
   private static final int RESERVED_SEGMENTS = 4;
@@ -48,12 +51,12 @@ public final class SavedWal {
    * cluster's history. Does nothing if that WAL contains no commit, or has been saved before.
    *
    * @param recorded the LSN at which each timeline in the cluster state begins, by timeline number
-   * @param reason why that WAL may contain acknowledged commits. A message to the operator quotes
-   *     this text after the word "because"
+   * @param reason why that WAL may contain acknowledged commits; empty if there is no such reason.
+   *     A message to the operator quotes this text after the word "because"
    * @throws PostgresException if some of that WAL has been recycled, or there is not enough disk
    *     space
    */
-  public synchronized void save(Map<Integer, Lsn> recorded, String reason)
+  public void save(Map<Integer, Lsn> recorded, Optional<String> reason)
       throws IOException, InterruptedException {
     ControlFile control = ControlFile.of(data);
     WalTail tail = new WalTail(data, control);
@@ -61,7 +64,11 @@ public final class SavedWal {
     Optional<Lsn> from =
         branch(new Timelines(data).startLsns(end.timeline()), recorded).filter(end.lsn()::isAfter);
     Path folder =
-        kept.resolve(PREFIX + end.timeline() + "-" + end.lsn().toString().replace('/', '-'));
+        kept.resolve(
+            (reason.isPresent() ? PREFIX : UNCONFIRMED)
+                + end.timeline()
+                + "-"
+                + end.lsn().toString().replace('/', '-'));
     if (from.isEmpty()
         || Files.exists(folder)
         || tail.read(from.get(), record -> !record.isCommit()).equals(Optional.of(end.lsn()))) {
@@ -79,21 +86,49 @@ public final class SavedWal {
           "%d MB of free disk space are needed in %s".formatted(needed >> 20, kept));
     }
     copy(files, readme(reason, from.get(), end, folder), folder);
-    LOG.warn("saved the WAL from {} to {} in {}, because {}", from.get(), end, folder, reason);
+    if (reason.isPresent()) {
+      LOG.warn(
+          "saved the WAL from {} to {} in {}, because {}", from.get(), end, folder, reason.get());
+    } else {
+      LOG.info("saved the unconfirmed WAL from {} to {} in {}", from.get(), end, folder);
+      prune();
+    }
   }
 
-  private static String readme(String reason, Lsn from, Position end, Path folder) {
+  private void prune() throws IOException {
+    List<Path> oldestFirst =
+        Folders.list(kept).stream()
+            .filter(it -> it.toFile().getName().matches(UNCONFIRMED + "\\d{1,9}-.*"))
+            .sorted(
+                Comparator.comparingInt(
+                    it -> Integer.parseInt(it.toFile().getName().split("-", -1)[1])))
+            .toList();
+    for (Path folder : oldestFirst.subList(0, Math.max(0, oldestFirst.size() - MAX_UNCONFIRMED))) {
+      LOG.info("deleting the unconfirmed WAL in {}, because newer WAL has been saved", folder);
+      Durable.deleteTree(folder);
+    }
+  }
+
+  private static String readme(Optional<String> reason, Lsn from, Position end, Path folder) {
     return """
       This WAL contains commits that the cluster's primary lacks. Regent saved it, because
       %s.
       It runs from %s to %s. List its records with:
-
           pg_waldump --path=%s --timeline=%d --start=%2$s
-
       Run regent explain WAL_KEPT to see how to recover the rows.
-      Regent never deletes this folder: delete it yourself when you no longer need it.
+      %6$s.
       """
-        .formatted(reason, from, end.lsn(), folder, end.timeline());
+        .formatted(
+            reason.orElse(
+                "a session with a lower synchronous_commit may not have waited for a standby"),
+            from,
+            end.lsn(),
+            folder,
+            end.timeline(),
+            reason.isPresent()
+                ? "Regent never deletes this folder: delete it yourself when you no longer need it"
+                : "Regent keeps only the newest %d folders of this kind"
+                    .formatted(MAX_UNCONFIRMED));
   }
 
   /**

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.core.values.Health;
+import dev.regent.core.values.Retention;
+import dev.regent.node.database.config.AsynchronousMark;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.directory.ConfirmedWal;
 import dev.regent.node.postgres.process.Polling;
@@ -23,11 +26,14 @@ import dev.regent.testing.NeedsPostgres;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SavedWalIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  private static final Optional<String> DOUBT = Optional.of("a test");
 
   @TempDir Path folder;
 
@@ -55,17 +63,26 @@ class SavedWalIT {
       Map<Integer, Lsn> recorded =
           new HashMap<>(new Timelines(two.settings.dataDirectory()).startLsns(3));
 
-      one.ask(
-          "save",
-          one.postgres
-              .directory()
-              .saveWal(Map.of(2, recorded.getOrDefault(2, Lsn.ZERO), 3, end.lsn()), "a test"));
+      Path data = one.settings.dataDirectory();
+      new SavedWal(data).save(Map.of(2, recorded.getOrDefault(2, Lsn.ZERO), 3, end.lsn()), DOUBT);
       assertThat(saved(one)).as("the successor has all WAL").isEmpty();
+      new SavedWal(data).save(recorded, Optional.empty());
+      assertThat(saved(one)).as("unconfirmed WAL is not a problem").isEmpty();
+      Path unconfirmed = Folders.list(folder.resolve("one/data.kept")).getFirst();
+      assertThat(unconfirmed.toFile().getName()).startsWith("unconfirmed-2-");
+      Durable.deleteTree(unconfirmed);
 
-      one.ask("save", one.postgres.directory().saveWal(recorded, "a test"));
-      one.ask("save again", one.postgres.directory().saveWal(recorded, "a test"));
+      // The level has been raised since, and the history lacks the interrupted promotion.
+      new AsynchronousMark(data).set();
+      List<PromotionRecord> history =
+          List.of(
+              new PromotionRecord(new Epoch(1), one.me, 2, recorded.getOrDefault(2, Lsn.ZERO)),
+              new PromotionRecord(
+                  new Epoch(3), two.me, 4, new Lsn(failover.switchLsn().value() + 16)));
+      Retention retention = new Retention(Retention.Scope.WAL, history, Optional.empty());
       one.ask("kill", one.postgres.server().kill());
-      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
+      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream(), retention));
+      assertThat(new AsynchronousMark(data).isSet()).isFalse();
       one.ask("start", one.postgres.server().start());
 
       assertThat(one.postgres.server().confirmed()).as("of another copy").isEqualTo(Position.NONE);
@@ -85,9 +102,38 @@ class SavedWalIT {
 
       Durable.deleteTree(only);
       assertThat(saved(one)).isEmpty();
+      damagedCopiesAreSetAside(one, two, history);
       walThatDoesNotReachBackToTheBranchIsNotSaved(two);
       aPrimaryWhoseDataDirectoryDisappearsAcknowledgesNoMoreCommits(two);
     }
+  }
+
+  private void damagedCopiesAreSetAside(
+      TestMember standby, TestMember primary, List<PromotionRecord> history) throws Exception {
+    Path data = standby.settings.dataDirectory();
+    standby.ask("kill", standby.postgres.server().kill());
+    Files.write(data.resolve("global/pg_control"), new byte[0]);
+    Retention required = new Retention(Retention.Scope.WAL, history, DOUBT);
+    assertThatThrownBy(
+            () ->
+                standby.ask(
+                    "rewind", standby.postgres.directory().rewindTo(primary.upstream(), required)))
+        .hasMessageContaining("its WAL cannot be saved");
+    standby.ask("clone", standby.postgres.directory().cloneFrom(primary.upstream(), required));
+
+    Retention damaged = new Retention(Retention.Scope.DAMAGED, history, Optional.empty());
+    for (String name : List.of("global/pg_control", "pg_wal", "")) {
+      Files.setPosixFilePermissions(data.resolve(name), Set.of());
+      standby.ask("clone", standby.postgres.directory().cloneFrom(primary.upstream(), damaged));
+    }
+    Path kept = folder.resolve("one/data.kept");
+    assertThat(kept.toFile().list()).containsOnly("diverged-1", "damaged-3", "damaged-4");
+    assertThat(kept.resolve("diverged-1/data/global/pg_control")).isEmptyFile();
+    assertThat(standby.ask("caveats", standby.postgres.diagnostics().caveats()))
+        .extracting(Finding::code)
+        .containsExactly(ProblemCode.DATA_SET_ASIDE, ProblemCode.DATA_SET_ASIDE);
+    Files.setPosixFilePermissions(
+        kept.resolve("damaged-3/data/pg_wal"), PosixFilePermissions.fromString("rwx------"));
   }
 
   private static void walThatDoesNotReachBackToTheBranchIsNotSaved(TestMember member)
@@ -105,7 +151,7 @@ class SavedWalIT {
       String recycled = WalSegment.at(3, branch, ControlFile.of(data).segmentSize()).name();
       Files.delete(data.resolve("pg_wal").resolve(recycled));
     }
-    assertThatThrownBy(() -> new SavedWal(data).save(recorded, "a test"))
+    assertThatThrownBy(() -> new SavedWal(data).save(recorded, DOUBT))
         .hasMessageStartingWith("pg_wal no longer has all WAL from " + recorded.get(4));
     assertThat(saved(member)).isEmpty();
   }
