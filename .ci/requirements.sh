@@ -111,6 +111,13 @@ require_nft() {
     libtinfo6 libbsd0 libmd0 && PATH=$PWD/target/tools/nft:$PATH
 }
 
+# Debian 13 has promtool in a package of its own, which does not start a Prometheus server.
+require_promtool() {
+  local root=$PWD/target/tools/promtool program=target/tools/bin/promtool
+  [ ! -x $program ] || return 0
+  unpack deb "$root" promtool && install -D "$root/usr/bin/promtool" $program
+}
+
 require_seaweedfs() {
   conda_packages target/tools/seaweedfs seaweedfs=4.18 && PATH=$PWD/target/tools/seaweedfs/bin:$PATH
 }

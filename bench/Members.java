@@ -244,6 +244,7 @@ class Members {
           new MemberStatus.Fence("", false, 0, "", false),
           List.of(),
           Set.of(),
+          Map.of(),
           "17",
           "remote_apply",
           1,

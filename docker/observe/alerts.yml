@@ -1,20 +1,27 @@
+# Every target needs the labels cluster and member. Each rule must keep the label cluster, and name it in its summary.
 groups:
   - name: regent
     rules:
       - alert: RegentNoPrimary
-        expr: sum(regent_client_access) < 1 or absent(regent_client_access)
+        expr: >
+          group by (cluster) (up{job="regent"} or regent_client_access) unless on (cluster) regent_client_access == 1
+          or absent(up{job="regent"} or regent_client_access)
         for: 15s
         labels: {severity: critical, code: NO_PRIMARY}
         annotations:
-          summary: No member accepts writes.
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}No member accepts writes."
           description: "Run regent status for the cause, and regent explain NO_PRIMARY for details."
 
+      # Every member reports all problems. The alert names the affected members instead of the reporting one.
       - alert: RegentFinding
-        expr: max by (code, tone) (regent_problems) > 0
+        expr: >
+          max without (affected) (
+            label_replace(max by (cluster, affected, code, tone) (regent_problems), "member", "$1", "affected", "(.*)")
+          ) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Regent reports the problem {{ $labels.code }}."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}Regent reports the problem {{ $labels.code }}{{ with $labels.member }} on {{ . }}{{ end }}."
           description: "Run regent status, and regent explain {{ $labels.code }} for details."
 
       - alert: RegentMemberDown
@@ -22,15 +29,15 @@ groups:
         for: 1m
         labels: {severity: warning, code: MEMBER_UNREACHABLE}
         annotations:
-          summary: "{{ $labels.member }} does not answer."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}{{ or $labels.member $labels.instance }} does not answer."
           description: Failover may be impossible. Run regent explain MEMBER_UNREACHABLE.
 
       - alert: RegentNoStandbyInSync
-        expr: max(regent_in_sync_standbys and on(member) regent_client_access == 1) < 1
+        expr: max by (cluster, member) (regent_in_sync_standbys and regent_client_access == 1) < 1
         for: 2m
         labels: {severity: warning, code: NO_SYNC_STANDBY}
         annotations:
-          summary: No standby is in sync.
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}No standby is in sync."
           description: Commits exist only on the primary, and no standby can take over. Run regent explain NO_SYNC_STANDBY.
 
       - alert: RegentStandbyLags
@@ -38,13 +45,13 @@ groups:
         for: 2m
         labels: {severity: warning, code: REPLICATION_LAG}
         annotations:
-          summary: "{{ $labels.standby }} lags by {{ $value | humanize1024 }}B."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}{{ $labels.standby }} lags by {{ $value | humanize1024 }}B."
 
       - alert: RegentFailover
-        expr: sum by (member, cause) (increase(regent_promotions_total{kind="failover"}[10m])) > 0
+        expr: sum by (cluster, member, instance, cause) (increase(regent_promotions_total{kind="failover"}[10m])) > 0
         labels: {severity: info}
         annotations:
-          summary: "{{ $labels.member }} took over ({{ $labels.cause }})."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}{{ or $labels.member $labels.instance }} took over ({{ $labels.cause }})."
           description: "Run regent history for the cause and the duration of each stage."
 
       - alert: RegentWouldHaveFailedOver
@@ -59,48 +66,58 @@ groups:
         for: 10m
         labels: {severity: warning, code: SLOT_RETAINS_WAL}
         annotations:
-          summary: "The inactive slot {{ $labels.slot }} on {{ $labels.member }} retains more than 1 GB of WAL."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}The inactive slot {{ $labels.slot }} on {{ or $labels.member $labels.instance }} retains more than 1 GB of WAL."
 
       - alert: RegentArchiveStalls
         expr: increase(regent_archive_failures_total[10m]) > 0 and increase(regent_archive_segments_total[10m]) == 0
         for: 10m
         labels: {severity: warning, code: ARCHIVING_FAILED}
         annotations:
-          summary: "{{ $labels.member }} cannot archive its WAL."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}{{ or $labels.member $labels.instance }} cannot archive its WAL."
 
       # Regent derives the limits of the next two rules from the backup schedule.
       - alert: RegentBackupOverdue
-        expr: max without (instance, member, tone) (regent_problems{code="BACKUP_OVERDUE"}) > 0
+        expr: max by (cluster) (regent_problems{code="BACKUP_OVERDUE"}) > 0
         labels: {severity: warning, code: BACKUP_OVERDUE}
         annotations:
-          summary: There is no recent backup.
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}There is no recent backup."
 
       - alert: RegentRestoreNotVerified
-        expr: max without (instance, member, tone) (regent_problems{code=~"BACKUP_NOT_VERIFIED|BACKUP_VERIFICATION_FAILED"}) > 0
+        expr: max by (cluster, code) (regent_problems{code=~"BACKUP_NOT_VERIFIED|BACKUP_VERIFICATION_FAILED"}) > 0
         labels: {severity: warning}
         annotations:
-          summary: The last restore test failed, could not run or is overdue.
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}The last restore test failed, could not run or is overdue."
 
       - alert: RegentNothingRestorable
         expr: regent_backup_gaps unless regent_backup_restorable_from_timestamp_seconds
         for: 1d
         labels: {severity: warning, code: BACKUP_NOT_RESTORABLE}
         annotations:
-          summary: "No time can be restored from the backup repository, according to {{ $labels.member }}."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}No time can be restored from the backup repository, according to {{ or $labels.member $labels.instance }}."
 
       - alert: RegentCertificateExpires
         expr: regent_certificate_expiration_timestamp_seconds - time() < 30 * 86400
         labels: {severity: warning, code: CERTIFICATE_EXPIRING}
         annotations:
-          summary: "The certificate of {{ $labels.member }} expires in {{ $value | humanizeDuration }}."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}The certificate of {{ or $labels.member $labels.instance }} expires in {{ $value | humanizeDuration }}."
+
       - alert: RegentVacuumHeldBack
         expr: regent_xmin_horizon_age > 1e6
         for: 1h
         labels: {severity: warning, code: VACUUM_HELD_BACK}
         annotations:
-          summary: "{{ $labels.holder }} ({{ $labels.kind }}) holds back vacuum on {{ $labels.member }}."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}{{ $labels.holder }} ({{ $labels.kind }}) holds back vacuum on {{ or $labels.member $labels.instance }}."
+
       - alert: RegentWraparoundApproaches
-        expr: max by (database) (regent_database_xid_age > 1e9 or regent_database_multixact_age > 1e9)
+        expr: max by (cluster, database) (regent_database_xid_age > 1e9 or regent_database_multixact_age > 1e9)
         labels: {severity: critical, code: WRAPAROUND_APPROACHING}
         annotations:
-          summary: "The database {{ $labels.database }} is over halfway to wraparound."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}The database {{ $labels.database }} is over halfway to wraparound."
+
+      - alert: RegentLabelsMissing
+        expr: up{job="regent", cluster=""} or up{job="regent", member=""}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The target {{ $labels.instance }} lacks the label cluster or member."
+          description: Without the label cluster, a healthy cluster hides the outage of another. Add both labels to the target.

@@ -77,6 +77,7 @@ public final class StatusBuilder {
                 fence.holdsSessions()),
             state.phase() instanceof Primary primary ? standbys(primary) : List.of(),
             facts.lost(),
+            Map.of(),
             "",
             "",
             0,

@@ -3,6 +3,7 @@ package dev.regent.node.http;
 import dev.regent.node.network.messaging.AllMembers;
 import dev.regent.node.observation.status.Answers;
 import dev.regent.node.observation.status.LastAnswers;
+import dev.regent.node.observation.status.PortProbes;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;
@@ -15,7 +16,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Asks all members for their status. */
-public record StatusCollector(AllMembers members, LastAnswers answers) implements StatusSource {
+public record StatusCollector(AllMembers members, LastAnswers answers, PortProbes probes)
+    implements StatusSource {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
   /**
@@ -34,7 +36,8 @@ public record StatusCollector(AllMembers members, LastAnswers answers) implement
         .thenCombine(
             statusOf(missed, LOST_STATUS_TIMEOUT),
             (here, back) ->
-                answers.merge(Stream.concat(here.stream(), back.stream()).toList(), all));
+                answers.merge(Stream.concat(here.stream(), back.stream()).toList(), all))
+        .thenCompose(probes::addTo);
   }
 
   private CompletionStage<List<MemberStatus>> statusOf(Set<MemberId> recipients, Duration within) {

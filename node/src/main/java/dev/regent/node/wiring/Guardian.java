@@ -33,6 +33,7 @@ import dev.regent.node.network.settings.SettingsReplica;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.status.LastAnswers;
+import dev.regent.node.observation.status.PortProbes;
 import dev.regent.node.postgres.actors.CaveatProbe;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.reload.ConfigurationSources;
@@ -91,6 +92,7 @@ final class Guardian {
   /** The request router's mailbox size. Further requests are dropped, and their senders retry. */
   private static final int MAX_QUEUED_REQUESTS = 1000;
 
+  private final LastAnswers answers = new LastAnswers(System::nanoTime);
   private final NodeContext node;
   private final NodeSettings settings;
   private final CurrentMembers currentMembers;
@@ -226,11 +228,12 @@ final class Guardian {
     clusterSettings.start();
     RingRoutes pages = new RingRoutes();
     Liveness liveness = new Liveness(currentMembers, context.getSystem(), data.isPresent());
-    LastAnswers answers = new LastAnswers(System::nanoTime);
     RingWiring ring = new RingWiring(members, witness, events, answers, pages, liveness);
     StatusRoutes statusRoutes =
         new StatusRoutes(
-            node::settingsWithCurrentTiming, currentMembers, new StatusCollector(members, answers));
+            node::settingsWithCurrentTiming,
+            currentMembers,
+            new StatusCollector(members, answers, new PortProbes(currentMembers)));
     HttpWiring http = new HttpWiring(node, data, observers, statusRoutes, addOns);
     CommandRouter commands = new CommandDispatcher(members, answers, status);
     http.open(context.getSystem(), commands, pages, clusterSettings, sources::findings);
@@ -385,7 +388,10 @@ final class Guardian {
             .withFindings(witnessFindings)
             .withFindings(certificate)
             .withFindings(node.jobs().findings());
-    return addOns.describe(data.map(side -> side.status().describe(known)).orElse(known));
+    return MemberStatusBuilder.from(
+            addOns.describe(data.map(side -> side.status().describe(known)).orElse(known)))
+        .heardMillisAgo(answers.heardMillisAgo())
+        .build();
   }
 
   static Rules rules(NodeSettings settings) {

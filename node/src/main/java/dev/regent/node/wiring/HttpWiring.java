@@ -197,6 +197,7 @@ final class HttpWiring {
 
   private Metrics metrics() {
     Metrics metrics = new Metrics(observers.state()::observe, this::walUsage, observers.tally());
+    metrics.withNames(settings.cluster(), settings.me().name().name());
     metrics.withFindings(findings::current);
     metrics.withSites(
         member -> node.currentMembers().memberList().member(new MemberId(member)).map(Member::site),

@@ -14,6 +14,7 @@ import dev.regent.protocol.values.MemberId;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -30,6 +31,8 @@ import java.util.stream.Stream;
  * @param fence the kind of fence, whether client access is open, and the fence's limitations
  * @param standbys the standbys as the primary sees them; empty on other members
  * @param unreachable the members that are unreachable according to its gossip
+ * @param heardMillisAgo the age of the last message from each member; empty in Regent 0.4.0 or
+ *     earlier
  * @param starts how many times this node has started PostgreSQL
  * @param lastBackup when the last backup ended, in ISO 8601; empty unless this is a primary that
  *     archives its WAL
@@ -62,6 +65,7 @@ public record MemberStatus(
     Fence fence,
     List<Standby> standbys,
     Set<MemberId> unreachable,
+    Map<String, Long> heardMillisAgo,
     String postgres,
     String synchronousCommit,
     long starts,
@@ -100,6 +104,7 @@ public record MemberStatus(
     nearMisses = nearMisses == null ? Optional.empty() : nearMisses;
     slots = slots == null ? List.of() : List.copyOf(slots);
     unreachable = unreachable == null ? Set.of() : Set.copyOf(unreachable);
+    heardMillisAgo = heardMillisAgo == null ? Map.of() : Map.copyOf(heardMillisAgo);
     phaseCode = phaseCode == null ? LegacyText.phaseCode(phase) : phaseCode;
     findings =
         (findings == null ? LegacyText.findings(trouble) : findings)

@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param clusterState the newest state that any member knows; empty before the first election
  * @param members all members, including unreachable ones
  * @param summary the three lines that an operator reads first
- * @param findings the current problems, most severe first
+ * @param findings the current problems, most severe first, each root cause before its consequences
  * @param backups what the backup repository can restore; empty if none is configured
+ * @param backupSummary the verdict on the backups; empty without a repository or a problem. It is
+ *     not part of {@code summary}, because earlier versions expect three lines there
  */
 @RecordBuilder
 public record ClusterStatus(
@@ -26,7 +28,8 @@ public record ClusterStatus(
     List<MemberRow> members,
     List<SummaryLine> summary,
     List<Finding> findings,
-    Optional<BackupStatus> backups) {
+    Optional<BackupStatus> backups,
+    Optional<SummaryLine> backupSummary) {
 
   /** Fills in the fields that another version does not send. */
   public ClusterStatus {
@@ -37,6 +40,7 @@ public record ClusterStatus(
     summary = list(summary);
     findings = list(findings);
     backups = backups == null ? Optional.empty() : backups;
+    backupSummary = backupSummary == null ? Optional.empty() : backupSummary;
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * @param forMillis how long the problem has lasted, if known
  * @param code the stable name of this kind of problem
  * @param details values from the message that programs need, sorted by key
+ * @param causedBy the code of the root cause, if this problem is only its consequence
  */
 @RecordBuilder
 public record Finding(
@@ -34,7 +35,8 @@ public record Finding(
     Optional<String> command,
     Optional<Long> forMillis,
     ProblemCode code,
-    Map<String, String> details) {
+    Map<String, String> details,
+    Optional<ProblemCode> causedBy) {
 
   /**
    * Fills in the fields that earlier versions do not send. Also removes the final period of a
@@ -51,6 +53,7 @@ public record Finding(
     tone = tone == null ? Tone.WARNING : tone;
     code = code == null ? ProblemCode.UNCLASSIFIED : code;
     details = details == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(details));
+    causedBy = causedBy == null ? Optional.empty() : causedBy;
   }
 
   /** Creates a warning whose message already states the consequence. */
@@ -75,7 +78,8 @@ public record Finding(
         Optional.empty(),
         Optional.empty(),
         code,
-        Map.of());
+        Map.of(),
+        Optional.empty());
   }
 
   /** Returns a copy that names the affected members. */
@@ -90,7 +94,12 @@ public record Finding(
 
   /** Returns a copy with a command that helps. */
   public Finding withCommand(String line) {
-    return FindingBuilder.from(this).command(Optional.of(line)).build();
+    return withCommand(Optional.of(line));
+  }
+
+  /** Returns a copy with this command, or without one. */
+  public Finding withCommand(Optional<String> line) {
+    return FindingBuilder.from(this).command(line).build();
   }
 
   /** Returns a copy that says how long the problem has lasted. */

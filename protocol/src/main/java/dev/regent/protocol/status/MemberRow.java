@@ -19,6 +19,9 @@ import java.util.Optional;
  * @param silentMillis how long it has been unreachable, if known
  * @param lagBytes how much WAL it has not confirmed, as the primary sees it
  * @param inSync whether the cluster state lists it as a synchronous standby
+ * @param portState what a new connection to an unreachable member found: {@code open}, {@code
+ *     refused} or {@code unreachable}; empty until it has been tried
+ * @param cutOffFrom the members that get no messages from it, although it is known to be running
  * @param unreachable the members that are unreachable according to its gossip
  * @param starts how many times its node has started PostgreSQL
  * @param trouble the {@code findings} as one text
@@ -56,6 +59,8 @@ public record MemberRow(
     boolean inSync,
     Optional<Long> leaseLeftMillis,
     Optional<Fence> fence,
+    Optional<String> portState,
+    List<String> cutOffFrom,
     Optional<List<String>> unreachable,
     Optional<String> postgres,
     Optional<String> synchronousCommit,
@@ -82,6 +87,8 @@ public record MemberRow(
     site = text(site);
     role = text(role);
     phase = text(phase);
+    portState = portState == null ? Optional.empty() : portState;
+    cutOffFrom = cutOffFrom == null ? List.of() : List.copyOf(cutOffFrom);
     phaseCode = phaseCode == null ? LegacyText.phaseCode(phase) : phaseCode;
     cache = cache == null ? Optional.empty() : cache;
     nearMisses = nearMisses == null ? Optional.empty() : nearMisses;
@@ -112,6 +119,11 @@ public record MemberRow(
   /** Where its clients connect, if it has a PostgreSQL. */
   public Optional<String> postgresAddress() {
     return postgresPort.map(port -> address(host, port));
+  }
+
+  /** Whether anything shows that its node is running, even if it does not answer this member. */
+  public boolean showsLife() {
+    return reachable || !cutOffFrom.isEmpty() || portState.equals(Optional.of("open"));
   }
 
   /** Whether its PostgreSQL runs as the primary. */

@@ -177,6 +177,7 @@ final class Samples {
             new MemberStatus.Standby(
                 COPY.applicationName(), SLAVE, "streaming", new Lsn(1), Long.MAX_VALUE, 1200)),
         Set.of(SLAVE),
+        Map.of(),
         "17.9",
         "remote_apply",
         Long.MAX_VALUE,
@@ -211,6 +212,7 @@ final class Samples {
         new MemberStatus.Fence("", false, 0, "Umlaut ü and \"quotes\"", false),
         List.of(),
         Set.of(),
+        Map.of(),
         "",
         "",
         0,

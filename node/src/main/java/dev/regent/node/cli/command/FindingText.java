@@ -8,11 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Formats findings for the terminal: the problem, its consequence and its code, then the remedy.
+ * Formats findings for the terminal: the problem, its consequence and its code, then the remedy. A
+ * command has a line to itself, so that it can be copied.
  */
 public final class FindingText {
   private FindingText() {}
@@ -41,13 +40,24 @@ public final class FindingText {
             .map(", for %d s"::formatted)
             .orElse("");
     String means = finding.meaning().isEmpty() ? "" : "; " + finding.meaning();
-    String todo =
-        Stream.concat(Stream.of(finding.remedy()), finding.command().stream())
-            .filter(part -> !part.isEmpty())
-            .map("    -> %s%n"::formatted)
-            .collect(Collectors.joining());
-    return "%s%s%s%s%s%n%s"
-        .formatted(where, finding.problem(), since, means, tag(Optional.of(finding.code())), todo);
+    boolean isConsequence = finding.causedBy().isPresent();
+    String indent = isConsequence ? "    " : "";
+    StringBuilder text = new StringBuilder(isConsequence ? "    Consequence: " : "");
+    text.append(where + finding.problem() + since + means + tag(Optional.of(finding.code())));
+    // The remedy of the root cause applies, unless the consequence has a command of its own.
+    if (!finding.remedy().isEmpty() && (!isConsequence || finding.command().isPresent())) {
+      text.append("\n%s    -> %s".formatted(indent, finding.remedy()));
+    }
+    finding.command().ifPresent(command -> text.append("\n%s       %s".formatted(indent, command)));
+    return text.append('\n').toString();
+  }
+
+  /** Returns the lines of ordered problems, with an empty line before each further root cause. */
+  public static String of(List<Finding> findings) {
+    StringBuilder text = new StringBuilder();
+    findings.forEach(
+        it -> text.append(it.causedBy().isEmpty() && !text.isEmpty() ? "\n" : "").append(of(it)));
+    return text.toString();
   }
 
   /** Formats a problem code for the end of a line. */

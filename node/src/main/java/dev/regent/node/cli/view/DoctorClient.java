@@ -10,13 +10,16 @@ import dev.regent.node.observation.doctor.comparison.Comparison;
 import dev.regent.node.observation.doctor.comparison.DifferentSettings;
 import dev.regent.node.observation.doctor.comparison.DifferentSoftware;
 import dev.regent.node.observation.doctor.comparison.PostgresVersions;
+import dev.regent.node.observation.status.RootCauses;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.ClusterStatusBuilder;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +40,7 @@ final class DoctorClient {
   private final MemberClient<Report> client;
   private final List<Answer> answers = new ArrayList<>();
   private final List<Finding> findings = new ArrayList<>();
+  private final Map<String, String> silent = new LinkedHashMap<>();
   private final List<String> sites = new ArrayList<>();
 
   DoctorClient(MemberHttp members) {
@@ -53,10 +57,17 @@ final class DoctorClient {
         .map(each -> ask(each.getKey(), each.getValue()))
         .toList() // Send all requests before waiting for any.
         .forEach(heard -> addResponse(heard.join()));
-    addClusterFindings(addresses);
+    ClusterStatus status =
+        MemberAddresses.first(statusClient, addresses)
+            .ifReceived()
+            .orElseGet(() -> ClusterStatusBuilder.builder().build());
+    sites.addAll(new Sites(status).lags());
+    addClusterFindings(status);
     answers.forEach(answer -> findings.addAll(answer.report().findings()));
     COMPARISONS.forEach(comparison -> findings.addAll(comparison.findings(answers)));
-    return FindingText.merged(findings);
+    return RootCauses.first(FindingText.merged(findings), status).stream()
+        .map(DoctorClient::withRemedy)
+        .toList();
   }
 
   /** Returns a line with each remote site's replication lag at the time of the checks. */
@@ -74,24 +85,39 @@ final class DoctorClient {
   }
 
   /**
-   * Adds the findings that {@code regent status} shows. Two kinds are left out: problems that the
-   * doctor checks itself, and problems of unreachable members (the doctor already reports those
-   * members).
+   * Adds the findings that {@code regent status} shows, except those that the doctor checks itself,
+   * and the members that do not answer the doctor.
    */
-  private void addClusterFindings(Map<String, String> addresses) {
-    if (MemberAddresses.first(statusClient, addresses)
-        instanceof MemberClient.Answer.Received<ClusterStatus>(String text, ClusterStatus status)) {
-      sites.addAll(new Sites(status).lags());
-      status.findings().stream()
-          .filter(finding -> !finding.code().isCheckedByDoctor())
-          .filter(
-              finding ->
-                  finding.members().stream()
-                      .flatMap(member -> status.member(member).stream())
-                      .allMatch(MemberRow::reachable))
-          .map(DoctorClient::withRemedy)
-          .forEach(findings::add);
+  private void addClusterFindings(ClusterStatus status) {
+    for (Finding finding : status.findings()) {
+      boolean isSilent =
+          finding.code() == ProblemCode.MEMBER_UNREACHABLE
+              && silent.keySet().containsAll(finding.members());
+      if (!finding.code().isCheckedByDoctor() && !isSilent) {
+        findings.add(finding);
+      }
     }
+    silent.forEach(
+        (member, why) ->
+            findings.add(
+                Finding.warning(
+                        ProblemCode.MEMBER_UNREACHABLE,
+                        "does not answer the doctor: " + why,
+                        remedyForSilence(member, status))
+                    .on(List.of(member))));
+  }
+
+  private static String remedyForSilence(String member, ClusterStatus status) {
+    if (status.member(member).filter(MemberRow::reachable).isPresent()) {
+      return "it is running and answers %s: open its management-port to this machine"
+          .formatted(status.answeredBy());
+    }
+    return status.findings().stream()
+        .filter(it -> it.code() == ProblemCode.MEMBER_UNREACHABLE && it.members().contains(member))
+        .map(Finding::remedy)
+        .filter(remedy -> !remedy.isEmpty())
+        .findFirst()
+        .orElse("start its node if it is stopped; otherwise check its log and its network");
   }
 
   /**
@@ -102,7 +128,11 @@ final class DoctorClient {
   private static Finding withRemedy(Finding finding) {
     return finding.remedy().isBlank()
         ? finding.withRemedy(
-            "this usually resolves automatically; follow the progress with regent watch")
+            finding
+                .causedBy()
+                .map("fix the root cause, %s"::formatted)
+                .orElse(
+                    "this usually resolves automatically; follow the progress with regent watch"))
         : finding;
   }
 
@@ -116,19 +146,9 @@ final class DoctorClient {
   private void addResponse(Response heard) {
     switch (heard.answer()) {
       case MemberClient.Answer.Missing<Report>(String why, boolean isSlow) ->
-          silent(heard.member(), why);
+          silent.put(heard.member(), why);
       case MemberClient.Answer.Received<Report>(String text, Report report) ->
           answers.add(new Answer(report, heard.asked(), heard.came()));
     }
-  }
-
-  private void silent(String member, String why) {
-    findings.add(
-        Finding.warning(
-                ProblemCode.MEMBER_UNREACHABLE,
-                "does not answer the doctor: " + why,
-                "start its node if it is stopped; otherwise check its log, and open its"
-                    + " management-port to the other members")
-            .on(List.of(member)));
   }
 }

@@ -56,7 +56,7 @@ public class DoctorCommand extends ConfiguredCommand {
     if (json) {
       out.println(PlainJson.mapper().valueToTree(new Output(findings, hints)).toPrettyString());
     } else {
-      findings.forEach(finding -> out.println(FindingText.of(finding)));
+      out.print(findings.isEmpty() ? "" : FindingText.of(findings) + "\n");
       out.println(
           findings.isEmpty()
               ? "No problems found on " + examined

@@ -3,12 +3,14 @@ package dev.regent.node.cli.view;
 import dev.regent.node.cli.command.FindingText;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
+import dev.regent.protocol.status.ClusterStatus.SummaryLine;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.values.Epoch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Formats the status for the terminal: the summary, a row per member, then the details. */
 final class StatusTable {
@@ -55,10 +57,7 @@ final class StatusTable {
     members.forEach(member -> rows.add(sites.with(member.site(), row(member))));
     int[] widths = widths(rows);
     StringBuilder text = new StringBuilder();
-    status
-        .summary()
-        .forEach(
-            line -> text.append(line(line.title(), line.text() + FindingText.tag(line.code()))));
+    status.summary().forEach(line -> text.append(line(line)));
     members.stream()
         .flatMap(member -> member.lastBackup().stream())
         // Just after a switchover, both the old and the new primary report a last backup.
@@ -66,7 +65,14 @@ final class StatusTable {
         // The next line shows times in PostgreSQL's format, which regent restore also accepts.
         .map(last -> last.replace('T', ' ').replace("Z", "+00"))
         .ifPresent(last -> text.append(line("Last backup", last)));
-    status.backups().ifPresent(backups -> text.append(line("Backups", backups.text())));
+    status
+        .backupSummary()
+        .map(StatusTable::line)
+        .or(() -> status.backups().map(backups -> line("Backups", backups.text())))
+        .ifPresent(text::append);
+    if (!status.findings().isEmpty()) {
+      text.append(line("Problems", rootCauses() + "; see below"));
+    }
     text.append('\n');
     for (int i = 0; i < rows.size(); i++) {
       text.append(line(rows.get(i), widths, i == 0 ? PLAIN : colour(members.get(i - 1))));
@@ -77,14 +83,19 @@ final class StatusTable {
     CacheLines.of(status).forEach(line -> text.append(line).append('\n'));
     NearMissLines.of(status).forEach(line -> text.append(line).append('\n'));
     fences().forEach(fence -> text.append(fence).append('\n'));
-    status.findings().stream()
-        // The summary already shows the findings about the whole cluster.
-        .filter(finding -> !finding.members().isEmpty())
-        .forEach(finding -> text.append('\n').append(FindingText.of(finding)));
     if (!status.findings().isEmpty()) {
+      text.append('\n').append(FindingText.of(status.findings())).append('\n');
       text.append("Run regent explain CODE for details on a problem.\n");
     }
     return text.append("as seen by %s\n".formatted(status.answeredBy())).toString();
+  }
+
+  private String rootCauses() {
+    return status.findings().stream()
+        .filter(finding -> finding.causedBy().isEmpty())
+        .map(finding -> finding.code().name())
+        .distinct()
+        .collect(Collectors.joining(", "));
   }
 
   /** Lists the logical replication slots of the primary, and those left on a former primary. */
@@ -126,6 +137,10 @@ final class StatusTable {
       }
     }
     return widths;
+  }
+
+  private static String line(SummaryLine line) {
+    return line(line.title(), line.text() + FindingText.tag(line.code()));
   }
 
   private static String line(String title, String text) {

@@ -80,6 +80,17 @@ public final class Metrics {
     return registry;
   }
 
+  /** Adds the names of this member and its cluster, which the scrape configuration should match. */
+  public Metrics withNames(String cluster, String name) {
+    gauge(
+        "regent_member",
+        "Always 1; the labels are the names in this member's configuration.",
+        gauge -> gauge.call(1, cluster, name),
+        "cluster_name",
+        "member_name");
+    return this;
+  }
+
   /** Adds the expiry time of this member's certificate. */
   public Metrics withCertificate(Supplier<Instant> expires) {
     gauge(
@@ -148,12 +159,18 @@ public final class Metrics {
             findings.get().stream()
                 .collect(
                     Collectors.groupingBy(
-                        it -> List.of(it.code().name(), label(it.tone())), Collectors.counting()))
+                        it ->
+                            List.of(
+                                it.code().name(),
+                                label(it.tone()),
+                                String.join(", ", it.members())),
+                        Collectors.counting()))
                 .forEach(
                     (labels, count) ->
                         gauge.call(count.doubleValue(), labels.toArray(String[]::new))),
         "code",
-        "tone");
+        "tone",
+        "affected");
     return this;
   }
 

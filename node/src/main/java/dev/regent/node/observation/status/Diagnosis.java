@@ -47,17 +47,19 @@ public final class Diagnosis {
         .orElseGet(this::summaryWithoutPrimary);
   }
 
-  /** Returns all problems, most severe first. */
+  /** Returns all problems, in the order of {@link RootCauses}. */
   public List<Finding> findings() {
-    return Stream.of(
-            outage.stream(),
-            primary.stream().flatMap(this::ofPrimary),
-            primary.flatMap(serving -> formerData()).stream(),
-            obstacle.stream(),
-            status.members().stream().flatMap(this::ofMember))
-        .flatMap(each -> each)
-        .sorted((a, b) -> b.tone().compareTo(a.tone()))
-        .toList();
+    List<Finding> all =
+        Stream.of(
+                outage.stream(),
+                primary.stream().flatMap(this::ofPrimary),
+                primary.flatMap(serving -> formerData()).stream(),
+                obstacle.stream(),
+                new Unreachable(status).findings(),
+                status.members().stream().flatMap(this::ofMember))
+            .flatMap(each -> each)
+            .toList();
+    return RootCauses.first(all, status);
   }
 
   private List<SummaryLine> summaryWithoutPrimary() {
@@ -125,7 +127,18 @@ public final class Diagnosis {
         inSync.size() == 1
             ? inSync.getFirst()
             : "%d of %s".formatted(status.acks(), String.join(", ", inSync));
-    return new SummaryLine("Commits", "safe, each waits for " + whom, Tone.GOOD, Optional.empty());
+    Optional<ProblemCode> exception =
+        primary.findings().stream()
+            .map(Finding::code)
+            .filter(ProblemCode.SYNCHRONOUS_COMMIT_OVERRIDDEN::equals)
+            .findFirst();
+    return exception.isEmpty()
+        ? new SummaryLine("Commits", "safe, each waits for " + whom, Tone.GOOD, exception)
+        : new SummaryLine(
+            "Commits",
+            "those of some roles or databases may be lost; the others wait for " + whom,
+            Tone.WARNING,
+            exception);
   }
 
   private boolean answers(String member) {
@@ -225,37 +238,20 @@ public final class Diagnosis {
                   Tone.WARNING,
                   "synchronous_commit = " + primary.synchronousCommit().orElse(""),
                   "the latest commits may be lost if the primary crashes",
-                  "set replication.synchronous-commit = on in application.conf, unless you"
-                      + " accept that loss")
-              .withCommand("regent reload"));
+                  "make commits wait for a standby, unless you accept that loss")
+              .withCommand("regent config set replication.synchronous-commit on"));
     }
     return found.build();
   }
 
   private Stream<Finding> ofMember(MemberRow member) {
     Stream.Builder<Finding> found = Stream.builder();
-    if (!member.reachable()) {
-      found.add(
-          Finding.of(
-                  ProblemCode.MEMBER_UNREACHABLE,
-                  Tone.WARNING,
-                  "does not answer",
-                  primary.isEmpty()
-                      ? ""
-                      : status.isRemote(member)
-                          ? "the primary's site is not affected"
-                          : "one more failure may stop the cluster",
-                  UnreachableTime.isLong(member)
-                      ? "start its node if it is stopped; otherwise check its log and its network"
-                      : "")
-              .since(member.silentMillis())
-              .on(List.of(member.member())));
-    } else if (member.isStandby()
+    if (member.isStandby()
         && primary.isPresent()
         && !member.inSync()
         && !status.isRemote(member)
         // If the member reports a problem itself, that problem is the more useful explanation.
-        && member.findings().isEmpty()
+        && member.findings().stream().noneMatch(Causality::endangersFailover)
         && !member.nosync()
         && !member.leaving()) {
       found.add(

@@ -35,6 +35,7 @@ public final class LastAnswers {
   private final Map<MemberId, Heard> last = new HashMap<>();
   private final Map<MemberId, Long> silentSince = new HashMap<>();
   private final Map<MemberId, Long> returnedAt = new HashMap<>();
+  private final Map<MemberId, Long> heardAt = new HashMap<>();
   private Set<MemberId> lost = Set.of();
   private long outdatedUntil;
 
@@ -69,9 +70,18 @@ public final class LastAnswers {
 
   /** Records a message from a member. */
   public synchronized void heard(MemberId member) {
+    heardAt.put(member, clock.getAsLong());
     if (lost.contains(member)) {
       returnedAt.put(member, clock.getAsLong());
     }
+  }
+
+  /** Returns the age of the last message from each member, by name. */
+  public synchronized Map<String, Long> heardMillisAgo() {
+    long now = clock.getAsLong();
+    Map<String, Long> ages = new HashMap<>();
+    heardAt.forEach((member, at) -> ages.put(member.name(), Duration.ofNanos(now - at).toMillis()));
+    return ages;
   }
 
   /** Returns the members that gossip reports as unreachable, unless they have just been heard. */
@@ -89,6 +99,7 @@ public final class LastAnswers {
    */
   public synchronized Answers merge(List<MemberStatus> fresh, Set<MemberId> all) {
     long now = clock.getAsLong();
+    heardAt.keySet().retainAll(all);
     Set<MemberId> missing = new HashSet<>(all);
     for (MemberStatus status : fresh) {
       if (now - outdatedUntil >= 0) {
@@ -109,6 +120,6 @@ public final class LastAnswers {
         silence.put(member, Duration.ofNanos(now - silentSince.getOrDefault(member, now)));
       }
     }
-    return new Answers(known, silence);
+    return new Answers(known, silence, Map.of());
   }
 }

@@ -47,21 +47,27 @@ record NoPrimary(ClusterStatus status) {
   }
 
   /**
-   * Reports a primary that does not answer this member, although a standby still receives its WAL.
-   * The primary is then running, and perhaps only this member is cut off from it.
+   * Reports a primary that does not answer this member, although others still hear from it. The
+   * primary is then running, and perhaps only this member is cut off from it.
    */
   private Optional<Finding> unreachableFromHere(RecordedState state) {
-    Optional<MemberRow> primary = status.member(state.primary()).filter(row -> !row.reachable());
-    Optional<MemberRow> follower =
-        status.members().stream().filter(row -> row.isStandby() && row.ready()).findFirst();
-    return primary.isPresent() && follower.isPresent()
-        ? Optional.of(
-            unknown(
-                ProblemCode.PRIMARY_UNREACHABLE,
-                "%s does not answer %s, but %s is receiving its WAL"
-                    .formatted(state.primary(), status.answeredBy(), follower.get().member()),
-                "run regent status on %s".formatted(state.primary())))
-        : Optional.empty();
+    Optional<String> streaming =
+        status.members().stream()
+            .filter(row -> row.isStandby() && row.ready())
+            .map(row -> row.member() + " is receiving its WAL")
+            .findFirst();
+    return status
+        .member(state.primary())
+        .filter(row -> !row.reachable())
+        .flatMap(
+            row -> row.cutOffFrom().isEmpty() ? streaming : Optional.of("other members reach it"))
+        .map(
+            sign ->
+                unknown(
+                    ProblemCode.PRIMARY_UNREACHABLE,
+                    "%s does not answer %s, but %s"
+                        .formatted(state.primary(), status.answeredBy(), sign),
+                    "run regent status on %s".formatted(state.primary())));
   }
 
   private Optional<Finding> withoutQuorum(RecordedState state) {
@@ -78,7 +84,9 @@ record NoPrimary(ClusterStatus status) {
             ProblemCode.NO_QUORUM,
             "%s reaches %d of %d voters, including itself"
                 .formatted(status.answeredBy(), voters.size() - silent.size(), voters.size()),
-            "check %s: start any that are stopped, and run regent status on the others"
+            (silent.stream().allMatch(MemberRow::showsLife)
+                    ? "check the network to %s, which are running, and run regent status there"
+                    : "check %s: start any that are stopped, and run regent status on the others")
                 .formatted(names(silent)));
     return Optional.of(
         silent.stream().allMatch(UnreachableTime::isGone)
@@ -192,7 +200,10 @@ record NoPrimary(ClusterStatus status) {
             ProblemCode.NO_ELIGIBLE_CANDIDATE,
             "no reachable member is known to have every commit",
             "no other standby is promoted, because acknowledged commits could be lost",
-            "start " + names(UnreachableTime.of(status))));
+            (UnreachableTime.of(status).stream().allMatch(MemberRow::showsLife)
+                    ? "read the log and check the network of "
+                    : "start ")
+                + names(UnreachableTime.of(status))));
   }
 
   private boolean hasEnoughStandbys(RecordedState state) {
@@ -219,11 +230,12 @@ record NoPrimary(ClusterStatus status) {
         .map(
             why ->
                 Finding.of(
-                    why.code(),
-                    Tone.BAD,
-                    "%s could be the primary, but %s".formatted(first.member(), why.problem()),
-                    "clients cannot connect until this is fixed",
-                    "on %s, %s".formatted(first.member(), why.remedy())));
+                        why.code(),
+                        Tone.BAD,
+                        "%s could be the primary, but %s".formatted(first.member(), why.problem()),
+                        "clients cannot connect until this is fixed",
+                        "on %s, %s".formatted(first.member(), why.remedy()))
+                    .withCommand(why.command()));
   }
 
   private static Optional<Finding> obstacle(MemberRow row) {

@@ -2,6 +2,7 @@ package dev.regent.node.observation.status;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.node.addresses.PathProbe.Port;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.settings.FormerNames;
 import dev.regent.node.settings.NodeSettings;
@@ -13,6 +14,7 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.CopyRow;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.ClusterStatusBuilder;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRowBuilder;
 import dev.regent.protocol.status.PhaseCode;
@@ -25,6 +27,7 @@ import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,10 +44,14 @@ public final class StatusDocument {
   private final Set<MemberId> members;
   private final List<MemberStatus> answers;
   private final Map<MemberId, Duration> silence;
+  private final Map<MemberId, Port> ports;
+  private final Links links;
   private final Optional<ClusterState> clusterState;
 
-  private StatusDocument(Answers all, Set<MemberId> members) {
-    this.members = members;
+  private StatusDocument(Answers all, CurrentMembers current) {
+    this.members = current.members();
+    this.ports = all.ports();
+    this.links = new Links(current.me(), all);
     this.answers = all.members();
     this.silence = all.silence();
     this.clusterState =
@@ -56,7 +63,7 @@ public final class StatusDocument {
   /** The status as this member sees it. */
   public static ClusterStatus of(
       NodeSettings settings, CurrentMembers currentMembers, Answers answers) {
-    StatusDocument document = new StatusDocument(answers, currentMembers.members());
+    StatusDocument document = new StatusDocument(answers, currentMembers);
     ClusterStatus status =
         new ClusterStatus(
             settings.cluster(),
@@ -66,11 +73,19 @@ public final class StatusDocument {
             shown(currentMembers).map(member -> document.row(settings, member)).toList(),
             List.of(),
             List.of(),
-            document.backups());
+            document.backups(),
+            Optional.empty());
+    return diagnosed(status);
+  }
+
+  /** Fills in the summary and the problems, which follow from the rest of the status. */
+  static ClusterStatus diagnosed(ClusterStatus status) {
     Diagnosis diagnosis = new Diagnosis(status);
+    List<Finding> findings = diagnosis.findings();
     return ClusterStatusBuilder.from(status)
         .summary(diagnosis.summary())
-        .findings(diagnosis.findings())
+        .findings(findings)
+        .backupSummary(BackupVerdict.of(status, findings))
         .build();
   }
 
@@ -138,6 +153,7 @@ public final class StatusDocument {
                 member.role() == Role.DATA ? Optional.of(member.postgresPort()) : Optional.empty())
             .site(member.site())
             .leaving(member.leaving())
+            .cutOffFrom(links.cutOffFrom(member.name()))
             .nosync(member.role() == Role.DATA && !member.promotable())
             .lagBytes(
                 asSeenByPrimary(member.name(), Standby::lagBytes).or(() -> behind(member.name())))
@@ -149,6 +165,9 @@ public final class StatusDocument {
                 row.role(member.role() == Role.ARBITER ? "arbiter" : "none")
                     .phase("no answer")
                     .phaseCode(PhaseCode.UNREACHABLE)
+                    .portState(
+                        Optional.ofNullable(ports.get(member.name()))
+                            .map(port -> port.name().toLowerCase(Locale.ROOT)))
                     .silentMillis(
                         Optional.ofNullable(silence.get(member.name())).map(Duration::toMillis))
                     .inSync(recorded(member.name()).isPresent()))

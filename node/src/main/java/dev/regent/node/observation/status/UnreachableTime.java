@@ -4,6 +4,7 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Tells whether members have been unreachable long enough for an operator to act. */
@@ -26,8 +27,11 @@ final class UnreachableTime {
     return lasts(member, ADVISE_START_AFTER);
   }
 
+  /** Whether the member may be lost. A machine that replies can be repaired without data loss. */
   static boolean isGone(MemberRow member) {
-    return lasts(member, ADVISE_PROMOTION_AFTER);
+    return lasts(member, ADVISE_PROMOTION_AFTER)
+        && !member.showsLife()
+        && !member.portState().equals(Optional.of("refused"));
   }
 
   private static boolean lasts(MemberRow member, Duration time) {
@@ -39,12 +43,13 @@ final class UnreachableTime {
   }
 
   /**
-   * Returns advice to start the members that have long been unreachable; empty if there are none.
+   * Returns advice to start the members that have long been unreachable and show no sign of life;
+   * empty if there are none.
    */
   static String start(ClusterStatus status) {
     String names =
         of(status).stream()
-            .filter(UnreachableTime::isLong)
+            .filter(member -> isLong(member) && !member.showsLife())
             .map(MemberRow::member)
             .collect(Collectors.joining(", "));
     return names.isEmpty() ? "" : "start " + names;

@@ -24,9 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DiagnosisTest {
   @Test
   void eachSituationHasItsCode() {
-    assertThat(
-            ALL.stream()
-                .map(situation -> new Diagnosis(situation).findings().getFirst().code().name()))
+    assertThat(ALL.stream().map(situation -> effect(situation).code().name()))
         .containsExactly(
             "ELECTION_IN_PROGRESS",
             "NO_PRIMARY",
@@ -148,7 +146,7 @@ class DiagnosisTest {
             arbiter("a"),
             arbiter("b"));
 
-    Finding why = new Diagnosis(status).findings().getFirst();
+    Finding why = effect(status);
     assertThat(why.code()).isEqualTo(ProblemCode.NO_ELIGIBLE_CANDIDATE);
     assertThat(why.remedy()).isEqualTo("start p, t");
   }
@@ -168,7 +166,7 @@ class DiagnosisTest {
             rejoining,
             arbiter("a"));
 
-    Finding why = new Diagnosis(status).findings().getFirst();
+    Finding why = effect(status);
     assertThat(why.code()).isEqualTo(code);
     assertThat(why.tone()).isEqualTo(tone);
   }
@@ -199,8 +197,7 @@ class DiagnosisTest {
           .noneMatch(finding -> finding.command().isPresent());
     }
     ClusterStatus gone = three("s", silent(primary("p"), 60), alone, silent(arbiter("a"), 60));
-    assertThat(new Diagnosis(gone).findings().getFirst().command())
-        .contains("regent promote --accept-data-loss s");
+    assertThat(effect(gone).command()).contains("regent promote --accept-data-loss s");
   }
 
   @Test
@@ -235,6 +232,12 @@ class DiagnosisTest {
               new Diagnosis(ClusterStatusBuilder.from(situation).members(later).build()).summary())
           .isEqualTo(new Diagnosis(situation).summary());
     }
+  }
+
+  /** Returns the problem of the whole cluster, or else the first problem of a member. */
+  private static Finding effect(ClusterStatus status) {
+    List<Finding> all = new Diagnosis(status).findings();
+    return all.stream().filter(it -> it.members().isEmpty()).findFirst().orElse(all.getFirst());
   }
 
   private static ClusterStatus three(String answeredBy, MemberRow... rows) {

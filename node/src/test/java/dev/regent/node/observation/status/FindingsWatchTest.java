@@ -37,10 +37,10 @@ class FindingsWatchTest {
     }
     assertThat(told)
         .containsExactly(
-            "finding: only 1 of 3 voters would be left, and 2 must agree [QUORUM_AT_RISK]",
             "finding: a: does not answer [MEMBER_UNREACHABLE]",
-            "finding: over: only 1 of 3 voters would be left, and 2 must agree [QUORUM_AT_RISK]",
-            "finding: over: a: does not answer [MEMBER_UNREACHABLE]");
+            "finding: only 1 of 3 voters would be left, and 2 must agree [QUORUM_AT_RISK]",
+            "finding: over: a: does not answer [MEMBER_UNREACHABLE]",
+            "finding: over: only 1 of 3 voters would be left, and 2 must agree [QUORUM_AT_RISK]");
     assertThat(watch.current()).isEmpty();
   }
 
@@ -53,6 +53,6 @@ class FindingsWatchTest {
     assertThat(told).isEmpty();
     assertThat(watch.current())
         .extracting(Finding::code)
-        .containsExactly(ProblemCode.QUORUM_AT_RISK, ProblemCode.MEMBER_UNREACHABLE);
+        .containsExactly(ProblemCode.MEMBER_UNREACHABLE, ProblemCode.QUORUM_AT_RISK);
   }
 }

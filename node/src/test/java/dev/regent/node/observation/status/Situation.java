@@ -55,6 +55,7 @@ final class Situation {
               List.of(silent(primary(M), LONG), arbiter(A)),
               List.of(),
               List.of(),
+              Optional.empty(),
               Optional.empty()),
           three(
               phase(
@@ -178,6 +179,7 @@ final class Situation {
         members,
         List.of(),
         List.of(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -89,6 +89,8 @@ class StatusDocumentTest {
                   "note": "clients of this host",
                   "holdsSessions": false
                 },
+                "portState": null,
+                "cutOffFrom": [ ],
                 "unreachable": [ ],
                 "postgres": "17.9",
                 "synchronousCommit": "remote_apply",
@@ -135,6 +137,8 @@ class StatusDocumentTest {
                   "note": "clients of this host",
                   "holdsSessions": false
                 },
+                "portState": null,
+                "cutOffFrom": [ ],
                 "unreachable": [ ],
                 "postgres": "17.9",
                 "synchronousCommit": "remote_apply",
@@ -181,6 +185,8 @@ class StatusDocumentTest {
                   "note": "",
                   "holdsSessions": false
                 },
+                "portState": null,
+                "cutOffFrom": [ ],
                 "unreachable": [ ],
                 "postgres": "",
                 "synchronousCommit": "",
@@ -215,7 +221,8 @@ class StatusDocumentTest {
                 "code": null
               } ],
               "findings": [ ],
-              "backups": null
+              "backups": null,
+              "backupSummary": null
             }\
             """);
   }

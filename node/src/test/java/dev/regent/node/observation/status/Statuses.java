@@ -69,7 +69,7 @@ public final class Statuses {
 
   /** Returns answers that do not say how long the other members have been unreachable. */
   public static Answers answers(List<MemberStatus> answers) {
-    return new Answers(answers, Map.of());
+    return new Answers(answers, Map.of(), Map.of());
   }
 
   /** Combines the members' answers into a cluster status. */
@@ -103,6 +103,7 @@ public final class Statuses {
         new Fence("nftables", ready, 2000, "clients of this host", false),
         List.of(new Standby(S + "_" + COPY_OF_S, S, "streaming", Lsn.parse("0/3000100"), 72, 1400)),
         Set.of(),
+        Map.of(),
         "17.9",
         "remote_apply",
         1,
@@ -135,6 +136,7 @@ public final class Statuses {
         new Fence("nftables", false, 5000, "clients of this host", false),
         List.of(),
         Set.of(),
+        Map.of(),
         "17.9",
         "remote_apply",
         1,
@@ -168,6 +170,7 @@ public final class Statuses {
         new Fence("none", false, 0, "", false),
         List.of(),
         Set.of(),
+        Map.of(),
         "",
         "",
         0,

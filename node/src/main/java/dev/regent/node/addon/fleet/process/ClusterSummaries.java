@@ -3,6 +3,7 @@ package dev.regent.node.addon.fleet.process;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
 import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.FleetStatus.Line;
 import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.MemberRow;
@@ -26,21 +27,27 @@ public final class ClusterSummaries {
     List<SummaryLine> summary = status.summary();
     Tone worst =
         summary.stream().map(SummaryLine::tone).max(Comparator.naturalOrder()).orElse(Tone.UNKNOWN);
+    // A problem that the three lines do not show, such as a failed backup, needs attention too.
+    Optional<Finding> other =
+        status.findings().stream().findFirst().filter(it -> worst == Tone.GOOD);
     return new Line(
         cluster,
-        worst,
+        other.map(Finding::tone).orElse(worst),
         status.servingPrimary().map(MemberRow::member),
         summary.size() > 1
             ? summary.get(1).tone() == Tone.GOOD ? LegacyText.COMMITS_SAFE : summary.get(1).text()
             : "",
-        summary.isEmpty() ? "" : summary.getLast().text(),
+        other
+            .map(it -> String.join(", ", it.members()) + ": " + it.problem())
+            .orElse(summary.isEmpty() ? "" : summary.getLast().text()),
         page,
         status.recordedEpoch(),
         summary.size() > 1 ? summary.get(1).tone() : Tone.UNKNOWN,
         summary.stream()
             .filter(line -> line.tone() == worst)
             .flatMap(line -> line.code().stream())
-            .findFirst());
+            .findFirst()
+            .or(() -> other.map(Finding::code)));
   }
 
   /** Summarizes a cluster whose arbiter is not running. */

@@ -1,0 +1,180 @@
+package dev.regent.node.observation.status;
+
+import static dev.regent.protocol.status.ProblemCode.ARCHIVING_BEHIND;
+import static dev.regent.protocol.status.ProblemCode.ARCHIVING_FAILED;
+import static dev.regent.protocol.status.ProblemCode.BACKUP_FAILED;
+import static dev.regent.protocol.status.ProblemCode.BACKUP_OVERDUE;
+import static dev.regent.protocol.status.ProblemCode.BACKUP_REPOSITORY_FOREIGN;
+import static dev.regent.protocol.status.ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE;
+import static dev.regent.protocol.status.ProblemCode.CLONE_FAILED;
+import static dev.regent.protocol.status.ProblemCode.CLONE_STALLED;
+import static dev.regent.protocol.status.ProblemCode.CLUSTER_NOT_INITIALIZED;
+import static dev.regent.protocol.status.ProblemCode.DATA_DIRECTORY_NOT_REPLACEABLE;
+import static dev.regent.protocol.status.ProblemCode.DATA_DIVERGED;
+import static dev.regent.protocol.status.ProblemCode.DISK_ALMOST_FULL;
+import static dev.regent.protocol.status.ProblemCode.ELECTION_IN_PROGRESS;
+import static dev.regent.protocol.status.ProblemCode.LARGE_PACKETS_LOST;
+import static dev.regent.protocol.status.ProblemCode.LINK_BROKEN;
+import static dev.regent.protocol.status.ProblemCode.LOGIN_FAILED;
+import static dev.regent.protocol.status.ProblemCode.MEMBER_UNREACHABLE;
+import static dev.regent.protocol.status.ProblemCode.NO_ELIGIBLE_CANDIDATE;
+import static dev.regent.protocol.status.ProblemCode.NO_QUORUM;
+import static dev.regent.protocol.status.ProblemCode.NO_SPACE_FOR_CLONE;
+import static dev.regent.protocol.status.ProblemCode.NO_SYNC_STANDBY;
+import static dev.regent.protocol.status.ProblemCode.PASSWORDS_DIFFER;
+import static dev.regent.protocol.status.ProblemCode.PORT_UNREACHABLE;
+import static dev.regent.protocol.status.ProblemCode.POSTGRES_START_FAILED;
+import static dev.regent.protocol.status.ProblemCode.PRIMARY_BLOCKS_CLIENTS;
+import static dev.regent.protocol.status.ProblemCode.PRIMARY_DEGRADED;
+import static dev.regent.protocol.status.ProblemCode.PRIMARY_UNREACHABLE;
+import static dev.regent.protocol.status.ProblemCode.QUORUM_AT_RISK;
+import static dev.regent.protocol.status.ProblemCode.REPLAY_BLOCKED;
+import static dev.regent.protocol.status.ProblemCode.REPLICATION_LIMIT_REACHED;
+import static dev.regent.protocol.status.ProblemCode.STANDBY_NOT_IN_SYNC;
+import static dev.regent.protocol.status.ProblemCode.STANDBY_NOT_STREAMING;
+import static dev.regent.protocol.status.ProblemCode.TOO_FEW_SYNC_STANDBYS;
+import static dev.regent.protocol.status.ProblemCode.WITNESS_WRITE_FAILED;
+
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ProblemCode;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The table of which problem explains which. A problem that no row names is a root cause. */
+record Causality(ClusterStatus status) {
+  /** Which members a cause must concern to explain a consequence. */
+  private enum Scope {
+    SAME_MEMBER,
+    /** The cause concerns both ends of the link that the consequence names. */
+    SAME_LINK,
+    /** The cause concerns the primary and the member that has the consequence. */
+    LINK_TO_PRIMARY,
+    /** The cause concerns the member to which the consequence could not connect. */
+    TARGET,
+    /** The cause could not connect to the running member that has the consequence. */
+    RUNNING_TARGET,
+    PRIMARY,
+    /** A data member in the primary's site, other than the primary. */
+    STANDBY,
+    /** A member in the primary's site. */
+    SITE,
+    ANY
+  }
+
+  private record Row(Set<ProblemCode> causes, Scope scope, Set<ProblemCode> effects) {}
+
+  private static final Set<ProblemCode> NETWORK =
+      EnumSet.of(LINK_BROKEN, PORT_UNREACHABLE, LARGE_PACKETS_LOST);
+
+  private static final Set<ProblemCode> CANNOT_REPLICATE =
+      EnumSet.of(STANDBY_NOT_STREAMING, CLONE_FAILED, CLONE_STALLED, STANDBY_NOT_IN_SYNC);
+
+  /** The problems of a standby itself that keep it from taking over. */
+  private static final Set<ProblemCode> STANDBY_FAULTS =
+      EnumSet.of(
+          DISK_ALMOST_FULL, DATA_DIVERGED, POSTGRES_START_FAILED, LOGIN_FAILED, REPLAY_BLOCKED);
+
+  private static final Set<ProblemCode> NO_STANDBY =
+      EnumSet.of(NO_SYNC_STANDBY, TOO_FEW_SYNC_STANDBYS, PRIMARY_BLOCKS_CLIENTS);
+
+  private static final Set<ProblemCode> NO_MAJORITY =
+      EnumSet.of(NO_QUORUM, QUORUM_AT_RISK, PRIMARY_BLOCKS_CLIENTS);
+
+  private static final Set<ProblemCode> SILENT = Set.of(MEMBER_UNREACHABLE);
+
+  /** No chain of rows may lead from a problem back to itself. */
+  private static final List<Row> ROWS =
+      List.of(
+          new Row(
+              Set.of(PORT_UNREACHABLE, LARGE_PACKETS_LOST), Scope.SAME_LINK, Set.of(LINK_BROKEN)),
+          new Row(Set.of(LINK_BROKEN), Scope.SAME_MEMBER, SILENT),
+          new Row(NETWORK, Scope.LINK_TO_PRIMARY, CANNOT_REPLICATE),
+          new Row(NETWORK, Scope.RUNNING_TARGET, SILENT),
+          new Row(SILENT, Scope.TARGET, Set.of(PORT_UNREACHABLE)),
+          new Row(
+              SILENT,
+              Scope.PRIMARY,
+              Set.of(PRIMARY_UNREACHABLE, ELECTION_IN_PROGRESS, STANDBY_NOT_STREAMING)),
+          new Row(SILENT, Scope.PRIMARY, Set.of(NO_ELIGIBLE_CANDIDATE)),
+          new Row(SILENT, Scope.STANDBY, Set.of(NO_ELIGIBLE_CANDIDATE)),
+          new Row(SILENT, Scope.STANDBY, NO_STANDBY),
+          new Row(SILENT, Scope.SITE, NO_MAJORITY),
+          new Row(SILENT, Scope.ANY, Set.of(CLUSTER_NOT_INITIALIZED)),
+          new Row(Set.of(PASSWORDS_DIFFER), Scope.SAME_MEMBER, CANNOT_REPLICATE),
+          new Row(Set.of(REPLICATION_LIMIT_REACHED), Scope.PRIMARY, Set.of(CLONE_FAILED)),
+          new Row(
+              Set.of(NO_SPACE_FOR_CLONE, DATA_DIRECTORY_NOT_REPLACEABLE),
+              Scope.SAME_MEMBER,
+              Set.of(CLONE_FAILED)),
+          new Row(
+              Set.of(DISK_ALMOST_FULL, LOGIN_FAILED), Scope.SAME_MEMBER, Set.of(PRIMARY_DEGRADED)),
+          new Row(Set.of(DISK_ALMOST_FULL), Scope.SAME_MEMBER, Set.of(WITNESS_WRITE_FAILED)),
+          new Row(STANDBY_FAULTS, Scope.SAME_MEMBER, Set.of(STANDBY_NOT_IN_SYNC)),
+          new Row(STANDBY_FAULTS, Scope.STANDBY, NO_STANDBY),
+          new Row(CANNOT_REPLICATE, Scope.STANDBY, NO_STANDBY),
+          new Row(
+              Set.of(BACKUP_REPOSITORY_UNAVAILABLE, BACKUP_REPOSITORY_FOREIGN),
+              Scope.ANY,
+              Set.of(ARCHIVING_FAILED, ARCHIVING_BEHIND, BACKUP_FAILED, BACKUP_OVERDUE)),
+          new Row(Set.of(BACKUP_FAILED, ARCHIVING_FAILED), Scope.ANY, Set.of(BACKUP_OVERDUE)));
+
+  /** Whether the problem is part of a failure of the members, which is more urgent than others. */
+  static boolean endangersFailover(Finding finding) {
+    return finding.members().isEmpty()
+        || finding.code().preventsPromotion()
+        || Stream.of(SILENT, NETWORK, CANNOT_REPLICATE, STANDBY_FAULTS, Set.of(PASSWORDS_DIFFER))
+            .anyMatch(codes -> codes.contains(finding.code()));
+  }
+
+  boolean explains(Finding cause, Finding effect) {
+    // NoPrimary repeats a member's own problem, without a member, if it prevents every election.
+    boolean isRepeated =
+        cause.code() == effect.code() && effect.members().isEmpty() && !cause.members().isEmpty();
+    return isRepeated
+        || ROWS.stream()
+            .filter(row -> row.causes().contains(cause.code()))
+            .filter(row -> row.effects().contains(effect.code()))
+            .anyMatch(row -> applies(row.scope(), cause, effect));
+  }
+
+  private boolean applies(Scope scope, Finding cause, Finding effect) {
+    List<String> ends = Stream.concat(cause.members().stream(), target(cause)).toList();
+    String primary = status.recordedPrimary();
+    return switch (scope) {
+      case SAME_MEMBER -> !Collections.disjoint(cause.members(), effect.members());
+      case SAME_LINK -> ends.containsAll(effect.members());
+      case LINK_TO_PRIMARY -> ends.contains(primary) && ends.containsAll(effect.members());
+      case TARGET -> target(effect).anyMatch(it -> cause.members().contains(it) && isDown(it));
+      case RUNNING_TARGET ->
+          target(cause).anyMatch(it -> effect.members().contains(it) && !isDown(it));
+      case PRIMARY -> cause.members().contains(primary);
+      case STANDBY ->
+          inSite(cause)
+              .anyMatch(row -> row.postgresPort().isPresent() && !row.member().equals(primary));
+      case SITE -> inSite(cause).findAny().isPresent();
+      case ANY -> true;
+    };
+  }
+
+  /** A blocked port is the cause of a running member's silence, and not its consequence. */
+  private boolean isDown(String member) {
+    return status.member(member).filter(MemberRow::showsLife).isEmpty()
+        && status.findings().stream()
+            .noneMatch(it -> it.code() == LINK_BROKEN && it.members().contains(member));
+  }
+
+  private Stream<MemberRow> inSite(Finding finding) {
+    return finding.members().stream()
+        .flatMap(member -> status.member(member).stream())
+        .filter(row -> !status.isRemote(row));
+  }
+
+  private static Stream<String> target(Finding finding) {
+    return Stream.ofNullable(finding.details().get("member"));
+  }
+}
