@@ -121,5 +121,34 @@
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <!-- Messages name the manual's pages by these paths. -->
+      <directory>..</directory>
+      <outputDirectory>usr/share/doc/regent</outputDirectory>
+      <includes>
+        <include>*.md</include>
+        <include>docs/**/*.md</include>
+        <include>docs/*.png</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>../docker/observe</directory>
+      <outputDirectory>usr/share/regent</outputDirectory>
+      <includes>
+        <include>alerts.yml</include>
+        <include>grafana.json</include>
+        <include>haproxy.cfg</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>ansible</directory>
+      <outputDirectory>usr/share/regent/ansible</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
 </assembly>

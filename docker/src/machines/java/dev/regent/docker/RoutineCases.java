@@ -151,7 +151,6 @@ abstract class RoutineCases {
     String link = debian.versioned("/var/lib/postgresql/17/main");
     cluster.makePrimary(SECOND, FIRST);
     FIRST.type(MOUNT_DISK.formatted("/data") + "; systemctl stop regent");
-    assertThat(FIRST.tryToType("regent move-data /data").errors()).contains("ReadWritePaths=/data");
 
     String said =
         FIRST.type(

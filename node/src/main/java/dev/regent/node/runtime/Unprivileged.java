@@ -3,6 +3,7 @@ package dev.regent.node.runtime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -11,12 +12,16 @@ import java.util.stream.Stream;
  * capability from the node or, in a container, gain it by running {@code nft}.
  */
 public final class Unprivileged {
-  private static final List<String> COMMAND_PREFIX =
+  private static final Optional<String> SETPRIV =
       Stream.of("/usr/bin/setpriv", "/bin/setpriv")
           .filter(program -> Files.isExecutable(Path.of(program)))
-          .findFirst()
-          .map(program -> List.of(program, "--no-new-privs", "--ambient-caps=-all"))
-          .orElse(List.of());
+          .findFirst();
+
+  /**
+   * The systemd unit sets this variable, because {@code nft} has no capability of its own on a
+   * server. Programs such as {@code sudo} and {@code sendmail} then work as they do without Regent.
+   */
+  private static final boolean ALLOWS_SETUID = "yes".equals(System.getenv("REGENT_ALLOW_SETUID"));
 
   private Unprivileged() {}
 
@@ -24,6 +29,10 @@ public final class Unprivileged {
    * Prefixes a command with {@code setpriv}, which executes the program under the same process ID.
    */
   public static List<String> command(List<String> command) {
-    return Stream.concat(COMMAND_PREFIX.stream(), command.stream()).toList();
+    String restriction = ALLOWS_SETUID ? "--inh-caps=-all" : "--no-new-privs";
+    return Stream.concat(
+            SETPRIV.stream().flatMap(it -> Stream.of(it, restriction, "--ambient-caps=-all")),
+            command.stream())
+        .toList();
   }
 }

@@ -6,6 +6,7 @@ import java.lang.reflect.Array;
 import java.nio.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -51,22 +52,35 @@ final class Mincore implements PageCache {
     buffer.put(0, name);
     int descriptor = (int) call(open, address, READ_ONLY_CLOSE_ON_EXEC);
     if (descriptor < 0) {
-      return cached; // PostgreSQL deletes files at any time.
+      if (Files.notExists(file)) {
+        return cached; // PostgreSQL deletes files at any time.
+      }
+      throw failure("open", file);
     }
     long length = (long) Math.min(blocks, RelationFile.MAX_BLOCKS) * RelationFile.BLOCK;
     long mapping = call(mmap, 0, length, PROT_READ, MAP_SHARED, descriptor, 0);
     call(close, descriptor);
     if (mapping == -1) {
-      throw new IOException("the file system of %s does not support mmap".formatted(file));
+      throw failure("mmap", file);
     }
     int result = (int) call(mincore, mapping, length, address);
     call(munmap, mapping, length);
-    for (long at = 0; result == 0 && at < length; at += RelationFile.BLOCK) {
+    if (result != 0) {
+      throw failure("mincore", file);
+    }
+    for (long at = 0; at < length; at += RelationFile.BLOCK) {
       if (isResident(at) && isResident(at + RelationFile.BLOCK - 1)) {
         cached.set((int) (at / RelationFile.BLOCK));
       }
     }
     return cached;
+  }
+
+  private static IOException failure(String call, Path file) {
+    return new IOException(
+        ("the system call %s failed for %s, because its file system or a filter such as"
+                + " SystemCallFilter does not allow it")
+            .formatted(call, file));
   }
 
   private boolean isResident(long offset) {

@@ -97,8 +97,8 @@ public record Placement(Path data) {
       return Optional.of(
           new Obstacle(
               "%s is read-only for Regent".formatted(directory),
-              "if the disk itself is writable, %s, then restart this node"
-                  .formatted(UnitSandbox.fix(directory))));
+              "mount its disk for writing, or remove the option of the unit regent that protects it,"
+                  + " then restart this node"));
     }
     return Files.isWritable(directory)
         ? Optional.empty()

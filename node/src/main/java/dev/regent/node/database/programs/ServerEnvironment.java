@@ -22,6 +22,8 @@ public final class ServerEnvironment {
               "(?!PGDATA$|PGPASSFILE$)PG[A-Z]+|PGCONNECT_TIMEOUT",
               // PostgreSQL would report its own state to systemd as that of Regent's service.
               "NOTIFY_SOCKET|WATCHDOG_.*",
+              // The launcher sets this for the JVM. It would slow down extensions that use threads.
+              "MALLOC_ARENA_MAX",
               // Regent parses the programs' output, which must be neither coloured nor translated.
               "PG_COLOR|LANGUAGE"));
 

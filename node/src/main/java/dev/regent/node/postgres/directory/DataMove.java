@@ -7,7 +7,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.regent.node.database.directory.RestoreFolder;
 import dev.regent.node.database.directory.SideFolder;
-import dev.regent.node.database.directory.UnitSandbox;
 import dev.regent.node.database.directory.WalFolder;
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.values.PostgresException;
@@ -53,12 +52,7 @@ public final class DataMove {
    *
    * @throws PostgresException if the move is refused or fails. The original is then still in use
    */
-  public Result to(Path destination, Consumer<String> progress)
-      throws IOException, InterruptedException {
-    return to(destination, UnitSandbox.ofThisMachine(), progress);
-  }
-
-  Result to(Path destination, UnitSandbox unit, Consumer<String> progress) throws IOException {
+  public Result to(Path destination, Consumer<String> progress) throws IOException {
     recover();
     refuseIf(
         !Files.isDirectory(destination) || !Files.isWritable(destination),
@@ -88,15 +82,6 @@ public final class DataMove {
         Files.exists(moved, NOFOLLOW_LINKS),
         "%s already exists: choose another directory, or delete it if an interrupted move left it there"
             .formatted(moved));
-    Optional<String> hiding = unit.optionThatHides(disk);
-    refuseIf(
-        hiding.isPresent(),
-        "the systemd unit hides %s from the node: choose another directory, or run systemctl edit regent and add the lines [Service] and %s=no"
-            .formatted(disk, hiding.orElse("")));
-    refuseIf(
-        !unit.allowsWrites(disk),
-        "the systemd unit makes %s read-only for the node: %s"
-            .formatted(disk, UnitSandbox.fix(disk)));
     if (disk.equals(source)) {
       WalFolder.makeLinkAbsolute(source);
       OwnerOnly.makeFolder(sibling(moved, DataLocation.MOVING));

@@ -119,6 +119,9 @@ public final class FakeMachine implements Programs, Network {
     if (words.getFirst().equals("regent-secrets")) {
       words.set(0, Path.of("../docker/regent-secrets").toAbsolutePath().toString());
     }
+    if (words.getLast().contains("/srv/") && String.join(" ", words).contains("install -d")) {
+      words = List.of("mkdir", "-p", words.getLast()); // Only root could set the owner.
+    }
     boolean isLookUp = words.size() > 2 && words.get(2).startsWith("command -v");
     if (!isLookUp && !SIMULATED.contains(words.getFirst())) {
       return new LocalPrograms(environment).run(words, input);

@@ -44,12 +44,11 @@ class PlacementTest {
     assertThat(obstacle(disk, "rw")).isEmpty();
     assertThat(obstacle(target, "rw")).contains("is a mount point", "regent move-data " + data);
     assertThat(obstacle(target.resolve("pg_wal"), "rw")).contains("pg_wal with a symbolic link");
-    assertThat(obstacle(disk, "ro")).contains("ReadWritePaths=" + disk + ",");
+    assertThat(obstacle(disk, "ro")).contains(disk + " is read-only");
 
     Path wal = Files.createDirectories(disk.resolveSibling("wal/regent.0123"));
     Files.createSymbolicLink(data.resolve("pg_wal"), wal);
-    assertThat(obstacle(wal.resolveSibling(""), "ro"))
-        .contains("ReadWritePaths=" + wal.getParent() + ",");
+    assertThat(obstacle(wal.resolveSibling(""), "ro")).contains(wal.getParent() + " is read-only");
   }
 
   @Test

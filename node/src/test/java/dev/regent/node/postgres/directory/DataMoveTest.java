@@ -3,7 +3,6 @@ package dev.regent.node.postgres.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.database.directory.UnitSandbox;
 import dev.regent.node.database.directory.WalFolder;
 import dev.regent.node.disk.DataLocation;
 import java.io.IOException;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DataMoveTest {
-  private static final UnitSandbox NO_UNIT = new UnitSandbox("");
+
   private static final String ROWS = "base/1/4711";
 
   @TempDir Path folder;
@@ -37,7 +36,7 @@ class DataMoveTest {
   }
 
   private DataMove.Result move(Path destination) throws IOException {
-    return new DataMove(data).to(destination, NO_UNIT, line -> {});
+    return new DataMove(data).to(destination, line -> {});
   }
 
   private void assertDatabaseIn(Path directory) throws IOException {
@@ -72,7 +71,7 @@ class DataMoveTest {
   void moveIntoTheSubdirectoryItselfChangesNothing() throws IOException {
     Path moved = move(data).directory();
     DataMove again = new DataMove(DataLocation.of(data));
-    assertThat(again.to(moved, NO_UNIT, line -> {}).changed()).isFalse();
+    assertThat(again.to(moved, line -> {}).changed()).isFalse();
     assertDatabaseIn(moved);
   }
 
@@ -115,7 +114,7 @@ class DataMoveTest {
             throw new UncheckedIOException(e);
           }
         };
-    assertThatThrownBy(() -> new DataMove(data).to(disk, NO_UNIT, damage))
+    assertThatThrownBy(() -> new DataMove(data).to(disk, damage))
         .hasMessageContaining("differs from the original");
     new DataMove(data).recover();
     assertDatabaseIn(data);
@@ -137,34 +136,14 @@ class DataMoveTest {
   void moveBackToAMountPointNeverAdvisesDeletingTheLinkToTheDatabase() throws IOException {
     move(data);
     DataMove onMountPoint = new DataMove(DataLocation.of(data));
-    onMountPoint.to(disk, NO_UNIT, line -> {});
+    onMountPoint.to(disk, line -> {});
 
-    assertThatThrownBy(() -> onMountPoint.to(data, NO_UNIT, line -> {}))
+    assertThatThrownBy(() -> onMountPoint.to(data, line -> {}))
         .hasMessageContaining("leads to the live database")
         .hasMessageNotContaining("delete");
 
     Path back = Files.createDirectory(data.resolve("back"));
-    onMountPoint.to(back, NO_UNIT, line -> {});
+    onMountPoint.to(back, line -> {});
     assertDatabaseIn(back.resolve("pgdata"));
-  }
-
-  @Test
-  void homeAndTemporaryDirectoriesAreHiddenEvenIfTheyAreListedAsWritable() {
-    UnitSandbox unit = new UnitSandbox("ProtectHome=yes\nPrivateTmp=yes\nReadWritePaths=/home/pg");
-
-    assertThat(unit.optionThatHides(Path.of("/home/pg"))).contains("ProtectHome");
-    assertThat(unit.optionThatHides(Path.of("/var/tmp/pg"))).contains("PrivateTmp");
-    assertThat(unit.optionThatHides(Path.of("/homestead"))).isEmpty();
-    assertThat(new UnitSandbox("ProtectHome=no").optionThatHides(Path.of("/home/pg"))).isEmpty();
-  }
-
-  @Test
-  void diskThatTheUnitMakesReadOnlyIsRefusedWithTheFix() throws IOException {
-    String unit =
-        "ProtectSystem=strict\nStateDirectory=regent\nReadWritePaths=-/var/lib/postgresql";
-    assertThatThrownBy(() -> new DataMove(data).to(disk, new UnitSandbox(unit), line -> {}))
-        .hasMessageEndingWith("ReadWritePaths=" + disk);
-    assertThat(new UnitSandbox(unit).allowsWrites(Path.of("/var/lib/regent/disk"))).isTrue();
-    assertThat(new UnitSandbox(unit + " -" + disk).allowsWrites(disk)).isTrue();
   }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.node.database.directory.Placement;
 import dev.regent.node.database.directory.SideFolder;
-import dev.regent.node.database.directory.UnitSandbox;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.testing.NeedsRoot;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +57,7 @@ public class MountPointIT {
     assertThatThrownBy(new Placement(DataLocation.of(disk))::require)
         .hasMessageContaining("regent move-data " + disk);
 
-    new DataMove(disk).to(disk, new UnitSandbox(""), line -> {});
+    new DataMove(disk).to(disk, line -> {});
     Path data = DataLocation.of(disk);
     new Placement(data).require();
     SideFolder side = new SideFolder(data);

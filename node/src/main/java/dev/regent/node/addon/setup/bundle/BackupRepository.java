@@ -3,7 +3,6 @@ package dev.regent.node.addon.setup.bundle;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
-import dev.regent.node.addon.setup.host.Units;
 import dev.regent.protocol.values.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +22,7 @@ public record BackupRepository(String location) {
 
   /**
    * Returns the keys of an S3-compatible store by file name. The backup add-on validates the
-   * location, apart from the characters that setup does not write into a systemd unit.
+   * location, apart from the characters that would need quoting in pgBackRest's commands.
    */
   public Map<String, String> keys(Map<String, String> environment) {
     if (location.matches("(?s).*[\"\\\\\\s].*")) {
@@ -52,7 +51,7 @@ public record BackupRepository(String location) {
     }
   }
 
-  /** Creates the repository's directory if this member writes to it, and lets its unit do so. */
+  /** Creates the repository's directory if this member writes to it. */
   public void prepare(Host host, Member me) throws IOException {
     Optional<Path> folder = folder(me).map(host::path);
     if (folder.isEmpty()) {
@@ -67,7 +66,6 @@ public record BackupRepository(String location) {
           "the user postgres cannot write to the backup repository %s: make it the owner",
           folder.get());
     }
-    new Units(host).allowRepository(folder.get());
   }
 
   /** Whether the data members connect to a pgBackRest server on this member. */
@@ -76,7 +74,8 @@ public record BackupRepository(String location) {
         || (location.startsWith("s3://") && member.role() == Member.Role.DATA);
   }
 
-  private Optional<String> folder(Member me) {
+  /** Returns the repository's directory if this member writes to it. */
+  public Optional<String> folder(Member me) {
     String prefix = me.role() == Member.Role.DATA ? "" : me.name().name() + ":";
     return location.startsWith(prefix + "/")
         ? Optional.of(location.substring(prefix.length()))

@@ -1,8 +1,8 @@
 package dev.regent.node.addon.setup.debian;
 
 import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.SetupException;
-import dev.regent.node.disk.Folders;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,15 +18,13 @@ import java.util.regex.Pattern;
  *
  * @param data its data directory according to Debian's configuration
  */
-public record DebianCluster(String version, String name, int port, Path data) {
+public record DebianCluster(String version, String name, int port, Path data)
+    implements LocalServer {
   /** The start of the name of the directory that replaces the data directory of a taken cluster. */
   static final String PLACEHOLDER = "managed-by-regent-";
 
   /** Matches the version, the name and the port. A cluster without a port is not listed. */
   private static final Pattern FIRST_COLUMNS = Pattern.compile("(\\S+) +(\\S+) +(\\d+) ");
-
-  /** The lowest object ID, and thus file name, of an object that a user has created. */
-  private static final long FIRST_USER_OID = 16384;
 
   /** Returns all clusters. There are none on a machine without Debian's tools. */
   public static List<DebianCluster> all(Host host) throws IOException {
@@ -62,9 +60,10 @@ public record DebianCluster(String version, String name, int port, Path data) {
   }
 
   /**
-   * Whether a user has created a database, a table or a tablespace in it. Throws if its files are
-   * missing, because setup would otherwise replace a database that it cannot see with an empty one.
+   * Throws if its files are missing, because setup would otherwise replace a database that it
+   * cannot see with an empty one.
    */
+  @Override
   public boolean hasData() throws IOException {
     if (!Files.isDirectory(data.resolve("base")) && !isPlaceholder()) {
       throw new SetupException(
@@ -72,12 +71,7 @@ public record DebianCluster(String version, String name, int port, Path data) {
               + " or run pg_dropcluster %s %s if you no longer need that cluster",
           title(), data, version, name);
     }
-    for (Path folder : List.of(data.resolve("base"), data.resolve("pg_tblspc"))) {
-      if (Files.isDirectory(folder) && hasUserObject(folder, 2)) {
-        return true;
-      }
-    }
-    return false;
+    return LocalServer.super.hasData();
   }
 
   boolean isPlaceholder() {
@@ -85,29 +79,32 @@ public record DebianCluster(String version, String name, int port, Path data) {
   }
 
   /** Whether this is the cluster's data directory, possibly through a symbolic link. */
-  boolean uses(Path directory) throws IOException {
+  public boolean uses(Path directory) throws IOException {
     return Files.exists(data) && Files.exists(directory) && Files.isSameFile(data, directory);
   }
 
-  /** Reads only file names, because a running server may delete a file at any time. */
-  private static boolean hasUserObject(Path folder, int depth) throws IOException {
-    for (Path entry : Folders.list(folder)) {
-      String file = String.valueOf(entry.getFileName());
-      if (file.matches("\\d{1,10}")
-          && (Long.parseLong(file) >= FIRST_USER_OID
-              || (depth > 1 && Files.isDirectory(entry) && hasUserObject(entry, depth - 1)))) {
-        return true;
-      }
-    }
-    return false;
+  /** Returns the directory with its configuration files. */
+  public Path configuration(Host host) {
+    return host.path("/etc/postgresql/" + title());
   }
 
-  /** Returns the path of one of the PostgreSQL programs of this cluster's version. */
-  Path program(Host host, String program) {
+  @Override
+  public Optional<String> unit() {
+    return Optional.of("postgresql@%s-%s".formatted(version, name));
+  }
+
+  @Override
+  public List<String> psql() {
+    return List.of("psql", "-p", String.valueOf(port));
+  }
+
+  @Override
+  public Path program(Host host, String program) {
     return host.path("/usr/lib/postgresql/%s/bin/%s".formatted(version, program));
   }
 
   /** Returns the name by which Debian's tools refer to the cluster, such as 17/main. */
+  @Override
   public String title() {
     return version + "/" + name;
   }

@@ -86,7 +86,7 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
             || (isAdopted(original) && !Files.isSameFile(original, memberData)));
   }
 
-  private static boolean isAdopted(Path data) {
+  public static boolean isAdopted(Path data) {
     return Files.exists(data.resolve(FormerConfiguration.FOLDER));
   }
 
@@ -96,13 +96,13 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
    * as the primary's, and a server with logical slots does not start with a lower {@code
    * wal_level}.
    */
-  private void makeStandby(String version, Path data) throws IOException {
+  public static void makeStandby(Host host, Path programs, Path data) throws IOException {
     PostgresUser postgres = new PostgresUser(host);
     postgres.write(data.resolve("standby.signal"), "");
     // Regent has created this directory to block ALTER SYSTEM.
     postgres.run("rm", "-rf", data.resolve(FormerConfiguration.AUTO + ".tmp")).orFail();
     // The programs may have been uninstalled already, which must not prevent removing Regent.
-    Path program = host.path("/usr/lib/postgresql/%s/bin/pg_controldata".formatted(version));
+    Path program = programs.resolve("pg_controldata");
     String control = postgres.run("env", "LC_ALL=C", program, data).text();
     String limits =
         LIMIT
@@ -113,6 +113,10 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
     Path original = data.resolve(FormerConfiguration.FOLDER).resolve(FormerConfiguration.AUTO);
     postgres.write(
         data.resolve(FormerConfiguration.AUTO), postgres.read(original).orElse("") + "\n" + limits);
+  }
+
+  private void makeStandby(String version, Path data) throws IOException {
+    makeStandby(host, host.path("/usr/lib/postgresql/%s/bin".formatted(version)), data);
   }
 
   /** Prepares a database that Debian's unit will not run, in case the operator wants to keep it. */
@@ -131,12 +135,6 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
   private void start() throws IOException {
     taken.replaceStartMode("disabled", "auto");
     taken.forget();
-    Units units = new Units(host);
-    units.control("daemon-reload");
-    host.say(
-        units.run("start", taken.unit()).succeeded()
-            ? "PostgreSQL's unit %s is running again."
-            : "PostgreSQL's unit %s failed to start: check the log in /var/log/postgresql.",
-        taken.unit());
+    new Units(host).startAgain(taken.unit());
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
 import dev.regent.node.addon.setup.bundle.MemberFiles;
 import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.Programs;
 import dev.regent.node.addon.setup.host.SetupException;
@@ -22,13 +23,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes a Debian cluster the first primary of a new cluster, without moving its data.
+ * Makes an existing server the first primary of a new cluster, without moving its data.
  *
  * @param emptyUnlogged whether the operator accepts that UNLOGGED tables lose their rows
  * @param acceptChanges whether the operator accepts lockouts and changed settings
  */
 public record InPlaceAdoption(
-    Host host, DebianCluster cluster, boolean emptyUnlogged, boolean acceptChanges) {
+    Host host, LocalServer cluster, boolean emptyUnlogged, boolean acceptChanges) {
   private static final Duration DEADLINE = Duration.ofMinutes(3);
 
   /** Prepares and checks the adoption. The server keeps running. */
@@ -45,7 +46,7 @@ public record InPlaceAdoption(
     files.copy();
     // The checkpoint updates the catalog files that `regent adopt` reads, and shortens the
     // shutdown.
-    postgres.psql(cluster.port(), "checkpoint").orFail();
+    postgres.psql(cluster, "checkpoint").orFail();
     List<String> remarks = dryRun();
     Lockouts lockouts = new Lockouts(host, cluster);
     List<String> changes = new ArrayList<>(files.changedSettings());
@@ -61,7 +62,7 @@ public record InPlaceAdoption(
           cluster.title());
     }
     lockouts.confirm(changes, acceptChanges);
-    new Units(host).allowDatabase(folders());
+    new Units(host).requireMounts(folders());
   }
 
   /** Runs the checks of {@code regent adopt}, and returns their remarks. */

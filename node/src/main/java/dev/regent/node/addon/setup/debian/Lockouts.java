@@ -2,6 +2,7 @@ package dev.regent.node.addon.setup.debian;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.database.roles.ScramVerifier;
@@ -18,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the clients of a running Debian cluster that could not connect after its adoption. */
-public record Lockouts(Host host, DebianCluster cluster) {
+/** Finds the clients of a running server that could not connect after its adoption. */
+public record Lockouts(Host host, LocalServer cluster) {
   /** Debian's self-signed default certificate, which clients do not verify. */
   private static final String DEFAULT_CERTIFICATE = "/etc/ssl/certs/ssl-cert-snakeoil.pem";
 
@@ -198,6 +199,6 @@ public record Lockouts(Host host, DebianCluster cluster) {
   }
 
   private JsonNode query(String sql) throws IOException {
-    return new PostgresUser(host).query(cluster.port(), sql);
+    return new PostgresUser(host).query(cluster, sql);
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.node.addon.setup.debian;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
 import java.io.IOException;
@@ -12,10 +13,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Copies the configuration of a running Debian cluster into its data directory, because a clone
- * copies only that directory. Debian's own files stay unchanged.
+ * Copies the configuration of a running server into its data directory, because a clone copies only
+ * that directory. Files outside that directory stay unchanged.
  */
-public record ServerFiles(Host host, DebianCluster cluster) {
+public record ServerFiles(Host host, LocalServer cluster) {
   private static final String HEADER = "# Copied by regent setup from ";
   private static final String MAIN = "postgresql.conf";
   private static final List<String> COPIES = List.of(MAIN, "pg_hba.conf", "pg_ident.conf");
@@ -61,7 +62,7 @@ public record ServerFiles(Host host, DebianCluster cluster) {
   /** Writes the copies. The server keeps running, and does not read them. */
   public void copy() throws IOException {
     PostgresUser postgres = new PostgresUser(host);
-    for (JsonNode error : postgres.query(cluster.port(), FILE_ERRORS)) {
+    for (JsonNode error : postgres.query(cluster, FILE_ERRORS)) {
       throw new SetupException(
           "%s: %s: correct that file, then run this command again",
           error.path("place").asText(), error.path("error").asText());
@@ -74,7 +75,7 @@ public record ServerFiles(Host host, DebianCluster cluster) {
   private String flattened() throws IOException {
     StringBuilder text = new StringBuilder();
     String source = "";
-    for (JsonNode row : new PostgresUser(host).query(cluster.port(), FILE_SETTINGS)) {
+    for (JsonNode row : new PostgresUser(host).query(cluster, FILE_SETTINGS)) {
       if (!row.path("sourcefile").asText().equals(source)) {
         source = row.path("sourcefile").asText();
         text.append("\n# ").append(source).append('\n');
@@ -113,7 +114,7 @@ public record ServerFiles(Host host, DebianCluster cluster) {
   public List<String> changedSettings() throws IOException {
     PostgresUser postgres = new PostgresUser(host);
     List<String> changes = new ArrayList<>();
-    for (JsonNode row : postgres.query(cluster.port(), LOADED)) {
+    for (JsonNode row : postgres.query(cluster, LOADED)) {
       String name = row.path("name").asText();
       String before = row.path("value").asText();
       String after =
@@ -143,7 +144,7 @@ public record ServerFiles(Host host, DebianCluster cluster) {
   }
 
   private String setting(String name) throws IOException {
-    return new PostgresUser(host).psql(cluster.port(), "show " + name).orFail().text();
+    return new PostgresUser(host).psql(cluster, "show " + name).orFail().text();
   }
 
   /** Returns a path as a string of {@code postgresql.conf}, one character for each byte. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -20,6 +21,11 @@ public record PostgresUser(Host host) {
   /** Runs a program. Each argument is converted to a string. */
   public Programs.Result run(Object... command) throws IOException {
     return runWith("", command);
+  }
+
+  /** Returns the machine's programs as this user runs them. */
+  public Programs programs() {
+    return (command, input) -> runWith(input, command.toArray());
   }
 
   private Programs.Result runWith(String input, Object... command) throws IOException {
@@ -43,26 +49,22 @@ public record PostgresUser(Host host) {
     runWith(bytes, "sh", "-c", REPLACE, file).orFail();
   }
 
-  /** Runs SQL on the local server. */
-  public Programs.Result psql(int port, String sql) throws IOException {
-    return runWith(
-        sql,
-        "env",
-        "PGCLIENTENCODING=SQL_ASCII", // This passes the bytes of configuration files unchanged.
-        "PGOPTIONS=-c statement_timeout=0",
-        "psql",
-        "-XAtqw",
-        "-v",
-        "ON_ERROR_STOP=1",
-        "-p",
-        port);
+  /** Runs SQL on the server. */
+  public Programs.Result psql(LocalServer server, String sql) throws IOException {
+    // This encoding passes the bytes of configuration files unchanged.
+    List<String> command =
+        new ArrayList<>(
+            List.of("env", "PGCLIENTENCODING=SQL_ASCII", "PGOPTIONS=-c statement_timeout=0"));
+    command.addAll(server.psql());
+    command.addAll(List.of("-XAtqw", "-v", "ON_ERROR_STOP=1"));
+    return runWith(sql, command.toArray());
   }
 
   /** Runs a query, and returns an array with one object for each row. */
-  public JsonNode query(int port, String sql) throws IOException {
+  public JsonNode query(LocalServer server, String sql) throws IOException {
     return PlainJson.mapper()
         .readTree(
-            psql(port, "select coalesce(json_agg(found), '[]') from (%s) found".formatted(sql))
+            psql(server, "select coalesce(json_agg(found), '[]') from (%s) found".formatted(sql))
                 .orFail()
                 .bytes());
   }

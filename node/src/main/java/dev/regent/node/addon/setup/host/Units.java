@@ -8,13 +8,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Controls systemd units, and writes the drop-ins that let the member write to more places. */
+/** Controls systemd units, and writes their drop-ins. */
 public record Units(Host host) {
   public static final String MEMBER = "regent";
+  public static final String SERVICE = MEMBER + ".service";
 
-  private static final String DROP_INS = "/etc/systemd/system/regent.service.d";
   private static final String DATABASE = "database.conf";
-  private static final String BACKUP = "backup.conf";
 
   public boolean isEnabled(String unit) throws IOException {
     return !host.isContainer() && run("is-enabled", unit).succeeded();
@@ -35,43 +34,55 @@ public record Units(Host host) {
         .run(Stream.concat(Stream.of("systemctl", "--quiet"), Stream.of(arguments)).toList(), "");
   }
 
-  /** Gives the member access to the directories of an adopted database. */
-  public void allowDatabase(List<Path> folders) throws IOException {
-    String list = folders.stream().map(each -> quoted("", each)).collect(Collectors.joining(" "));
-    write(
-        DATABASE,
-        "[Unit]\nRequiresMountsFor=%1$s\n[Service]\nReadWritePaths=%1$s\n".formatted(list)
-            // ReadWritePaths cannot reopen a directory that one of these options hides.
-            + (isAnyBelow(folders, "/home", "/root") ? "ProtectHome=no\n" : "")
-            + (isAnyBelow(folders, "/tmp", "/var/tmp") ? "PrivateTmp=no\n" : ""));
+  /** Starts PostgreSQL's own unit after Regent has released it, and reports the result. */
+  public void startAgain(String unit) throws IOException {
+    control("daemon-reload");
+    host.say(
+        run("start", unit).succeeded()
+            ? "PostgreSQL's unit %s is running again."
+            : "PostgreSQL's unit %1$s failed to start: see systemctl status %1$s and PostgreSQL's"
+                + " log.",
+        unit);
   }
 
-  private boolean isAnyBelow(List<Path> folders, String... parents) {
-    return Stream.of(parents)
-        .map(host::path)
-        .anyMatch(parent -> folders.stream().anyMatch(folder -> folder.startsWith(parent)));
+  /** Returns a property of a unit, such as MainPID. */
+  public String property(String unit, String name) throws IOException {
+    return run("show", "--value", "--property=" + name, unit).text();
   }
 
-  /** Lets the member write to the backup repository. */
-  public void allowRepository(Path folder) throws IOException {
-    // With the dash, a repository that is not mounted stops only the backups and not the member.
-    write(BACKUP, "[Service]\nReadWritePaths=%s\n".formatted(quoted("-", folder)));
+  /** Makes the member wait for the disks of an adopted database. */
+  public void requireMounts(List<Path> folders) throws IOException {
+    String list = folders.stream().map(Units::quoted).collect(Collectors.joining(" "));
+    writeDropIn(SERVICE, DATABASE, "[Unit]\nRequiresMountsFor=%s\n".formatted(list));
   }
 
-  /** Removes the drop-ins that this class writes. */
-  public void removeDropIns() throws IOException {
-    for (String name : List.of(DATABASE, BACKUP)) {
-      Files.deleteIfExists(host.path(DROP_INS).resolve(name));
-    }
-  }
-
-  private void write(String name, String text) throws IOException {
-    Durable.write(Files.createDirectories(host.path(DROP_INS)).resolve(name), text);
+  /**
+   * Adds settings to a unit.
+   *
+   * @param unit the unit's name with its suffix
+   */
+  public void writeDropIn(String unit, String name, String text) throws IOException {
+    Path file = dropIns(unit).resolve(name);
+    Durable.write(Files.createDirectories(dropIns(unit)).resolve(name), text);
+    // Setup runs with a strict umask, but systemctl cat must work for every user.
+    host.programs().run("chmod", "a+rX", dropIns(unit).toString(), file.toString()).orFail();
     control("daemon-reload");
   }
 
-  private static String quoted(String prefix, Path folder) {
-    String text = prefix + folder.toString().replace("%", "%%");
+  /** Returns the directory with the drop-ins of a unit. */
+  public Path dropIns(String unit) {
+    return host.path("/etc/systemd/system/%s.d".formatted(unit));
+  }
+
+  /** Removes the member's drop-ins. Versions before 0.5.0 also wrote one for backups. */
+  public void removeDropIns() throws IOException {
+    for (String name : List.of(DATABASE, "backup.conf")) {
+      Files.deleteIfExists(dropIns(SERVICE).resolve(name));
+    }
+  }
+
+  private static String quoted(Path folder) {
+    String text = folder.toString().replace("%", "%%");
     return text.contains(" ") || text.contains("'") ? '"' + text + '"' : text;
   }
 }

@@ -7,12 +7,13 @@ import dev.regent.node.addon.setup.bundle.ClusterFolder;
 import dev.regent.node.addon.setup.bundle.ListedMember;
 import dev.regent.node.addon.setup.bundle.MemberFiles;
 import dev.regent.node.addon.setup.bundle.Ports;
-import dev.regent.node.addon.setup.debian.DebianCluster;
 import dev.regent.node.addon.setup.debian.Lockouts;
 import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.Memory;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.TemporaryFolder;
+import dev.regent.node.addon.setup.unlisted.UnlistedServer;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.PostgresSettings.Certificate;
@@ -123,7 +124,7 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
       throws IOException {
     MachineChecks checks = new MachineChecks(host, ports);
     checks.ofNode(founder.host(), members.stream().map(ListedMember::host).toList());
-    Optional<DebianCluster> existing = checks.ofDatabase(true);
+    Optional<LocalServer> existing = checks.ofDatabase(true);
     String binaries = binaries(existing);
     ClusterConfiguration file =
         new ClusterConfiguration(cluster, members, ports, new BackupRepository(repository));
@@ -154,8 +155,11 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
   }
 
   /** Returns the programs of the existing database, or else those of the newest version. */
-  private String binaries(Optional<DebianCluster> existing) {
-    String preferred = existing.map(DebianCluster::version).orElse("");
+  private String binaries(Optional<LocalServer> existing) {
+    if (existing.orElse(null) instanceof UnlistedServer server) {
+      return server.programs().toString();
+    }
+    String preferred = existing.map(LocalServer::version).orElse("");
     return host.postgresVersions().stream()
         .min(Comparator.comparing(version -> !version.toString().equals(preferred)))
         .flatMap(host::postgresPrograms)

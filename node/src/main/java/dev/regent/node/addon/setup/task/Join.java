@@ -8,11 +8,14 @@ import dev.regent.node.addon.setup.debian.DebianCluster;
 import dev.regent.node.addon.setup.debian.InPlaceAdoption;
 import dev.regent.node.addon.setup.debian.TakenCluster;
 import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.Memory;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.TemporaryFolder;
 import dev.regent.node.addon.setup.host.Units;
+import dev.regent.node.addon.setup.unlisted.TakenServer;
+import dev.regent.node.addon.setup.unlisted.UnlistedServer;
 import dev.regent.node.api.AddOn;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.disk.Durable;
@@ -80,7 +83,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
       throw new SetupException(
           "an earlier setup was interrupted: run %s --undo first", host.setupCommand());
     }
-    if (new Units(host).isEnabled(Units.MEMBER) || TakenCluster.find(host).isPresent()) {
+    if (new Units(host).isEnabled(Units.MEMBER) || new Undo(host).hasTakenServer()) {
       throw new SetupException(
           "this machine has joined with another bundle, or its unit regent is disabled: check that"
               + " you used the right machine. To end its membership, run regent setup --undo");
@@ -106,7 +109,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     files.repository().checkProgram(host, me);
     MachineChecks checks = new MachineChecks(host, Ports.of(me));
     checks.ofNode(me.host(), settings.members().stream().map(Member::host).toList());
-    Optional<DebianCluster> existing = Optional.empty();
+    Optional<LocalServer> existing = Optional.empty();
     if (me.role() == Member.Role.DATA) {
       checkSettings(settings);
       existing = checks.ofDatabase(isFounder);
@@ -119,9 +122,9 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
       host.say("Now start %s: docker compose up --detach", me.name());
       return;
     }
-    Optional<DebianCluster> cluster = existing;
-    Rollback.onFailure(
-        () -> start(files, settings, cluster), () -> new Undo(host).leave(Ports.of(me)));
+    Optional<LocalServer> cluster = existing;
+    BeforeJoin before = new BeforeJoin(host, settings, existing, files.repository().folder(me));
+    Rollback.onFailure(() -> start(files, settings, cluster), before::restore);
     host.say("%s is running.", me.name());
   }
 
@@ -147,7 +150,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
         .ifPresent(host.output());
   }
 
-  private void start(MemberFiles files, NodeSettings settings, Optional<DebianCluster> existing)
+  private void start(MemberFiles files, NodeSettings settings, Optional<LocalServer> existing)
       throws IOException {
     files.repository().prepare(host, settings.me());
     install(files);
@@ -157,16 +160,24 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
           Optional.of(new InPlaceAdoption(host, existing.get(), emptyUnlogged, acceptChanges));
       adoption.get().prepare(settings.postgres());
       host.say("Stopping %s, which disconnects its clients.", existing.get().title());
-      TakenCluster.take(host, existing.get(), existing.get().data());
+      take(existing.get(), existing.get().data());
       adoption.get().mark();
     } else if (existing.isPresent()) {
-      TakenCluster.take(host, existing.get(), host.path(settings.postgres().dataDirectory()));
+      take(existing.get(), host.path(settings.postgres().dataDirectory()));
     }
     new Units(host).control("enable", "--now", Units.MEMBER);
     if (adoption.isPresent()) {
       adoption.get().await();
     }
     finish();
+  }
+
+  private void take(LocalServer server, Path memberData) throws IOException {
+    if (server instanceof DebianCluster cluster) {
+      TakenCluster.take(host, cluster, memberData);
+    } else if (server instanceof UnlistedServer unlisted) {
+      TakenServer.take(host, unlisted);
+    }
   }
 
   /** Replaces the files of an earlier membership with the bundle's, and keeps all other files. */

@@ -3,13 +3,16 @@ package dev.regent.node.addon.setup.task;
 import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.debian.DebianCluster;
 import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
-import dev.regent.node.addon.setup.host.Programs;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.Units;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks that a member can run on this machine. The checks change nothing. */
 record MachineChecks(Host host, Ports ports) {
@@ -29,9 +32,9 @@ record MachineChecks(Host host, Ports ports) {
    * Checks what a data member needs.
    *
    * @param mayAdopt whether this is the first data member
-   * @return the Debian cluster that uses PostgreSQL's port
+   * @return the server that uses PostgreSQL's port
    */
-  Optional<DebianCluster> ofDatabase(boolean mayAdopt) throws IOException {
+  Optional<LocalServer> ofDatabase(boolean mayAdopt) throws IOException {
     if (!host.has("nft")) {
       throw new SetupException("nft is not installed: run %s", host.installCommand("nftables"));
     }
@@ -39,60 +42,52 @@ record MachineChecks(Host host, Ports ports) {
       throw new SetupException(
           "this machine's kernel does not support nftables, which Regent needs for fencing");
     }
-    Optional<DebianCluster> existing = DebianCluster.onPort(host, ports.postgres());
+    ServerSearch search = new ServerSearch(host, ports.postgres());
+    Optional<LocalServer> existing = search.find();
     if (existing.isEmpty()) {
-      ofPgdgUnits();
       requireFree("localhost", ports.postgres());
     } else if (existing.get().hasData()) {
       ofExistingData(existing.get(), mayAdopt);
     }
-    warnOfOtherClusters();
+    search.warnOfOtherDatabases(existing);
     return existing;
   }
 
-  /** Debian's psql connects to the only cluster that Debian knows, whatever its port. */
-  private void warnOfOtherClusters() throws IOException {
-    for (DebianCluster other : DebianCluster.all(host)) {
-      if (other.port() != ports.postgres()) {
-        host.say(
-            "Regent does not replicate PostgreSQL's cluster %s on port %d, and psql may connect to it"
-                + " by default. To reach Regent's database, use psql -p %d.",
-            other.title(), other.port(), ports.postgres());
-      }
-    }
-  }
-
-  /** An enabled unit of the PGDG RPM packages would take the port at the next boot. */
-  private void ofPgdgUnits() throws IOException {
-    for (int version : host.postgresVersions()) {
-      String unit = "postgresql-" + version;
-      if (ports.postgres() == Ports.DEFAULT.postgres() && new Units(host).isEnabled(unit)) {
-        throw new SetupException(
-            "the unit %1$s is enabled, and setup cannot adopt its database: run systemctl disable"
-                + " --now %1$s, or create the cluster with other --ports",
-            unit);
-      }
-    }
-  }
-
-  private void ofExistingData(DebianCluster cluster, boolean mayAdopt) throws IOException {
+  private void ofExistingData(LocalServer cluster, boolean mayAdopt) throws IOException {
     if (!mayAdopt) {
       throw new SetupException(
           "PostgreSQL's cluster %s contains data, which only the first data member can adopt: list"
               + " this machine first, or move that cluster to another port or machine",
           cluster.title());
     }
-    Programs.Result archive = new PostgresUser(host).psql(cluster.port(), "show archive_command");
-    if (!archive.succeeded()) {
+    if (!new PostgresUser(host).psql(cluster, "select").succeeded()) {
       throw new SetupException(
           "%s is not running or rejects the user postgres: start it, and allow local logins of"
               + " postgres in pg_hba.conf",
           cluster.title());
     }
-    if (!archive.text().isEmpty() && !archive.text().equals("(disabled)")) {
+    warnOfServiceSettings(cluster);
+  }
+
+  /** An archive_command or an extension may depend on a variable or a limit in these files. */
+  private void warnOfServiceSettings(LocalServer server) throws IOException {
+    List<String> files = new ArrayList<>();
+    if (server.unit().isPresent()) {
+      Stream.of(new Units(host).property(server.unit().get(), "DropInPaths").split(" ", -1))
+          .filter(file -> file.startsWith("/etc/"))
+          .forEach(files::add);
+    }
+    if (server instanceof DebianCluster cluster) {
+      Path environment = cluster.configuration(host).resolve("environment");
+      if (new PostgresUser(host).run("grep", "-q", "^[^#]*=", environment).succeeded()) {
+        files.add(environment.toString());
+      }
+    }
+    if (!files.isEmpty()) {
       host.say(
-          "If archive_command writes to a local directory, first allow that with `systemctl edit"
-              + " regent`: [Service] ReadWritePaths=DIRECTORY");
+          "The unit regent does not read %s. If PostgreSQL needs variables or limits from there,"
+              + " add them with systemctl edit regent on every data member.",
+          String.join(" or ", files));
     }
   }
 

@@ -12,6 +12,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SupervisorGuard;
 import dev.regent.node.addon.setup.host.Units;
+import dev.regent.node.addon.setup.unlisted.TakenServer;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
@@ -23,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Ends this machine's membership, and returns PostgreSQL to Debian's unit. No data is deleted. */
+/** Ends this machine's membership, and returns PostgreSQL to its own unit. No data is deleted. */
 public record Undo(Host host) {
   /** The name of the configuration file after the membership has ended. */
   static final String FORMER = ClusterConfiguration.FILE + ".former";
@@ -49,14 +50,23 @@ public record Undo(Host host) {
    */
   public void run(Ports ports) throws IOException {
     if (!Files.exists(host.configuration(ClusterConfiguration.FILE))
-        && TakenCluster.find(host).isEmpty()
+        && !hasTakenServer()
         && !new Units(host).isEnabled(Units.MEMBER)) {
       removeFence(ports.postgres());
       host.say("This machine is not a member. %s", Host.UNCHANGED);
       return;
     }
-    NodeSettings settings = leave(ports);
+    stop(ports);
+    release();
+  }
+
+  /** Hands PostgreSQL back after {@link #stop}, and reports what stays on the machine. */
+  void release() throws IOException {
+    NodeSettings settings = settings(FORMER);
     Path data = dataOf(settings);
+    if (!host.isContainer()) {
+      releaseData(data);
+    }
     if (Files.exists(data.resolve("regent.conf"))) {
       host.say("The data directory is %s.", data);
       host.say(CLEANUP, settings.postgres().secrets());
@@ -65,8 +75,13 @@ public record Undo(Host host) {
     new SupervisorGuard(host).explain();
   }
 
-  /** Ends the membership, and returns the settings that the member had. */
-  NodeSettings leave(Ports ports) throws IOException {
+  /** Whether an earlier setup has taken over a PostgreSQL server of this machine. */
+  boolean hasTakenServer() throws IOException {
+    return TakenCluster.find(host).isPresent() || TakenServer.find(host).isPresent();
+  }
+
+  /** Stops the member for good, and cancels its adoption of a database if that is possible. */
+  void stop(Ports ports) throws IOException {
     Units units = new Units(host);
     if (!host.isContainer()) {
       units.control("disable", "--now", Units.MEMBER);
@@ -76,28 +91,27 @@ public record Undo(Host host) {
     if (Files.exists(file)) {
       Durable.rename(file, host.configuration(FORMER));
     }
-    NodeSettings settings = settings(FORMER);
     removeFence(Files.exists(host.configuration(FORMER)) ? portOf(FORMER) : ports.postgres());
     units.removeDropIns();
-    if (!host.isContainer()) {
-      releaseData(dataOf(settings));
-    }
-    return settings;
-  }
-
-  private void releaseData(Path data) throws IOException {
-    Optional<TakenCluster> taken = TakenCluster.find(host);
-    if (taken.isPresent()) {
+    if (!host.isContainer() && hasTakenServer()) {
       // This succeeds only if no client can have written to the database since its adoption.
       String configuration = "REGENT_CONFIG=" + host.configuration(FORMER);
       new PostgresUser(host).run("env", configuration, "regent", "adopt", "--undo");
     }
+  }
+
+  private void releaseData(Path data) throws IOException {
     if (!Files.exists(data.resolve("regent.conf"))) {
       ServerFiles.removeCopies(host, data);
     }
     new MemberSlots(host, data).drop();
-    if (taken.isPresent()) {
-      new HandBack(host, taken.get(), data).run();
+    Optional<TakenCluster> cluster = TakenCluster.find(host);
+    if (cluster.isPresent()) {
+      new HandBack(host, cluster.get(), data).run();
+    }
+    Optional<TakenServer> server = TakenServer.find(host);
+    if (server.isPresent()) {
+      server.get().handBack(host);
     }
   }
 

@@ -155,6 +155,6 @@ class DebianServerIT {
   }
 
   private void sql(String statement) throws IOException {
-    new PostgresUser(machine.host()).psql(cluster.port(), statement).orFail();
+    new PostgresUser(machine.host()).psql(cluster, statement).orFail();
   }
 }

@@ -12,7 +12,6 @@ import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.Memory;
 import dev.regent.node.addon.setup.host.Network.Response;
-import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.settings.NodeSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -137,12 +136,35 @@ class SetupTest {
     first.members.put("192.0.2.3", HEALTHY);
     first.failing.add("systemctl enable");
     assertThatThrownBy(() -> join(first, "pg-1")).hasMessageContaining("simulated failure");
-    assertThat(first.root.resolve("etc/regent/application.conf")).doesNotExist();
+    assertThat(first.root.resolve("etc/regent")).doesNotExist();
     assertThat(first.commands).contains("nft delete table inet regent_5432");
 
     first.failing.clear();
     join(first, "pg-1");
     assertThat(first.said.getLast()).isEqualTo("pg-1 is running.");
+  }
+
+  @Test
+  void aFailedJoinRestoresEveryFileAndDoesNotStartAStoppedCluster() throws IOException {
+    create(Ports.DEFAULT, "/srv/backups/shop");
+    Path data = first.write("var/lib/postgresql/17/main/base/1/1259", "").resolve("../../..");
+    first.listCluster(data.normalize(), "/var/log/main.log");
+    first.write("etc/postgresql/17/main/postgresql.conf", "# This has no final line break.");
+    first.write("etc/postgresql-common/createcluster.conf", "");
+    first.write("etc/regent/secrets/app", "of an earlier membership");
+    first.write("etc/regent/application.conf.former", "");
+    first.failing.add("systemctl enable");
+    Map<Path, Object> before = first.snapshot();
+
+    assertThatThrownBy(() -> join(first, "pg-1")).hasMessageContaining("simulated failure");
+
+    assertThat(first.snapshot()).isEqualTo(before);
+    assertThat(first.root.resolve("srv")).doesNotExist();
+    assertThat(first.root.resolve("etc/postgresql-common/createcluster.d")).doesNotExist();
+    assertThat(first.commands)
+        .contains("systemctl stop postgresql@17-main")
+        .noneMatch(line -> line.startsWith("systemctl start"));
+    assertThat(first.said).noneMatch(line -> line.matches(".*(running again|failed to start).*"));
   }
 
   @Test
@@ -275,16 +297,6 @@ class SetupTest {
     create(Ports.DEFAULT, "");
     assertThat(first.said.getLast()).endsWith(Host.UNCHANGED);
     assertThat(first.root.resolve("root/regent")).doesNotExist();
-  }
-
-  @Test
-  void theUnitShowsHomeDirectoriesOnlyToADatabaseThatIsThere() throws IOException {
-    String dropIn = "etc/systemd/system/regent.service.d/database.conf";
-    new Units(first.host()).allowDatabase(List.of(first.root.resolve("srv/pg")));
-    assertThat(first.read(dropIn)).doesNotContain("=no");
-
-    new Units(first.host()).allowDatabase(List.of(first.root.resolve("home/pg")));
-    assertThat(first.read(dropIn)).endsWith("/home/pg\nProtectHome=no\n");
   }
 
   @Test
