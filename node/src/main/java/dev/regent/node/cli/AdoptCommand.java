@@ -85,6 +85,10 @@ final class AdoptCommand extends ResultCommand {
   @Option(names = "--supervised", hidden = true)
   private boolean supervised;
 
+  /** Setup passes this option for a database that it is about to move into a subdirectory. */
+  @Option(names = "--ignore-location", hidden = true, arity = "1")
+  private boolean ignoreLocation;
+
   AdoptCommand(Supplier<Config> configuration) {
     super(configuration);
   }
@@ -146,7 +150,7 @@ final class AdoptCommand extends ResultCommand {
       say("Recovering the backup to the target in its recovery settings.");
       request.recover();
     }
-    AdoptionRequest.Assessment found = request.assess();
+    AdoptionRequest.Assessment found = request.assess(!(dryRun && ignoreLocation));
     Names given = Names.NONE;
     if (found.obstacles().isEmpty() && found.server().isPresent() && stop && !dryRun) {
       if (!mayEmpty(found.unlogged())) {

@@ -50,6 +50,7 @@ import picocli.CommandLine.Model.CommandSpec;
     subcommands = {HelpCommand.class, GenerateCompletion.class},
     footer = {
       "",
+      "To test a failover under load, see regent writer --help.",
       "Environment: REGENT_MEMBER (this member's name), REGENT_CONFIG (the"
           + " configuration file), REGENT_LOG_LEVEL (DEBUG, INFO, WARN or ERROR),"
           + " NO_COLOR (any value disables colors).",

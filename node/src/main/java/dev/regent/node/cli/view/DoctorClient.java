@@ -7,6 +7,7 @@ import dev.regent.node.observation.doctor.Report;
 import dev.regent.node.observation.doctor.comparison.Answer;
 import dev.regent.node.observation.doctor.comparison.Clocks;
 import dev.regent.node.observation.doctor.comparison.Comparison;
+import dev.regent.node.observation.doctor.comparison.DifferentArchitectures;
 import dev.regent.node.observation.doctor.comparison.DifferentSettings;
 import dev.regent.node.observation.doctor.comparison.DifferentSoftware;
 import dev.regent.node.observation.doctor.comparison.PostgresVersions;
@@ -34,7 +35,11 @@ final class DoctorClient {
 
   private static final List<Comparison> COMPARISONS =
       List.of(
-          new Clocks(), new PostgresVersions(), new DifferentSettings(), new DifferentSoftware());
+          new Clocks(),
+          new PostgresVersions(),
+          new DifferentSettings(),
+          new DifferentSoftware(),
+          new DifferentArchitectures());
 
   private final MemberClient<ClusterStatus> statusClient;
   private final MemberClient<Report> client;

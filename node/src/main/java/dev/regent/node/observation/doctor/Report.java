@@ -25,6 +25,9 @@ public record Report(
     Map<String, String> installed,
     List<Finding> findings,
     List<Finding> hints) {
+  /** The key in {@code installed} that is present if indexes depend on the processor. */
+  public static final String ARCHITECTURE = "processor architecture";
+
   /**
    * Replaces a missing {@code installed} or {@code hints} with an empty value, because earlier
    * versions of Regent do not send them.

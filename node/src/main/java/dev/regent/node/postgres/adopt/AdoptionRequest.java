@@ -111,6 +111,11 @@ public final class AdoptionRequest {
    * Checks whether the directory can be adopted. Blocks for a second or two, and changes nothing.
    */
   public Assessment assess() throws IOException, InterruptedException {
+    return assess(true);
+  }
+
+  /** Like {@link #assess()}, but can omit the check whether the directory can be renamed. */
+  public Assessment assess(boolean checksPlace) throws IOException, InterruptedException {
     if (folder.isAbsent()) {
       return Assessment.refused(
           folder.data, "the directory is empty: move the database's data directory there");
@@ -149,7 +154,7 @@ public final class AdoptionRequest {
       obstacles.add(
           "a PostgreSQL program is still using the directory: wait until it has finished");
     }
-    obstacles.addAll(checks.ofPlace());
+    obstacles.addAll(checksPlace ? checks.ofPlace() : List.of());
     obstacles.addAll(ofMember());
     // A backup of a Regent member contains Regent's own configuration. That configuration is
     // regenerated, so it needs no checks.

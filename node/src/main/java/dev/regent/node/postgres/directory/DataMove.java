@@ -70,6 +70,7 @@ public final class DataMove {
     }
     if (disk.equals(source)
         && data.endsWith(SUBDIRECTORY)
+        && Files.isWritable(source.resolveSibling(""))
         && !Mounts.current().isMountPoint(source)) {
       return new Result(source, Optional.empty(), false); // The operator named the subdirectory.
     }

@@ -8,9 +8,11 @@ import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.Programs;
 import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.database.config.FormerConfiguration;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.settings.PostgresSettings.Certificate;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
@@ -36,6 +38,16 @@ public record InPlaceAdoption(
   public void prepare(PostgresSettings settings) throws IOException {
     PostgresUser postgres = new PostgresUser(host);
     Path data = cluster.data();
+    Optional<Certificate> certificate = settings.clients().certificate();
+    if (subdirectory().isNeeded()
+        && certificate
+            .filter(it -> it.file().startsWith(data) || it.key().startsWith(data))
+            .isPresent()) {
+      throw new SetupException(
+          "the server certificate is in %s, whose files must move to a subdirectory: move it"
+              + " elsewhere, reload PostgreSQL, and create the bundles again",
+          data);
+    }
     Files.writeString(
         host.configuration(ClusterConfiguration.MACHINE),
         "regent.postgres.data-directory = %s\n".formatted(ClusterConfiguration.quoted(data)),
@@ -50,9 +62,7 @@ public record InPlaceAdoption(
     List<String> remarks = dryRun();
     Lockouts lockouts = new Lockouts(host, cluster);
     List<String> changes = new ArrayList<>(files.changedSettings());
-    changes.addAll(
-        lockouts.find(
-            MemberFiles.contents(host.path(settings.secrets())), settings.clients().certificate()));
+    changes.addAll(lockouts.find(MemberFiles.contents(host.path(settings.secrets())), certificate));
     host.say("Notes on the adoption of %s in %s:", cluster.title(), data);
     remarks.forEach(remark -> host.say("  %s", remark));
     if (!emptyUnlogged && String.join("", remarks).contains("[" + ProblemCode.UNLOGGED_TABLES)) {
@@ -67,8 +77,9 @@ public record InPlaceAdoption(
 
   /** Runs the checks of {@code regent adopt}, and returns their remarks. */
   private List<String> dryRun() throws IOException {
+    String ignore = "--ignore-location=" + subdirectory().isNeeded();
     Programs.Result adopt =
-        new PostgresUser(host).run("regent", "adopt", "--dry-run", "--stop", "--json");
+        new PostgresUser(host).run("regent", "adopt", "--dry-run", "--stop", "--json", ignore);
     if (!adopt.succeeded()) {
       throw new SetupException(
           "%s\n%s cannot be adopted and keeps running as before: fix the problems above, then run"
@@ -82,28 +93,34 @@ public record InPlaceAdoption(
     return remarks;
   }
 
-  /**
-   * Returns the directories that the member writes to. Regent works next to the data directory, so
-   * it needs the parent of that directory and, if it is a symbolic link, the parent of its target.
-   */
+  /** Returns the data directory and the directories that its symbolic links lead to. */
   private List<Path> folders() throws IOException {
     Path data = cluster.data();
-    List<Path> folders = new ArrayList<>(List.of(parent(data), parent(data.toRealPath())));
+    List<Path> folders = new ArrayList<>(List.of(data, data.toRealPath()));
     String links = "find \"$0/pg_wal\" \"$0/pg_tblspc\" -type l -exec readlink -f {} +";
-    for (String line :
-        new PostgresUser(host).run("sh", "-c", links, data).text().lines().toList()) {
-      // A clone replaces a WAL directory that Regent has created with one next to it.
-      folders.add(line.matches(".*/regent\\.[^/]*") ? parent(Path.of(line)) : Path.of(line));
-    }
+    new PostgresUser(host)
+        .run("sh", "-c", links, data)
+        .text()
+        .lines()
+        .map(Path::of)
+        .forEach(folders::add);
     return folders.stream().distinct().toList();
   }
 
-  private static Path parent(Path path) {
-    return path.resolve("..").normalize();
+  private Subdirectory subdirectory() {
+    return new Subdirectory(host, cluster.data());
+  }
+
+  /** Returns the member's data directory. */
+  public Path directory() throws IOException {
+    return subdirectory().isNeeded() ? subdirectory().path() : cluster.data();
   }
 
   /** Marks the data directory for adoption. The server must have stopped. */
   public void mark() throws IOException {
+    if (subdirectory().isNeeded()) {
+      subdirectory().enter();
+    }
     PostgresUser postgres = new PostgresUser(host);
     (emptyUnlogged
             ? postgres.run("regent", "adopt", "--empty-unlogged")
@@ -113,7 +130,7 @@ public record InPlaceAdoption(
 
   /** Waits for the node, which adopts the database as soon as the other members have answered. */
   public void await() throws IOException {
-    Path kept = cluster.data().resolve(FormerConfiguration.FOLDER);
+    Path kept = directory().resolve(FormerConfiguration.FOLDER);
     if (host.network().retry(DEADLINE, () -> Optional.of(kept).filter(Files::exists)).isEmpty()) {
       throw new SetupException(
           "the database was not adopted within %d s: check that the other members can reach this"

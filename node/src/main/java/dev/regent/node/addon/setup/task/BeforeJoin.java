@@ -9,8 +9,10 @@ import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.Programs;
 import dev.regent.node.addon.setup.host.SavedFiles;
+import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.addon.setup.unlisted.TakenServer;
+import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.node.settings.NodeSettings;
 import java.io.IOException;
@@ -81,8 +83,8 @@ final class BeforeJoin {
       String names =
           "regent\\.(?!fetch|segment|copy|damaged).*|(postgresql|pg_hba|pg_ident)\\.conf";
       files.addFirst(SavedFiles.copied(postgres, data, names));
-      for (Path path : List.of(data, data.toRealPath())) {
-        String own = Pattern.quote(path.getFileName() + ".") + "(regent|passfile)";
+      for (Path path : List.of(data, data.toRealPath(), new Subdirectory(host, data).path())) {
+        String own = Pattern.quote(path.getFileName() + ".") + "(regent|passfile|socket)";
         files.addFirst(SavedFiles.listed(postgres, path.resolveSibling(""), own));
       }
     }
@@ -106,6 +108,9 @@ final class BeforeJoin {
     if (cluster.isPresent()) {
       cluster.get().unprotect();
     }
+    if (adopted.isPresent()) {
+      new Subdirectory(host, adopted.get()).leave();
+    }
     for (SavedFiles saved : files) {
       saved.restore();
     }
@@ -123,7 +128,7 @@ final class BeforeJoin {
 
   private boolean hasDatabase() {
     return adopted
-        .map(HandBack::isAdopted)
+        .map(data -> HandBack.isAdopted(DataLocation.of(data)))
         .orElseGet(() -> VersionFile.existsIn(host.path(settings.postgres().dataDirectory())));
   }
 }

@@ -160,7 +160,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
           Optional.of(new InPlaceAdoption(host, existing.get(), emptyUnlogged, acceptChanges));
       adoption.get().prepare(settings.postgres());
       host.say("Stopping %s, which disconnects its clients.", existing.get().title());
-      take(existing.get(), existing.get().data());
+      take(existing.get(), adoption.get().directory());
       adoption.get().mark();
     } else if (existing.isPresent()) {
       take(existing.get(), host.path(settings.postgres().dataDirectory()));

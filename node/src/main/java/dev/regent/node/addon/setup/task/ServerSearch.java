@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Finds the PostgreSQL server that the member replaces or adopts. The search changes nothing. */
 record ServerSearch(Host host, int port) {
-  /** Returns the server on the port. Throws if setup could not stop it for good. */
+  /** Returns the server on the port. Throws if setup could not stop it permanently. */
   Optional<LocalServer> find() throws IOException {
     Optional<DebianCluster> listed = DebianCluster.onPort(host, port);
     Optional<UnlistedServer> running =

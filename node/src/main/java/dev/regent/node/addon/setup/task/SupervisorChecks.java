@@ -6,6 +6,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.SupervisorGuard;
+import dev.regent.node.addon.setup.unlisted.UnlistedServer;
 import dev.regent.node.database.supervisors.Supervisor;
 import dev.regent.node.database.supervisors.SupervisorKind;
 import dev.regent.node.settings.NodeSettings;
@@ -23,7 +24,7 @@ record SupervisorChecks(Host host, Supervisor.Database database) {
   /** Looks at the database on this port, from which a cluster is about to be created. */
   static SupervisorChecks ofPort(Host host, int port) throws IOException {
     return new SupervisorChecks(
-        host, new Supervisor.Database(debianData(host, port), Set.of(), Optional.of(port)));
+        host, new Supervisor.Database(serverData(host, port), Set.of(), Optional.of(port)));
   }
 
   /** Looks at the database of the member that these settings and files describe. */
@@ -33,15 +34,19 @@ record SupervisorChecks(Host host, Supervisor.Database database) {
     Optional<Integer> port = Optional.empty();
     if (settings.me().role() == Member.Role.DATA) {
       port = Optional.of(settings.postgres().port());
-      directories.addAll(debianData(host, port.get()));
+      directories.addAll(serverData(host, port.get()));
       directories.add(host.path(settings.postgres().dataDirectory()));
     }
     return new SupervisorChecks(
         host, new Supervisor.Database(directories, files.adoptedSystemIds(), port));
   }
 
-  private static List<Path> debianData(Host host, int port) throws IOException {
-    return DebianCluster.onPort(host, port).map(DebianCluster::data).stream().toList();
+  private static List<Path> serverData(Host host, int port) throws IOException {
+    return Stream.concat(
+            DebianCluster.onPort(host, port).map(DebianCluster::data).stream(),
+            UnlistedServer.onPort(host, port).map(UnlistedServer::data).stream())
+        .distinct()
+        .toList();
   }
 
   /**

@@ -62,11 +62,11 @@ public record Undo(Host host) {
 
   /** Hands PostgreSQL back after {@link #stop}, and reports what stays on the machine. */
   void release() throws IOException {
-    NodeSettings settings = settings(FORMER);
-    Path data = dataOf(settings);
     if (!host.isContainer()) {
-      releaseData(data);
+      releaseData(dataOf(settings(FORMER)));
     }
+    NodeSettings settings = settings(FORMER); // The database may have left its subdirectory.
+    Path data = dataOf(settings);
     if (Files.exists(data.resolve("regent.conf"))) {
       host.say("The data directory is %s.", data);
       host.say(CLEANUP, settings.postgres().secrets());
@@ -80,7 +80,7 @@ public record Undo(Host host) {
     return TakenCluster.find(host).isPresent() || TakenServer.find(host).isPresent();
   }
 
-  /** Stops the member for good, and cancels its adoption of a database if that is possible. */
+  /** Stops the member permanently, and cancels its adoption of a database if that is possible. */
   void stop(Ports ports) throws IOException {
     Units units = new Units(host);
     if (!host.isContainer()) {

@@ -5,6 +5,7 @@ import dev.regent.node.addon.setup.debian.HandBack;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.Programs;
+import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.database.config.FormerConfiguration;
 import dev.regent.node.disk.Durable;
@@ -76,6 +77,7 @@ public record TakenServer(
   /** Starts the server as it ran before, after the node has stopped. This can be repeated. */
   public void handBack(Host host) throws IOException {
     Path directory = Path.of(data);
+    new Subdirectory(host, directory).leave();
     Optional<String> found = new PostgresUser(host).read(directory.resolve(VersionFile.NAME));
     if (found.isPresent() && HandBack.isAdopted(directory)) {
       restoreConfiguration(host, directory);

@@ -2,6 +2,7 @@ package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
 import dev.regent.node.observation.doctor.Queries;
+import dev.regent.node.observation.doctor.Report;
 import dev.regent.protocol.status.Finding;
 import java.io.IOException;
 import java.util.List;
@@ -19,6 +20,8 @@ public final class InstalledSoftware implements Check {
       """
       select 'extension ' || name, default_version from pg_available_extensions
       union all select 'shared_preload_libraries', current_setting('shared_preload_libraries')
+      union all select 'processor architecture', substring(version() from ' on ([^-,]+)')
+          where current_setting('server_version_num')::int < 180000
       union all select case datlocprovider when 'i' then 'sorting rules of ICU'
             else 'sorting rules of the C library' end, max(pg_database_collation_actual_version(oid))
           from pg_database where datlocprovider in ('c', 'i') group by datlocprovider
@@ -48,6 +51,10 @@ public final class InstalledSoftware implements Check {
           || extensions.containsKey(name.substring(EXTENSION.length()))) {
         found.put(name, row.get(1));
       }
+    }
+    // Only pg_trgm stores indexes that depend on the architecture, and only before PostgreSQL 18.
+    if (!extensions.containsKey("pg_trgm")) {
+      found.remove(Report.ARCHITECTURE);
     }
     versions = found;
     return List.of();

@@ -23,7 +23,7 @@ public final class DifferentSoftware implements Comparison {
             .flatMap(report -> report.installed().keySet().stream())
             .distinct()
             .sorted()
-            .filter(name -> versions(name, reports) > 1)
+            .filter(name -> !name.equals(Report.ARCHITECTURE) && versions(name, reports) > 1)
             .map(name -> "%s (%s)".formatted(name, describeVersions(name, reports)))
             .collect(Collectors.joining("; "));
     return different.isEmpty()

@@ -1,0 +1,51 @@
+package dev.regent.node.addon.setup.host;
+
+import dev.regent.node.disk.DataLocation;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Moves a stopped database into a subdirectory of its data directory, and back, by renaming its
+ * files. Regent needs that if it cannot rename the data directory itself or work next to it.
+ */
+public record Subdirectory(Host host, Path data) {
+  /** PG_VERSION moves last, so no server starts on half of the files, and this can be repeated. */
+  private static final String MOVE_BACK =
+      """
+      cd "$0" && [ ! -e PG_VERSION ] || exit 0
+      for folder in "$1$2" "$1"; do
+        [ -e "$folder/PG_VERSION" ] && [ ! -L "$folder" ] || continue
+        find "$folder" -mindepth 1 -maxdepth 1 ! -name PG_VERSION -exec mv -n -t . {} +
+        [ "$(ls -A "$folder")" = PG_VERSION ] || { echo "$0 and $0/$folder have files of the same name" >&2; exit 1; }
+        sync . "$folder"
+        mv "$folder/PG_VERSION" .
+        rmdir "$folder"
+        sync .
+      done""";
+
+  /** Whether the data directory is a mount point, or in a directory of another user. */
+  public boolean isNeeded() throws IOException {
+    Path real = data.toRealPath();
+    PostgresUser postgres = new PostgresUser(host);
+    return postgres.run("mountpoint", "-q", real).succeeded()
+        || !postgres.run("test", "-w", real.resolveSibling("")).succeeded();
+  }
+
+  public Path path() {
+    return data.resolve(DataLocation.SUBDIRECTORY);
+  }
+
+  public void enter() throws IOException {
+    new PostgresUser(host).run("regent", "move-data", data).orFail();
+    host.say(
+        "The database is now in %s, because Regent needs to create directories next to it.",
+        path());
+  }
+
+  /** Reverts {@link #enter}. Does nothing if the database is not in the subdirectory. */
+  public void leave() throws IOException {
+    new PostgresUser(host)
+        .run("sh", "-ec", MOVE_BACK, data, DataLocation.SUBDIRECTORY, DataLocation.MOVING)
+        .orFail();
+  }
+}
