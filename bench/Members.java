@@ -258,7 +258,9 @@ class Members {
           List.of(),
           Optional.empty(),
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          Optional.empty(),
+          false);
     }
 
     CompletionStage<Map<MemberId, Answer>> ask(Set<MemberId> whom, Request request) {

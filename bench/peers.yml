@@ -50,7 +50,7 @@ configs:
       etcd3: {hosts: 'patroni-1:2379,patroni-2:2379,etcd-3:2379'}
       restapi: {listen: '0.0.0.0:8008'}
       bootstrap:
-        dcs: {synchronous_mode: true, postgresql: {use_pg_rewind: true}}
+        dcs: {synchronous_mode: true, postgresql: {use_pg_rewind: true, parameters: {max_connections: ${BENCH_CONNECTIONS:-100}}}}
         initdb: [{encoding: UTF8}, data-checksums]
       postgresql:
         listen: '0.0.0.0:5432'

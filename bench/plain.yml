@@ -13,15 +13,15 @@ x-plain: &plain
 services:
   plain-primary:
     <<: *plain
-    networks: {regent: {ipv4_address: 172.28.76.21}}
+    networks: {regent: {ipv4_address: "${REGENT_SUBNET:-172.28.76}.21"}}
     volumes: ["plain-primary:/var/lib/regent"]
   plain-standby:
     <<: *plain
-    networks: {regent: {ipv4_address: 172.28.76.22}}
+    networks: {regent: {ipv4_address: "${REGENT_SUBNET:-172.28.76}.22"}}
     volumes: ["plain-standby:/var/lib/regent", "secrets:/run/regent/secrets:ro"]
   client:
     <<: *plain
-    networks: {regent: {ipv4_address: 172.28.76.23}}
+    networks: {regent: {ipv4_address: "${REGENT_SUBNET:-172.28.76}.23"}}
     volumes: ["secrets:/run/regent/secrets:ro"]
 
 volumes:

@@ -94,7 +94,8 @@ function update(parts, member, status) {
   say(parts.copy, member === primary ? (member.role === 'primary' ? 'primary' : 'last known primary')
       : member.inSync ? 'in sync' : remote ? `remote standby, site ${member.site || '(unnamed)'}` : 'not in sync');
   say(parts.behind, member.lagBytes === null ? '' : `${bytes(member.lagBytes)} behind`);
-  say(parts.leaseText, member.leaseLeftMillis ? 'valid' : member.reachable ? 'none' : 'unknown');
+  const longer = member.longerLease && `${(member.longerLease.millis / 1000).toFixed(1)} s, because ${member.longerLease.reason}`;
+  say(parts.leaseText, member.leaseLeftMillis ? longer ?? 'valid' : member.reachable ? 'none' : 'unknown');
   run(parts.bar, member, status.leaseMillis);
   say(parts.vote, !voters.length || voters.includes(member.member) ? 'counts' : 'does not count');
   say(parts.reaches, reaches(member));

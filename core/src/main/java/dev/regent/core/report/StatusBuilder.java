@@ -92,6 +92,7 @@ public final class StatusBuilder {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             facts.failover().manual());
     return status.withFindings(finding(rules, state, now).stream().toList());
   }

@@ -3,6 +3,7 @@ package dev.regent.core.lease;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Rules;
+import dev.regent.core.values.Pressure;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Voters;
@@ -16,6 +17,7 @@ import java.util.Set;
  */
 public final class SimulatedHeartbeat {
   private final Set<MemberId> members;
+  private final AdaptiveLease lease = new AdaptiveLease();
   private Rules.Timing timing;
   private PendingHeartbeats pending = PendingHeartbeats.NONE;
   private WitnessLiveness liveness;
@@ -24,17 +26,24 @@ public final class SimulatedHeartbeat {
   public SimulatedHeartbeat(Set<MemberId> members, Rules.Timing timing, long now) {
     this.members = members;
     this.timing = timing;
+    lease.configure(timing.lease(), false);
     this.liveness = begin(now);
     this.told = liveness;
   }
 
   private WitnessLiveness begin(long now) {
-    return WitnessLiveness.begin(members, timing.lease(), timing.witnessGone(), now);
+    return WitnessLiveness.begin(members, lease.at(now), timing.witnessGone(), now);
   }
 
   /** Uses a reloaded lease from the next heartbeat on. */
-  public void setTiming(Rules.Timing next) {
+  public void setTiming(Rules.Timing next, boolean adapts) {
     timing = next;
+    lease.configure(next.lease(), adapts);
+  }
+
+  /** Notes that the member has become the primary. */
+  public void start(long now) {
+    lease.begin(now);
   }
 
   /** Returns the duration that the heartbeat from the last {@link #send} asks for. */
@@ -58,8 +67,8 @@ public final class SimulatedHeartbeat {
   }
 
   /** Registers a heartbeat and returns its sequence number. */
-  public long send(long now) {
-    pending = pending.send(now, timing.lease().toNanos());
+  public long send(Optional<Pressure> pressure, long now) {
+    pending = pending.send(now, lease.next(pressure, now).toNanos());
     return pending.sequence();
   }
 
@@ -74,6 +83,7 @@ public final class SimulatedHeartbeat {
     liveness = liveness.heard(from, now);
     PendingHeartbeats.Counted counted = pending.acknowledged(sequence, from, voters);
     pending = counted.pending();
+    counted.renewal().ifPresent(it -> lease.renewed(it, now));
     return counted
         .renewal()
         .map(it -> new Event.LeaseExtended(epoch, new Moment(it.until()), new Moment(it.sentAt())));
@@ -81,7 +91,7 @@ public final class SimulatedHeartbeat {
 
   /** Returns an event if the set of answering witnesses has changed since the last call. */
   public Optional<Event> news(long now) {
-    liveness = liveness.at(now).withLease(timing.lease());
+    liveness = liveness.at(now).withLease(lease.at(now));
     Optional<Event> news = liveness.changeSince(told);
     told = liveness;
     return news;

@@ -1,6 +1,5 @@
 package dev.regent.node.disk;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +12,9 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -122,26 +123,26 @@ public final class Durable {
 
   /** Forces a directory tree to disk. Use it for files that were written without this class. */
   public static void syncTree(Path root) throws IOException {
-    for (Path each : contents(root)) {
-      if (Files.isDirectory(each)) {
-        LOCAL.force(each);
-      } else if (!Files.isSymbolicLink(each)) {
-        try (FileChannel channel = FileChannel.open(each, StandardOpenOption.WRITE)) {
-          channel.force(true);
-        }
-      }
-    }
+    walk(root, Durable::force);
     LOCAL.force(root);
     LOCAL.force(folderOf(root));
   }
 
+  private static void force(Path entry) throws IOException {
+    if (Files.isDirectory(entry)) {
+      LOCAL.force(entry);
+    } else if (!Files.isSymbolicLink(entry)) {
+      try (FileChannel channel = FileChannel.open(entry, StandardOpenOption.WRITE)) {
+        channel.force(true);
+      }
+    }
+  }
+
   /** Returns the total size in bytes of all files in a directory tree. */
   public static long sizeOf(Path root) throws IOException {
-    return contents(root).stream()
-        .map(Path::toFile)
-        .filter(File::isFile)
-        .mapToLong(File::length)
-        .sum();
+    AtomicLong bytes = new AtomicLong();
+    walk(root, entry -> bytes.addAndGet(Files.isRegularFile(entry) ? entry.toFile().length() : 0));
+    return bytes.get();
   }
 
   /**
@@ -150,18 +151,25 @@ public final class Durable {
    * and the root's {@code lost+found} is skipped.
    */
   public static List<Path> contents(Path root) throws IOException {
-    List<Path> top =
-        Folders.list(root.toRealPath()).stream()
-            .filter(entry -> !entry.endsWith(Mounts.LOST_AND_FOUND))
-            .toList();
     List<Path> all = new ArrayList<>();
-    for (Path entry : top) {
-      try (Stream<Path> paths = Files.walk(entry)) {
-        paths.forEach(all::add);
-      }
-    }
+    walk(root, all::add);
     Collections.sort(all);
     return all;
+  }
+
+  /** Visits the {@link #contents} in any order, without holding them in memory. */
+  private static void walk(Path root, Folders.Visitor visitor) throws IOException {
+    Folders.forEach(
+        root.toRealPath(),
+        top -> {
+          if (!top.endsWith(Mounts.LOST_AND_FOUND)) {
+            try (Stream<Path> paths = Files.walk(top)) {
+              for (Iterator<Path> rest = paths.iterator(); rest.hasNext(); ) {
+                visitor.visit(rest.next());
+              }
+            }
+          }
+        });
   }
 
   private static Path folderOf(Path file) {

@@ -230,7 +230,10 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   private void onRenewed(long until) {
     leaseEnd = Optional.of(until);
     timers.cancel(Timer.SUSPEND_WRITERS);
-    Optional<Long> overdueAt = fence.holdTimes().map(times -> until - times.notice().toNanos());
+    // A node that has asked for a longer lease is under load, and needs more time to arm the hold.
+    long share = (until - System.nanoTime()) / 5 * 2;
+    Optional<Long> overdueAt =
+        fence.holdTimes().map(times -> until - Math.max(share, times.notice().toNanos()));
     overdueAt.ifPresent(at -> startTimer(Timer.RENEWAL_OVERDUE, at));
     if (hasHold && overdueAt.filter(at -> at - System.nanoTime() <= 0).isEmpty()) {
       waiting.addFirst(new Effect.HoldSessions(false));

@@ -19,6 +19,12 @@ public interface Guard {
    */
   boolean lease(long untilNanos) throws IOException, InterruptedException;
 
+  /**
+   * Lets later calls wait for an answer until this time, by {@link System#nanoTime}, because the
+   * guard is slow on an overloaded machine. A call always waits for half a second.
+   */
+  default void waitUntil(long nanos) {}
+
   /** Ends the lease without killing PostgreSQL, because client access is blocked. */
   void release() throws IOException, InterruptedException;
 

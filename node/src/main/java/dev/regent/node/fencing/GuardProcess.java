@@ -53,6 +53,7 @@ public final class GuardProcess implements Guard {
   private final Map<Long, CompletableFuture<GuardLine>> asked = new ConcurrentHashMap<>();
 
   private final Runnable killed;
+  private volatile long waitsUntil = System.nanoTime();
 
   private GuardProcess(RunningProgram process, Runnable killed) {
     this.process = process;
@@ -120,6 +121,11 @@ public final class GuardProcess implements Guard {
   @Override
   public boolean lease(long untilNanos) throws IOException, InterruptedException {
     return ask(Command.LEASE, untilNanos, ANSWER).command() == Command.LEASE;
+  }
+
+  @Override
+  public void waitUntil(long nanos) {
+    waitsUntil = nanos;
   }
 
   @Override
@@ -200,12 +206,13 @@ public final class GuardProcess implements Guard {
    * suspended for longer than the limit, the timeout fires as soon as they resume, and the answer
    * arrives just afterwards.
    */
-  private static GuardLine within(Duration limit, CompletableFuture<GuardLine> answer)
+  private GuardLine within(Duration limit, CompletableFuture<GuardLine> answer)
       throws InterruptedException, ExecutionException, TimeoutException {
     try {
       return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      return answer.get(limit.toMillis() / 5, TimeUnit.MILLISECONDS);
+      long more = Math.max(limit.toNanos() / 5, waitsUntil - System.nanoTime());
+      return answer.get(more, TimeUnit.NANOSECONDS);
     }
   }
 

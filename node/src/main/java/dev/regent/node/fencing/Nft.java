@@ -97,6 +97,12 @@ final class Nft {
     }
   }
 
+  /** Returns the id of the running process; 0 if there is none. */
+  long processId() {
+    Running current = running;
+    return current != null && current.process().isRunning() ? current.process().pid() : 0;
+  }
+
   /** Applies a batch, which is built only when the process is ready to read it. */
   Outcome apply(Supplier<String> batch) throws IOException, InterruptedException {
     Running current = ensureRunning();

@@ -38,6 +38,23 @@ public final class NftablesFence implements Fence {
    */
   interface Firewall {
     Nft.Outcome apply(Supplier<String> batch) throws IOException, InterruptedException;
+
+    /** Returns the id of the process that applies the batches; 0 if there is none. */
+    default long processId() {
+      return 0;
+    }
+  }
+
+  private record NftFirewall(Nft nft) implements Firewall {
+    @Override
+    public Nft.Outcome apply(Supplier<String> batch) throws IOException, InterruptedException {
+      return nft.apply(batch);
+    }
+
+    @Override
+    public long processId() {
+      return nft.processId();
+    }
   }
 
   /** Finds the connections that exited PostgreSQL processes have left behind. */
@@ -75,6 +92,11 @@ public final class NftablesFence implements Fence {
    */
   private long margin = SLACK.toNanos();
 
+  /** The nft process at the last check of the table. */
+  private long verifiedBy;
+
+  private long checks;
+
   private volatile Runnable onCut = () -> {};
   private volatile Optional<Long> broken = Optional.empty();
 
@@ -88,7 +110,7 @@ public final class NftablesFence implements Fence {
    */
   public NftablesFence(String nft, int port, int primaryPort, List<Peer> peers, Duration lease) {
     this(
-        new Nft(nft, new Ruleset(port, primaryPort).adopt())::apply,
+        new NftFirewall(new Nft(nft, new Ruleset(port, primaryPort).adopt())),
         System::nanoTime,
         new Ruleset(port, primaryPort),
         new OrphanedSockets(Path.of("/proc/self/net"), port)::find,
@@ -189,7 +211,8 @@ public final class NftablesFence implements Fence {
     return calls.call(
         "checking the firewall rules",
         () -> {
-          boolean intact = isIntact();
+          boolean intact = isStillOwned() || isIntact();
+          verifiedBy = nft.processId();
           if (!intact) {
             broken = Optional.of(System.nanoTime());
             installRules();
@@ -203,6 +226,14 @@ public final class NftablesFence implements Fence {
   @Override
   public Optional<Duration> lastBroken() {
     return broken.map(at -> Duration.ofNanos(System.nanoTime() - at));
+  }
+
+  /**
+   * No other program can change a table while its owner runs. Listing it is expensive, so only
+   * every tenth check does that.
+   */
+  private boolean isStillOwned() {
+    return !removable && verifiedBy != 0 && verifiedBy == nft.processId() && ++checks % 10 != 0;
   }
 
   private boolean isIntact() throws IOException, InterruptedException {

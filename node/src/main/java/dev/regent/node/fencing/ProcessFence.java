@@ -30,6 +30,9 @@ public final class ProcessFence implements Fence {
    */
   private static final Duration MARGIN = Duration.ofMillis(400);
 
+  /** How long the guard of a standby may take to answer. It has no lease to enforce. */
+  private static final Duration READERS_PATIENCE = Duration.ofSeconds(5);
+
   private final FencedServer server;
   private final Guard.Starter guards;
   private volatile Duration lease;
@@ -138,7 +141,7 @@ public final class ProcessFence implements Fence {
     return calls.call(
         "checking the guard process",
         () -> {
-          boolean answers = guard.isPresent() && guard.get().answers();
+          boolean answers = guard.isPresent() && patient(guard.get()).answers();
           if (!answers) {
             replaceGuard();
           }
@@ -219,10 +222,22 @@ public final class ProcessFence implements Fence {
     return leased.filter(until -> until - time.nanos() > 0).isPresent();
   }
 
+  /**
+   * Replacing the guard ends all sessions, so a slow guard gets as much time as is safe: until this
+   * node has to block clients itself.
+   */
+  private Guard patient(Guard current) {
+    current.waitUntil(
+        leased
+            .map(until -> until - 2 * margin.toNanos())
+            .orElse(time.nanos() + (readers ? READERS_PATIENCE.toNanos() : 0)));
+    return current;
+  }
+
   /** Passes the lease to the guard, which must know it before clients are admitted. */
   private boolean passToGuard(long until) throws IOException, InterruptedException {
     try {
-      return guard.isPresent() && guard.get().lease(guardActsAt(until));
+      return guard.isPresent() && patient(guard.get()).lease(guardActsAt(until));
     } catch (IOException e) {
       LOG.error("{}", e.getMessage());
       replaceGuard();

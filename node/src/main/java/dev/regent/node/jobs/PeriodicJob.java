@@ -4,6 +4,7 @@ import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.FrequentCalls;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -27,8 +28,14 @@ public final class PeriodicJob {
    *
    * @param actor the name of the actor, such as {@code backup-schedule}
    * @param pause the time to wait before each run
+   * @param isNeeded whether a run has anything to do. It must not block, and saves waking a thread
    */
-  public record Plan(String actor, Job job, Duration pause, Duration deadline) {}
+  public record Plan(
+      String actor, Job job, Duration pause, Duration deadline, BooleanSupplier isNeeded) {
+    public Plan(String actor, Job job, Duration pause, Duration deadline) {
+      this(actor, job, pause, deadline, () -> true);
+    }
+  }
 
   /** Messages to this actor. */
   public sealed interface Command {}
@@ -61,8 +68,18 @@ public final class PeriodicJob {
   }
 
   private Behavior<Command> waiting() {
-    timers.startSingleTimer(Tick.class, Tick.DUE, plan.pause());
-    return Behaviors.receiveMessage(command -> command == Tick.DUE ? start() : Behaviors.same());
+    // Unlike a single timer, a repeated one shares its wakeups with the heartbeats.
+    timers.startTimerWithFixedDelay(Tick.class, Tick.DUE, plan.pause());
+    return Behaviors.receiveMessage(
+        command -> command == Tick.DUE && isNeeded() ? start() : Behaviors.same());
+  }
+
+  private boolean isNeeded() {
+    boolean isNeeded = plan.isNeeded().getAsBoolean();
+    if (!isNeeded) {
+      health.clear(plan.job().name());
+    }
+    return isNeeded;
   }
 
   private Behavior<Command> start() {

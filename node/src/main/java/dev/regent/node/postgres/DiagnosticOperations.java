@@ -65,7 +65,9 @@ final class DiagnosticOperations implements Diagnostics {
   @Override
   public CompletionStage<Health> probe() {
     return Calls.repeat(
-        "checking PostgreSQL", files.settings().probeDeadline().multipliedBy(5), probes::probe);
+        "checking PostgreSQL",
+        files.settings().probeDeadline().multipliedBy(6).plusSeconds(1),
+        probes::probe);
   }
 
   @Override

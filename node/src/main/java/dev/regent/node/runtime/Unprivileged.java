@@ -23,16 +23,22 @@ public final class Unprivileged {
    */
   private static final boolean ALLOWS_SETUID = "yes".equals(System.getenv("REGENT_ALLOW_SETUID"));
 
+  /**
+   * By how much the launcher has lowered the node's nice value. Its programs do not inherit that.
+   */
+  private static final int RAISED = Integer.getInteger("launcher.raisedPriority", 0);
+
   private Unprivileged() {}
 
   /**
    * Prefixes a command with {@code setpriv}, which executes the program under the same process ID.
    */
   public static List<String> command(List<String> command) {
+    List<String> nice = RAISED > 0 ? List.of("nice", "-n", Integer.toString(RAISED)) : List.of();
     String restriction = ALLOWS_SETUID ? "--inh-caps=-all" : "--no-new-privs";
     return Stream.concat(
             SETPRIV.stream().flatMap(it -> Stream.of(it, restriction, "--ambient-caps=-all")),
-            command.stream())
+            Stream.concat(nice.stream(), command.stream()))
         .toList();
   }
 }

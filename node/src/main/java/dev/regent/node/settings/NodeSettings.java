@@ -66,6 +66,7 @@ public record NodeSettings(
    * The timeouts and intervals of the failover protocol.
    *
    * @param lease how long the primary may serve clients after an acknowledged heartbeat
+   * @param adapts whether the primary may ask for a longer lease, because the operator has set none
    * @param hold how long established sessions are held after the lease has expired; zero if they
    *     are reset at once
    * @param downAfter how long a member may be unreachable before it is removed from the gossip ring
@@ -75,6 +76,7 @@ public record NodeSettings(
   public record Timing(
       Duration heartbeatInterval,
       Duration lease,
+      boolean adapts,
       Duration hold,
       Duration handover,
       Duration resignHold,
@@ -150,6 +152,7 @@ public record NodeSettings(
             TimingBuilder.from(timing)
                 .heartbeatInterval(next.timing.heartbeatInterval())
                 .lease(next.timing.lease())
+                .adapts(next.timing.adapts())
                 .hold(next.timing.hold())
                 .build())
         .withReplication(

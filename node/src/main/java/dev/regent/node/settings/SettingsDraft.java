@@ -248,6 +248,7 @@ final class SettingsDraft {
         new Timing(
             heartbeat,
             lease,
+            section.isDefault("lease"),
             section.durationOrZero("hold"),
             section.duration("handover"),
             section.duration("resign-hold"),

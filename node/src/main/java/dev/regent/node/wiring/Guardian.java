@@ -40,12 +40,14 @@ import dev.regent.node.reload.ConfigurationSources;
 import dev.regent.node.reload.RemoteWriteSwitch;
 import dev.regent.node.reload.SettingsReload;
 import dev.regent.node.runtime.AddressBook;
+import dev.regent.node.runtime.PressureGauge;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.NodeSettings.Timing;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberList;
 import java.time.Duration;
@@ -105,6 +107,7 @@ final class Guardian {
   // The witness's write error is cached here, so that a status request never waits for a hung disk.
   private volatile List<Finding> witnessFindings = List.of();
   private volatile List<Finding> certificate = List.of();
+  private volatile Optional<LongerLease> longerLease = Optional.empty();
 
   Guardian(
       NodeContext node,
@@ -190,8 +193,7 @@ final class Guardian {
         context.spawn(RetryingRequest.create(peers, events), "retrying-request");
     ActorRef<Heartbeat.Command> heartbeat =
         context.spawn(
-            Heartbeat.create(
-                peers, timing.heartbeatInterval(), timing.lease(), timing.witnessGone(), events),
+            Heartbeat.create(peers, heartbeats(timing), load(), timing.witnessGone(), events),
             "heartbeat");
     ActorRef<ScatterGather.Command> scatterGather =
         context.spawn(ScatterGather.create(peers), "scatter-gather");
@@ -348,12 +350,22 @@ final class Guardian {
     Timing next = inForce.timing();
     node.timing().set(next);
     data.ifPresent(it -> it.fence().setTiming(next.lease(), next.hold()));
-    heartbeat.tell(new Heartbeat.SetTiming(next.heartbeatInterval(), next.lease()));
+    heartbeat.tell(heartbeats(next));
     coordinator.tell(new Coordinator.SetTiming(rules(inForce).timing()));
   }
 
   private static Event failoverMode(NodeSettings settings) {
     return new Event.FailoverModeSet(settings.failover() == NodeSettings.Failover.MANUAL);
+  }
+
+  private static Heartbeat.SetTiming heartbeats(Timing timing) {
+    return new Heartbeat.SetTiming(timing.heartbeatInterval(), timing.lease(), timing.adapts());
+  }
+
+  private Heartbeat.Load load() {
+    Optional<PressureGauge> gauge = data.map(unused -> PressureGauge.ofProcess());
+    return new Heartbeat.Load(
+        () -> gauge.flatMap(it -> it.read(System.nanoTime())), lease -> longerLease = lease);
   }
 
   private void setMembers(MemberList memberList) {
@@ -384,6 +396,7 @@ final class Guardian {
     MemberStatus known =
         MemberStatusBuilder.from(status)
             .nearMisses(Optional.of(Environment.ofProcess().nearMisses()))
+            .longerLease(longerLease)
             .build()
             .withFindings(witnessFindings)
             .withFindings(certificate)

@@ -22,6 +22,7 @@ import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.runtime.LastCrash;
 import dev.regent.node.runtime.LogQueue;
+import dev.regent.node.runtime.MemoryLock;
 import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.OverriddenSettings;
@@ -139,6 +140,9 @@ public final class Node {
       return e.status();
     }
     Environment.ofProcess().start(settings.witnessDirectory());
+    if (settings.me().role() == Role.DATA) {
+      MemoryLock.schedule();
+    }
     CompletableFuture<Integer> ended = new CompletableFuture<>();
     Threads.onShutdown("stop", () -> node.stop(ended));
     node.observers.systemd().ready();

@@ -79,6 +79,7 @@ class SettingsReaderTest {
                 new Timing(
                     Duration.ofMillis(250),
                     Duration.ofMillis(900),
+                    true,
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(20),
                     Duration.ofSeconds(60),
@@ -164,6 +165,7 @@ class SettingsReaderTest {
             new Timing(
                 Duration.ofMillis(15),
                 Duration.ofMillis(160),
+                false,
                 Duration.ZERO,
                 Duration.ofMillis(17),
                 Duration.ofMillis(18),
@@ -344,6 +346,7 @@ class SettingsReaderTest {
 
     assertThat(timing.heartbeatInterval()).isEqualTo(Duration.ofMillis(heartbeat));
     assertThat(timing.lease()).isEqualTo(Duration.ofMillis(lease));
+    assertThat(timing.adapts()).isEqualTo(!setting.contains("lease"));
     assertThat(timing.unresponsive()).isEqualTo(Duration.ofMillis(unresponsive));
   }
 

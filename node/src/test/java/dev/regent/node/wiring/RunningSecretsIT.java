@@ -146,7 +146,6 @@ class RunningSecretsIT {
             List.of(
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
                 "@../docker/node.options",
-                "-Dpekko.remote.artery.bind.bind-timeout=5m", // The machine may be busy.
                 "-Dlogback.configurationFile=logback.xml",
                 "-Dconfig.file=" + folder.resolve("application.conf"),
                 "-cp",

@@ -4,6 +4,7 @@ import dev.regent.protocol.status.BackupStatus;
 import dev.regent.protocol.status.CacheStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.LegacyText;
+import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.status.NearMisses;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.text.PlainText;
@@ -48,6 +49,7 @@ import java.util.stream.Stream;
  * @param backups what the backup repository can restore; empty if none is configured
  * @param nearMisses its pauses and delays of the last 24 hours; empty in Regent 0.3.0 or earlier
  * @param cache its part in cache warming; empty if it has none
+ * @param longerLease the lease of a primary under load; empty while it uses the configured one
  * @param manualFailover whether it replaces a failed primary only on a command
  */
 @RecordBuilder
@@ -80,6 +82,7 @@ public record MemberStatus(
     Optional<BackupStatus> backups,
     Optional<NearMisses> nearMisses,
     Optional<CacheStatus> cache,
+    Optional<LongerLease> longerLease,
     boolean manualFailover) {
 
   /**
@@ -101,6 +104,7 @@ public record MemberStatus(
     lastBackup = lastBackup == null ? "" : lastBackup;
     backups = backups == null ? Optional.empty() : backups;
     cache = cache == null ? Optional.empty() : cache;
+    longerLease = longerLease == null ? Optional.empty() : longerLease;
     nearMisses = nearMisses == null ? Optional.empty() : nearMisses;
     slots = slots == null ? List.of() : List.copyOf(slots);
     unreachable = unreachable == null ? Set.of() : Set.copyOf(unreachable);

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * in JSON and empty here.
  *
  * @param answeredBy the member that produced this status
+ * @param leaseMillis the configured lease, or the longer one that a primary under load asks for
  * @param clusterState the newest state that any member knows; empty before the first election
  * @param members all members, including unreachable ones
  * @param summary the three lines that an operator reads first

@@ -32,6 +32,7 @@ import java.util.Optional;
  * @param findings the problems that the member reports about itself
  * @param nearMisses its pauses and delays of the last 24 hours; empty in Regent 0.3.0 or earlier
  * @param cache its part in cache warming; empty if it has none
+ * @param longerLease the lease of a primary under load; empty while it uses the configured one
  * @param manualFailover whether it replaces a failed primary only on a command
  */
 @RecordBuilder
@@ -76,6 +77,7 @@ public record MemberRow(
     List<Finding> findings,
     Optional<NearMisses> nearMisses,
     Optional<CacheStatus> cache,
+    Optional<LongerLease> longerLease,
     boolean manualFailover) {
 
   /** Fills in the fields that another version does not send. */
@@ -91,6 +93,7 @@ public record MemberRow(
     cutOffFrom = cutOffFrom == null ? List.of() : List.copyOf(cutOffFrom);
     phaseCode = phaseCode == null ? LegacyText.phaseCode(phase) : phaseCode;
     cache = cache == null ? Optional.empty() : cache;
+    longerLease = longerLease == null ? Optional.empty() : longerLease;
     nearMisses = nearMisses == null ? Optional.empty() : nearMisses;
     trouble = trouble == null ? Optional.empty() : trouble;
     findings =

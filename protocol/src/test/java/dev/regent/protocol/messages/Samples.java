@@ -2,6 +2,7 @@ package dev.regent.protocol.messages;
 
 import dev.regent.protocol.status.CacheStatus;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.status.NearMisses;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ProblemCode;
@@ -194,6 +195,7 @@ final class Samples {
         Optional.empty(),
         Optional.of(new NearMisses(3, 1, 2100, 0, 400, 300)),
         Optional.of(new CacheStatus(CacheStatus.WARMING, 7, 8192, 4096, 1024)),
+        Optional.of(new LongerLease(4000, "many processes wait for a CPU")),
         false);
   }
 
@@ -224,6 +226,7 @@ final class Samples {
         "",
         PhaseCode.VOTING,
         List.of(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -31,7 +31,10 @@ public final class ClientAccessPolicy {
           access.admittedUntil().isBefore(context.now().plus(Durations.fraction(lease, 4, 5)))
               || !access.open();
       boolean looks = event instanceof Event.Ticked || isNewlyShown(before, phase);
-      return due && looks ? open(phase, context.now().plus(lease), context) : phase;
+      // Under load, a majority may have granted more than the configured lease.
+      Moment until = Moment.later(context.now().plus(lease), access.lease());
+      boolean isGranted = until.equals(access.lease()) && until.isAfter(access.admittedUntil());
+      return (due || isGranted) && looks ? open(phase, until, context) : phase;
     }
     boolean extended =
         access.lease().isAfter(access.admittedUntil()) && access.lease().isAfter(context.now());

@@ -136,7 +136,8 @@ final class FenceQueue {
 
   private void renewed(long until) {
     leaseEnd = Optional.of(until);
-    long overdueIn = until - node.member().rules().lease().toNanos() * 2 / 5 - node.now();
+    long left = until - node.now();
+    long overdueIn = left - Math.max(left, node.member().rules().lease().toNanos()) * 2 / 5;
     node.later(
         Math.max(1, node.member().clock().real(overdueIn)),
         () -> {

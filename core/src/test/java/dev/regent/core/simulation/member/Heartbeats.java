@@ -32,6 +32,9 @@ final class Heartbeats {
     if (!sameEpoch) {
       heartbeat.forget(node.now());
     }
+    if (!heartbeating) {
+      heartbeat.start(node.now());
+    }
     effect = next;
     send(next, node.currentMembers());
     if (!heartbeating) {
@@ -75,11 +78,11 @@ final class Heartbeats {
   }
 
   private void send(Effect.SendHeartbeats now, Set<MemberId> recipients) {
-    heartbeat.setTiming(node.member().rules().timing());
+    heartbeat.setTiming(node.member().rules().timing(), node.member().adapts());
     if (!node.environment().keeps(ShellClause.S10_THE_LEASE_END_NEVER_MOVES_BACK)) {
       heartbeat.forgetAskedLease();
     }
-    long sequence = heartbeat.send(node.now());
+    long sequence = heartbeat.send(node.member().pressure(), node.now());
     Request.Heartbeat request =
         new Request.Heartbeat(now.epoch(), now.revision(), sequence, heartbeat.askedNanos());
     for (MemberId to : recipients) {

@@ -6,6 +6,7 @@ import dev.regent.core.simulation.engine.Clock;
 import dev.regent.core.simulation.engine.Life;
 import dev.regent.core.simulation.model.Kernel;
 import dev.regent.core.simulation.model.Server;
+import dev.regent.core.values.Pressure;
 import dev.regent.core.voter.SimulatedWitness;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
@@ -27,6 +28,8 @@ public final class Member {
   private boolean wanted = true;
   private long fullUntil;
   private int starts;
+  private boolean adapts;
+  private Optional<Pressure> pressure = Optional.empty();
   private boolean manualFailover;
 
   /** The commit settings, if they were changed during the run. */
@@ -71,6 +74,23 @@ public final class Member {
 
   boolean hasManualFailover() {
     return manualFailover;
+  }
+
+  /**
+   * Sets the pressure on the machine, and whether the lease adapts. A member whose lease does not
+   * adapt sends the heartbeats of Regent 0.4.0.
+   */
+  public void load(Optional<Pressure> next, boolean mayAdapt) {
+    pressure = next;
+    adapts = mayAdapt;
+  }
+
+  Optional<Pressure> pressure() {
+    return pressure;
+  }
+
+  boolean adapts() {
+    return adapts;
   }
 
   /** Whether {@code replication.strict} is set. */

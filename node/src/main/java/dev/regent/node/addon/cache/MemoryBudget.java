@@ -1,5 +1,6 @@
 package dev.regent.node.addon.cache;
 
+import dev.regent.node.runtime.ControlGroups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,17 +18,8 @@ final class MemoryBudget {
    */
   static long bytes(Path root) throws IOException {
     long available = sum(root.resolve("proc/meminfo"), "MemAvailable:") * 1024;
-    Path cgroups = root.resolve("sys/fs/cgroup");
-    for (String line : lines(root.resolve("proc/self/cgroup"))) {
-      String[] fields = line.split(":", 3);
-      if (fields[1].isEmpty() || List.of(fields[1].split(",")).contains("memory")) {
-        // In a container, the directory of its cgroup may be the top of the mount.
-        Path top = fields[1].isEmpty() ? cgroups : cgroups.resolve("memory");
-        Path group = top.resolve(fields[2].substring(1)).normalize();
-        for (; group != null && group.startsWith(top); group = group.getParent()) {
-          available = Math.min(available, unused(group));
-        }
-      }
+    for (Path group : new ControlGroups(root).of("memory")) {
+      available = Math.min(available, unused(group));
     }
     return Math.max(0, available / 4 * 3);
   }

@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Publishes the primary's hot set whenever it may have changed. */
 final class PrimaryWork implements Work {
@@ -20,9 +22,19 @@ final class PrimaryWork implements Work {
 
   private static final long MIN_CHANGED_BLOCKS = 128;
 
+  /** A scan of more files would take the CPU from PostgreSQL for many seconds. */
+  private static final long MAX_FILES = 500_000;
+
+  /** The SQLSTATEs for a full disk, a lack of memory, and {@code temp_file_limit}. */
+  private static final Set<String> OUT_OF_RESOURCES = Set.of("53100", "53200", "53400");
+
+  private static final Logger LOG = LoggerFactory.getLogger(PrimaryWork.class);
+
   private final Path data;
   private final ServerContext server;
   private final ScanPause pauses = new ScanPause();
+  private boolean readsBuffers = true;
+  private String warned = "";
   private OptionalLong publishedAt = OptionalLong.empty();
   private volatile Optional<CacheStatus> status = Optional.empty();
 
@@ -41,15 +53,43 @@ final class PrimaryWork implements Work {
       return INTERVAL;
     }
     long start = System.nanoTime();
-    List<RelationFile> files = RelationFile.list(data);
-    if (Publisher.isWorthwhile(data, files)) {
-      SharedBuffers buffers = SharedBuffers.read(server.sessions(), server.ownTransactions());
-      status = Optional.of(Publisher.publish(data, files, buffers, pageCache));
+    if (RelationFile.list(data).limit(MAX_FILES + 1).count() > MAX_FILES) {
+      warnOnce(
+          "cache warming is off, because the databases have more than %d files"
+              .formatted(MAX_FILES));
+      status = Optional.empty();
+      return Duration.ofHours(1);
+    }
+    if (Publisher.isWorthwhile(data, RelationFile.list(data))) {
+      status = Optional.of(Publisher.publish(data, RelationFile.list(data), buffers(), pageCache));
     } else {
       status = Optional.empty();
     }
     publishedAt = OptionalLong.of(activity);
     return pauses.recordScan(System.nanoTime() - start);
+  }
+
+  /** Reading large shared buffers takes memory and a temporary file, which the server may lack. */
+  private SharedBuffers buffers() throws IOException, SQLException {
+    try {
+      return readsBuffers
+          ? SharedBuffers.read(server.sessions(), server.ownTransactions())
+          : SharedBuffers.NONE;
+    } catch (SQLException e) {
+      if (!OUT_OF_RESOURCES.contains(String.valueOf(e.getSQLState()))) {
+        throw e;
+      }
+      readsBuffers = false;
+      warnOnce("cache warming now omits shared_buffers, which cannot be read: " + e.getMessage());
+      return SharedBuffers.NONE;
+    }
+  }
+
+  private void warnOnce(String problem) {
+    if (!problem.equals(warned)) {
+      LOG.warn("{}. Queries may be slow after a failover", problem);
+    }
+    warned = problem;
   }
 
   private long activity() throws IOException, SQLException, InterruptedException {

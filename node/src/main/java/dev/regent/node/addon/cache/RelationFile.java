@@ -1,11 +1,11 @@
 package dev.regent.node.addon.cache;
 
+import dev.regent.node.disk.Folders;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One segment of a table or an index.
@@ -28,26 +28,19 @@ record RelationFile(String path) {
     }
   }
 
-  /** Lists the files of all databases and tablespaces, always in the same order. */
-  static List<RelationFile> list(Path data) {
-    List<String> databases = entries(data, "base");
-    for (String tablespace : entries(data, "pg_tblspc")) {
-      entries(data, tablespace).forEach(version -> databases.addAll(entries(data, version)));
-    }
-    return databases.stream()
-        .flatMap(database -> entries(data, database).stream())
+  /** Lists the files of all databases and tablespaces, without holding their names in memory. */
+  static Stream<RelationFile> list(Path data) {
+    List<String> spaces =
+        entries(data, "pg_tblspc").flatMap(tablespace -> entries(data, tablespace)).toList();
+    return Stream.concat(Stream.of("base"), spaces.stream())
+        .flatMap(space -> entries(data, space))
+        .flatMap(database -> entries(data, database))
         .filter(PATH.asMatchPredicate())
-        .map(RelationFile::new)
-        .toList();
+        .map(RelationFile::new);
   }
 
-  private static List<String> entries(Path data, String folder) {
-    String[] names = data.resolve(folder).toFile().list();
-    List<String> paths = new ArrayList<>();
-    if (names != null) {
-      Arrays.stream(names).sorted().forEach(name -> paths.add(folder + "/" + name));
-    }
-    return paths;
+  private static Stream<String> entries(Path data, String folder) {
+    return Folders.names(data.resolve(folder)).map(name -> folder + "/" + name);
   }
 
   /** Returns the file's length in blocks; 0 if it does not exist. */

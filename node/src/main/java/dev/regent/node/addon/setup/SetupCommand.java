@@ -86,6 +86,14 @@ final class SetupCommand implements Callable<Integer> {
   private String repository = "";
 
   @Option(
+      names = "--lease",
+      paramLabel = "DURATION",
+      description =
+          "A fixed timing.lease, such as 5s: how long the primary may be paused without a failover."
+              + " Default: 900ms, and up to 5s under load")
+  private String lease = "";
+
+  @Option(
       names = "--join",
       paramLabel = "BUNDLE",
       description =
@@ -198,7 +206,7 @@ final class SetupCommand implements Callable<Integer> {
                   data.stream().map(each -> ListedMember.parse(ListedMember.DATA, each)),
                   arbiters.stream().map(each -> ListedMember.parse(ListedMember.ARBITER, each)))
               .toList();
-      new CreateCluster(host, cluster, chosen, repository).run(members, acceptChanges);
+      new CreateCluster(host, cluster, chosen, repository, lease).run(members, acceptChanges);
     }
   }
 }

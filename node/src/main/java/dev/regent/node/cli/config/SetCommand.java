@@ -1,13 +1,18 @@
 package dev.regent.node.cli.config;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.settings.cluster.SettingKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
@@ -49,6 +54,9 @@ final class SetCommand extends ConfigRequest {
               + " for an empty list.")
   private List<String> values = new ArrayList<>();
 
+  @Option(names = "--yes", description = "Set a lease of a minute or more without asking.")
+  private boolean yes;
+
   SetCommand(Supplier<Config> configuration) {
     super(configuration);
   }
@@ -80,9 +88,34 @@ final class SetCommand extends ConfigRequest {
     if (words.size() > 1) {
       throw usage(name + " takes one value: put a value with spaces in quotes");
     }
+    if (!yes && isVeryLongLease(name, value) && !isConfirmed(value)) {
+      return notDone("not confirmed, nothing was changed: choose a shorter lease, or add --yes");
+    }
     // With a semicolon, the node reads a string as SQL does, and not as postgresql.conf does.
     boolean isSql = first.group("sql") != null || "to".equalsIgnoreCase(operator);
     return send(Body.set(name, isSql && value.startsWith("'") ? value + ";" : value));
+  }
+
+  private static boolean isVeryLongLease(String name, String value) {
+    try {
+      return SettingKeys.of(name).equals("timing.lease")
+          && ConfigFactory.parseMap(Map.of("lease", value.replaceAll("['\";]", "")))
+                  .getDuration("lease")
+                  .toMinutes()
+              >= 1;
+    } catch (ConfigException e) {
+      return false; // The node explains what is wrong with the value.
+    }
+  }
+
+  private boolean isConfirmed(String lease) {
+    return !json
+        && Confirmation.ask(
+                spec,
+                ("A failed primary would be replaced only after %s. A lease cannot be withdrawn, so"
+                        + " that also applies for this long after you shorten it. Type yes to confirm:")
+                    .formatted(lease))
+            .equals("yes");
   }
 
   private ParameterException usage(String mistake) {

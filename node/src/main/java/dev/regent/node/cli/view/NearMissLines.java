@@ -1,13 +1,14 @@
 package dev.regent.node.cli.view;
 
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.NearMisses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats the members' near misses for {@code regent status}. */
+/** Formats the members' near misses and a longer lease for {@code regent status}. */
 final class NearMissLines {
   private final long leaseMillis;
   private final List<String> parts = new ArrayList<>();
@@ -20,6 +21,7 @@ final class NearMissLines {
   static List<String> of(ClusterStatus status) {
     List<String> lines = new ArrayList<>();
     for (MemberRow member : status.members()) {
+      member.longerLease().ifPresent(lease -> lines.add(describe(member, lease)));
       member
           .nearMisses()
           .map(new NearMissLines(status.leaseMillis())::describe)
@@ -28,6 +30,15 @@ final class NearMissLines {
               text -> lines.add("near misses of %s in 24 h: %s".formatted(member.member(), text)));
     }
     return lines;
+  }
+
+  private static String describe(MemberRow member, LongerLease lease) {
+    return String.format(
+        Locale.ROOT,
+        "lease of %s: %.1f s, because %s; it shrinks after a minute of calm",
+        member.member(),
+        lease.millis() / 1000.0,
+        lease.reason());
   }
 
   private String describe(NearMisses day) {

@@ -3,25 +3,34 @@ package dev.regent.node.core.heartbeat;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Moment;
+import dev.regent.core.lease.AdaptiveLease;
 import dev.regent.core.lease.PendingHeartbeats;
 import dev.regent.core.lease.WitnessLiveness;
+import dev.regent.core.values.Pressure;
 import dev.regent.node.network.messaging.Peers;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Reply;
 import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the primary's heartbeats and reports each renewal of the lease. The lease starts at the
  * send time of the newest heartbeat that a majority has acknowledged (S10).
  */
 public final class Heartbeat {
+  private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
 
   public sealed interface Command {}
 
@@ -32,7 +41,16 @@ public final class Heartbeat {
   public record End() implements Command {}
 
   /** Uses this interval and lease from the next heartbeat on. */
-  public record SetTiming(Duration interval, Duration lease) implements Command {}
+  public record SetTiming(Duration interval, Duration lease, boolean adapts) implements Command {}
+
+  /**
+   * The member's load.
+   *
+   * @param pressure measures the machine. It must not block
+   * @param status receives the lease whenever it differs from the configured one, and empty after
+   */
+  public record Load(
+      Supplier<Optional<Pressure>> pressure, Consumer<Optional<LongerLease>> status) {}
 
   private record Replied(Reply reply) implements Command {}
 
@@ -50,20 +68,23 @@ public final class Heartbeat {
   private final ActorRef<Event> coordinator;
   private final ActorRef<Reply> replyTo;
   private final TimerScheduler<Command> timers;
+  private final Load load;
+  private final AdaptiveLease lease = new AdaptiveLease();
   private Duration interval;
-  private Duration lease;
+  private Optional<LongerLease> reported = Optional.empty();
 
   private Heartbeat(
       Peers peers,
-      Duration interval,
-      Duration lease,
+      SetTiming timing,
+      Load load,
       Duration witnessGone,
       ActorRef<Event> coordinator,
       ActorRef<Reply> replyTo,
       TimerScheduler<Command> timers) {
     this.peers = peers;
-    this.interval = interval;
-    this.lease = lease;
+    this.interval = timing.interval();
+    this.load = load;
+    lease.configure(timing.lease(), timing.adapts());
     this.witnessGone = witnessGone;
     this.coordinator = coordinator;
     this.replyTo = replyTo;
@@ -76,19 +97,15 @@ public final class Heartbeat {
    * @param witnessGone how long a witness may be silent before it is reported
    */
   public static Behavior<Command> create(
-      Peers peers,
-      Duration interval,
-      Duration lease,
-      Duration witnessGone,
-      ActorRef<Event> coordinator) {
+      Peers peers, SetTiming timing, Load load, Duration witnessGone, ActorRef<Event> coordinator) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new Heartbeat(
                             peers,
-                            interval,
-                            lease,
+                            timing,
+                            load,
                             witnessGone,
                             coordinator,
                             context.messageAdapter(Reply.class, Replied::new),
@@ -101,6 +118,7 @@ public final class Heartbeat {
         command -> {
           if (command instanceof Begin(Effect.SendHeartbeats effect)) {
             timers.startSingleTimer(Tick.DUE, interval);
+            lease.begin(System.nanoTime());
             return sending(effect, send(effect, pending, peers.members()), begun());
           }
           if (command instanceof SetTiming timing) {
@@ -112,11 +130,12 @@ public final class Heartbeat {
 
   private void use(SetTiming timing) {
     interval = timing.interval();
-    lease = timing.lease();
+    lease.configure(timing.lease(), timing.adapts());
   }
 
   private WitnessLiveness begun() {
-    return WitnessLiveness.begin(peers.members(), lease, witnessGone, System.nanoTime());
+    long now = System.nanoTime();
+    return WitnessLiveness.begin(peers.members(), lease.at(now), witnessGone, now);
   }
 
   /** Reports to the coordinator which witnesses answer, whenever that changes. */
@@ -141,12 +160,13 @@ public final class Heartbeat {
                   sending(effect, send(effect, pending, peers.members()), liveness);
               case Tick.DUE -> {
                 timers.startSingleTimer(Tick.DUE, interval);
+                long now = System.nanoTime();
                 yield sending(
                     effect,
                     sendNext(effect, pending),
                     reportChanges(
                         liveness,
-                        liveness.at(System.nanoTime()).withLease(lease).among(peers.members())));
+                        liveness.at(now).withLease(lease.at(now)).among(peers.members())));
               }
               case SetTiming timing -> {
                 use(timing);
@@ -154,6 +174,8 @@ public final class Heartbeat {
               }
               case End end -> {
                 timers.cancelAll();
+                load.status().accept(Optional.empty());
+                reported = Optional.empty();
                 yield idle(pending.cleared());
               }
               case Replied(Reply reply) when peers.isOurs(reply) ->
@@ -183,6 +205,7 @@ public final class Heartbeat {
                             effect.epoch(),
                             new Moment(renewal.until()),
                             new Moment(renewal.sentAt()))));
+        counted.renewal().ifPresent(renewal -> lease.renewed(renewal, System.nanoTime()));
         if (counted.renewal().isPresent() && acked.sequence() == pending.sequence()) {
           timers.cancel(Tick.UNANSWERED);
         }
@@ -212,11 +235,26 @@ public final class Heartbeat {
 
   private PendingHeartbeats send(
       Effect.SendHeartbeats effect, PendingHeartbeats pending, Set<MemberId> to) {
-    PendingHeartbeats next = pending.send(System.nanoTime(), lease.toNanos());
+    Optional<Pressure> pressure = load.pressure().get();
+    long now = System.nanoTime();
+    PendingHeartbeats next = pending.send(now, lease.next(pressure, now).toNanos());
     long sequence = next.sequence();
     Request.Heartbeat heartbeat =
         new Request.Heartbeat(effect.epoch(), effect.revision(), sequence, next.askedNanos());
     to.forEach(member -> peers.send(member, heartbeat, sequence, replyTo));
+    report(lease.longer(now));
     return next;
+  }
+
+  private void report(Optional<LongerLease> longer) {
+    if (longer.isPresent() != reported.isPresent()) {
+      longer.ifPresentOrElse(
+          it ->
+              LOG.info(
+                  "this primary asks for a lease of {} ms, because {}", it.millis(), it.reason()),
+          () -> LOG.info("this primary asks for the configured lease again"));
+    }
+    reported = longer;
+    load.status().accept(longer);
   }
 }

@@ -31,8 +31,9 @@ public final class Processes {
           "initdb",
           "pg_basebackup",
           "pg_rewind",
+          "nice",
           "setsid",
-          "setpriv"); // The last two execute one of the other programs.
+          "setpriv"); // The last three execute one of the other programs.
 
   private static final String PGDATA = "--pgdata=";
   private static final Duration GRACE = Duration.ofMillis(500);

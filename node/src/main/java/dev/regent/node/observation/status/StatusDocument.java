@@ -15,6 +15,7 @@ import dev.regent.protocol.status.ClusterStatus.CopyRow;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.ClusterStatusBuilder;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRowBuilder;
 import dev.regent.protocol.status.PhaseCode;
@@ -68,7 +69,7 @@ public final class StatusDocument {
         new ClusterStatus(
             settings.cluster(),
             currentMembers.me().name(),
-            settings.timing().lease().toMillis(),
+            document.longerLease().orElse(settings.timing().lease().toMillis()),
             document.clusterState.map(StatusDocument::recorded),
             shown(currentMembers).map(member -> document.row(settings, member)).toList(),
             List.of(),
@@ -117,6 +118,13 @@ public final class StatusDocument {
         .flatMap(known -> answerOf(known.primary()))
         .flatMap(MemberStatus::backups)
         .or(() -> answers.stream().flatMap(answer -> answer.backups().stream()).findFirst());
+  }
+
+  private Optional<Long> longerLease() {
+    return clusterState
+        .flatMap(known -> answerOf(known.primary()))
+        .flatMap(MemberStatus::longerLease)
+        .map(LongerLease::millis);
   }
 
   private static RecordedState recorded(ClusterState clusterState) {
@@ -212,6 +220,7 @@ public final class StatusDocument {
         .trouble(nonEmpty(answer.trouble()))
         .nearMisses(answer.nearMisses())
         .cache(answer.cache())
+        .longerLease(answer.longerLease())
         .manualFailover(answer.manualFailover())
         .loss(nonEmpty(answer.loss()))
         .replayDelayMillis(Optional.of(answer.replayDelayMillis()).filter(millis -> millis > 0))

@@ -16,6 +16,7 @@ final class DiskCheck {
 
   private final Path file;
   private CompletableFuture<Void> write = CompletableFuture.completedFuture(null);
+  private boolean isLate;
 
   DiskCheck(Path wal) {
     this.file = wal.resolve("regent.probe");
@@ -23,9 +24,14 @@ final class DiskCheck {
 
   /**
    * Returns whether a test write succeeds before the deadline. If the write hangs, the next call
-   * waits for the same write instead of starting another.
+   * waits for the same write instead of starting another, and succeeds if it has finished.
    */
   boolean testWrite(Duration deadline) throws InterruptedException {
+    if (isLate && write.isDone() && !write.isCompletedExceptionally()) {
+      isLate = false;
+      return true; // The disk is slow, but it works.
+    }
+    isLate = false;
     if (write.isDone()) {
       write = Calls.run("testing writes to the WAL disk", TIMEOUT, () -> Durable.write(file, ""));
     }
@@ -33,6 +39,7 @@ final class DiskCheck {
       write.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (ExecutionException | TimeoutException e) {
+      isLate = true;
       return false;
     }
   }

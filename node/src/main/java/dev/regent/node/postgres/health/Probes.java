@@ -47,6 +47,7 @@ public final class Probes {
   private final ConnectionCheck connection;
   private final Sessions sessions;
   private final DiskCheck disk;
+  private final Overload overload;
   private final Duration deadline;
   private final List<Path> essentialFiles;
 
@@ -68,6 +69,8 @@ public final class Probes {
     this.sessions = sessions;
     this.disk = new DiskCheck(data.resolve("pg_wal"));
     this.deadline = deadline;
+    this.overload =
+        new Overload(Overload::measure, postmaster::isWorking, () -> disk.testWrite(deadline));
     this.essentialFiles = List.of(data.resolve(ControlFile.PATH), data.resolve("pg_wal"));
     this.current = new SessionCheck(sessions);
     this.secondSession = new SessionCheck(sessions);
@@ -75,7 +78,8 @@ public final class Probes {
 
   /**
    * Probes the server. Takes at most four times the deadline: once each for a new connection, two
-   * sessions and a test write. Concurrent calls run one after the other.
+   * sessions and a test write. Judging an overload takes another deadline and a second. Concurrent
+   * calls run one after the other.
    */
   public Health probe() throws InterruptedException {
     lock.lockInterruptibly();
@@ -89,7 +93,7 @@ public final class Probes {
       }
       Health health = ask(stopped);
       healthy = health instanceof Health.Well;
-      return health;
+      return overload.excuse(health);
     } finally {
       lock.unlock();
     }

@@ -2,6 +2,7 @@ package dev.regent.node.postgres.process;
 
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.SupersededException;
+import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.FrequentCalls;
 import dev.regent.node.runtime.Threads;
@@ -63,20 +64,22 @@ public final class Calls {
                 result.completeExceptionally(explain(what, failure));
               }
             });
-    CompletableFuture<Void> timer = new CompletableFuture<>();
-    var unused =
-        timer
-            .orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
-            .whenComplete(
-                (nothing, late) -> {
-                  if (late instanceof TimeoutException) {
-                    result.completeExceptionally(
-                        new PostgresException(
-                            what + ": timed out after " + deadline.toMillis() + " ms", late));
-                    interrupt.run();
-                  }
-                });
-    var unusedToo = result.whenComplete((value, failure) -> timer.complete(null));
+    Runnable expire =
+        () -> {
+          result.completeExceptionally(
+              new PostgresException(
+                  what + ": timed out after " + deadline.toMillis() + " ms",
+                  new TimeoutException()));
+          interrupt.run();
+        };
+    // Setting and canceling a timer of the event loop wakes no thread, unlike orTimeout.
+    Future<?> timer =
+        EventLoop.timers()
+            .schedule(
+                () -> Threads.virtual("timeout", expire),
+                deadline.toMillis(),
+                TimeUnit.MILLISECONDS);
+    var unused = result.whenComplete((value, failure) -> timer.cancel(false));
     return result;
   }
 

@@ -9,6 +9,7 @@ import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.postgres.log.ServerLog;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.ProcessStat;
 import dev.regent.node.runtime.Program;
 import dev.regent.node.runtime.RunningProgram;
 import dev.regent.node.runtime.Threads;
@@ -201,6 +202,12 @@ public final class Postmaster {
     return current != null && Processes.isStopped(current.pid());
   }
 
+  /** Whether a process of the server is runnable, or waits for a disk or for memory. */
+  public boolean isWorking() {
+    return children()
+        .anyMatch(child -> Set.of("R", "D").contains(ProcessStat.of(child.pid()).state()));
+  }
+
   /** The running child processes. */
   public Stream<ProcessHandle> children() {
     RunningProgram current = process;
@@ -254,6 +261,7 @@ public final class Postmaster {
     process = started;
     prepareSignals();
     next.follow(started);
+    BackendPriority.watch(started);
     Threads.virtual("postgresql's exit", () -> awaitExit(started));
   }
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,7 +42,7 @@ class PublisherIT {
       assertThat(transactions).as("the function is created once").hasSize(1);
 
       PageCache empty = (file, blocks) -> new BitSet();
-      CacheStatus status = Publisher.publish(data, List.of(table), buffers, empty);
+      CacheStatus status = Publisher.publish(data, Stream.of(table), buffers, empty);
       List<HotSet.Entry> entries = new ArrayList<>();
       new HotSet(List.of(Files.readAllBytes(data.resolve(HotSet.FILE)))).forEach(entries::add);
 
@@ -49,7 +50,7 @@ class PublisherIT {
       BitSet hot = entries.getFirst().buffered();
       assertThat(hot.stream()).contains(0, 63, 200).allMatch(block -> block < table.blocks(data));
       assertThat(status.hotBytes()).isEqualTo(hot.cardinality() * 8192L);
-      assertThat(Publisher.publish(data, List.of(table), buffers, empty)).isEqualTo(status);
+      assertThat(Publisher.publish(data, Stream.of(table), buffers, empty)).isEqualTo(status);
     }
   }
 }

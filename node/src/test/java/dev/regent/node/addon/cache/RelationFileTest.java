@@ -30,7 +30,7 @@ class RelationFileTest {
     }
     assertThat(RelationFile.list(data))
         .extracting(RelationFile::inDatabase)
-        .containsExactly("5/7", "5/7.1", "5/7_vm", "5/10");
+        .containsExactlyInAnyOrder("5/7", "5/7.1", "5/7_vm", "5/10");
   }
 
   @ParameterizedTest

@@ -7,6 +7,11 @@ import org.junit.jupiter.api.Test;
 
 class ScanPauseTest {
   @Test
+  void aVerySlowFirstScanIsNotRepeatedSoon() {
+    assertThat(new ScanPause().recordScan(8_000_000_000L)).hasMinutes(10);
+  }
+
+  @Test
   void onlyRepeatedSlowScansProlongThePause() {
     ScanPause pauses = new ScanPause();
     assertThat(

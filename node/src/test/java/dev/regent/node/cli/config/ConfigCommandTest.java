@@ -71,6 +71,15 @@ class ConfigCommandTest {
                 ""));
   }
 
+  @ParameterizedTest
+  @CsvSource({"45s, 0", "2m, 1", "120000, 1", "5 minutes, 1"})
+  void aVeryLongLeaseNeedsConfirmation(String lease, int status) throws Exception {
+    assertThat(types(NONE, "config", "set", "--json", "timing.lease", lease).status())
+        .isEqualTo(status);
+    assertThat(requests).hasSize(1 - status);
+    assertThat(types(NONE, "config", "set", "--yes", "timing.lease", lease).status()).isZero();
+  }
+
   @Test
   void aValueThatOneMemberCannotApplyIsAFailure() throws Exception {
     SettingsReport report =

@@ -11,6 +11,7 @@ import dev.regent.protocol.messages.MemberStatus.SlotState;
 import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatusBuilder;
+import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRowBuilder;
 import dev.regent.protocol.status.NearMisses;
@@ -46,6 +47,18 @@ class StatusTableTest {
             sales    p   -                     1.1GB    local
 
             """);
+  }
+
+  @Test
+  void aLongerLeaseIsShownWithItsReason() {
+    MemberRow primary =
+        MemberRowBuilder.builder()
+            .member("pg-1")
+            .longerLease(Optional.of(new LongerLease(4000, "processes wait for memory")))
+            .build();
+    assertThat(NearMissLines.of(ClusterStatusBuilder.builder().members(List.of(primary)).build()))
+        .containsExactly(
+            "lease of pg-1: 4.0 s, because processes wait for memory; it shrinks after a minute of calm");
   }
 
   @Test

@@ -106,6 +106,7 @@ class StatusDocumentTest {
                 "findings": [ ],
                 "nearMisses": null,
                 "cache": null,
+                "longerLease": null,
                 "manualFailover": false
               }, {
                 "member": "s",
@@ -154,6 +155,7 @@ class StatusDocumentTest {
                 "findings": [ ],
                 "nearMisses": null,
                 "cache": null,
+                "longerLease": null,
                 "manualFailover": false
               }, {
                 "member": "a",
@@ -202,6 +204,7 @@ class StatusDocumentTest {
                 "findings": [ ],
                 "nearMisses": null,
                 "cache": null,
+                "longerLease": null,
                 "manualFailover": false
               } ],
               "summary": [ {

@@ -118,6 +118,7 @@ public final class Statuses {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         false);
   }
 
@@ -148,6 +149,7 @@ public final class Statuses {
         "",
         PhaseCode.FOLLOWING,
         List.of(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -182,6 +184,7 @@ public final class Statuses {
         "",
         PhaseCode.VOTING,
         List.of(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -67,7 +67,7 @@ public final class BackupExtension implements MemberExtension {
    * The configuration from which {@link #settings} was read. Each {@code regent reload} produces a
    * new object, so comparing the references detects a reload.
    */
-  private WrittenSettings written;
+  private volatile WrittenSettings written;
 
   private volatile BackupSettings settings;
 
@@ -163,14 +163,24 @@ public final class BackupExtension implements MemberExtension {
     Job apply = new Job("applying the backup settings", this::applySettings);
     Job read = new Job("reading the backup repository", this::readRepository);
     Job schedule = new Job("running the backup schedule", this::runSchedule);
-    Plan onEveryMember = new Plan("backup-settings", apply, TICK, Duration.ofMinutes(15));
+    Plan onEveryMember =
+        new Plan("backup-settings", apply, TICK, Duration.ofMinutes(15), this::mayHaveChanged);
     return member.server().isEmpty()
         ? List.of(onEveryMember)
         : List.of(
             onEveryMember,
-            new Plan("repository-watch", read, TICK, Duration.ofHours(1)),
+            new Plan("repository-watch", read, TICK, Duration.ofHours(1), this::takesBackups),
             // A large backup takes days. BackupReport reports an overdue one much earlier.
-            new Plan("backup-schedule", schedule, TICK, Duration.ofDays(7)));
+            new Plan("backup-schedule", schedule, TICK, Duration.ofDays(7), this::takesBackups));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Each reload creates a new object.
+  private boolean mayHaveChanged() {
+    return member.settingsInForce() != written || settings.repository().isPresent();
+  }
+
+  private boolean takesBackups() {
+    return repository.isPresent();
   }
 
   @SuppressWarnings("ReferenceEquality") // Even an unchanged reload must reread the secrets.

@@ -4,6 +4,7 @@ import dev.regent.node.addon.backup.catalog.SegmentReader;
 import dev.regent.node.database.config.ArchiveCommand;
 import dev.regent.node.database.wal.ArchiveStatus;
 import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.disk.Folders;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ record LiveFiles(Path data) {
 
   /** Returns the name of the oldest segment that waits to be archived. */
   Optional<String> oldestWaiting() {
-    return segments(READY).min(Comparator.comparing(name -> name.substring(8)));
+    return segments(READY).min(Comparator.comparing(name -> name.substring(8) + name));
   }
 
   /**
@@ -48,7 +49,10 @@ record LiveFiles(Path data) {
   boolean archiveAgain(int timeline, Lsn from, int segmentSize) throws IOException {
     long first = from.value() / segmentSize;
     List<WalSegment> segments =
-        archived(timeline, segmentSize).filter(it -> it.number() >= first).toList();
+        archived(timeline, segmentSize)
+            .filter(it -> it.number() >= first)
+            .sorted(Comparator.comparing(WalSegment::number))
+            .toList();
     if (segments.isEmpty() || segments.getFirst().number() != first) {
       return false;
     }
@@ -68,8 +72,7 @@ record LiveFiles(Path data) {
   private Stream<String> segments(String suffix) {
     return names("pg_wal/archive_status")
         .filter(name -> name.matches("[0-9A-F]{24}\\" + suffix))
-        .map(name -> name.substring(0, 24))
-        .sorted();
+        .map(name -> name.substring(0, 24));
   }
 
   /** Returns a number that changes whenever pgBackRest discards WAL; 0 if it has never done so. */
@@ -98,6 +101,6 @@ record LiveFiles(Path data) {
   }
 
   private Stream<String> names(String folder) {
-    return Stream.ofNullable(data.resolve(folder).toFile().list()).flatMap(Stream::of);
+    return Folders.names(data.resolve(folder));
   }
 }

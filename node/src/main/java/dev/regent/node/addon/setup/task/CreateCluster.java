@@ -32,8 +32,10 @@ import java.util.TreeMap;
  * Creates the CA, the passwords and the bundles of a new cluster. A failure leaves nothing behind.
  *
  * @param repository the value of {@code --backup}, or an empty text
+ * @param lease the value of {@code --lease}, or an empty text
  */
-public record CreateCluster(Host host, String cluster, Ports ports, String repository) {
+public record CreateCluster(
+    Host host, String cluster, Ports ports, String repository, String lease) {
   /**
    * Creates the cluster, unless it exists already.
    *
@@ -72,7 +74,8 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
     secrets.putAll(new BackupRepository(repository).keys(host.environment()));
     SupervisorChecks supervisors = SupervisorChecks.ofPort(host, ports.postgres());
     supervisors.requireNone(acceptChanges);
-    String configuration = configuration(members, founder, secrets, acceptChanges);
+    String configuration =
+        new LeaseOption(lease).addTo(configuration(members, founder, secrets, acceptChanges));
     try (TemporaryFolder temporary = TemporaryFolder.create()) {
       ClusterFolder draft = new ClusterFolder(host, temporary.path());
       draft.store(members, configuration, secrets);
@@ -84,6 +87,7 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
       draft.packPooler(draft.members(), ports);
       folder.takeFrom(draft);
     }
+    new LeaseOption(lease).advice(host).ifPresent(line -> host.say("%s", line));
     printNextSteps(folder, members, founder);
   }
 
@@ -112,6 +116,7 @@ public record CreateCluster(Host host, String cluster, Ports ports, String repos
     NodeSettings settings = SettingsReader.readLeniently(() -> stored).settings();
     return settings.cluster().equals(cluster)
         && Ports.of(settings.me()).equals(ports)
+        && (lease.isEmpty() || stored.getString("regent.timing.lease").equals(lease))
         && stored.getString("regent.backup.repository").equals(repository);
   }
 

@@ -121,26 +121,28 @@ final class CatalogCopy {
 
   private void copyDirectory(Path from, Path to) throws IOException {
     OwnerOnly.makeFolder(to);
-    for (Path entry : Folders.list(from)) {
-      String name = data.relativize(entry).toString();
-      Path target = to.resolve(entry.toFile().getName());
-      try {
-        if (OMITTED.matcher(name).matches()) {
-          continue;
-        }
-        if (name.equals("pg_wal")) {
-          OwnerOnly.makeFolder(target);
-          OwnerOnly.makeFolder(target.resolve("archive_status"));
-        } else if (from.endsWith(Tablespaces.FOLDER) && Files.isSymbolicLink(entry)) {
-          copyTablespace(entry, target);
-        } else if (Files.isDirectory(entry)) {
-          copyDirectory(entry, target);
-        } else if (Files.isRegularFile(entry)) {
-          copyFile(name, entry, target);
-        }
-      } catch (NoSuchFileException e) {
-        // The server has just deleted the file, and recovery will do the same.
+    Folders.forEach(from, entry -> copyEntry(from, entry, to));
+  }
+
+  private void copyEntry(Path from, Path entry, Path to) throws IOException {
+    String name = data.relativize(entry).toString();
+    Path target = to.resolve(entry.toFile().getName());
+    try {
+      if (OMITTED.matcher(name).matches()) {
+        return;
       }
+      if (name.equals("pg_wal")) {
+        OwnerOnly.makeFolder(target);
+        OwnerOnly.makeFolder(target.resolve("archive_status"));
+      } else if (from.endsWith(Tablespaces.FOLDER) && Files.isSymbolicLink(entry)) {
+        copyTablespace(entry, target);
+      } else if (Files.isDirectory(entry)) {
+        copyDirectory(entry, target);
+      } else if (Files.isRegularFile(entry)) {
+        copyFile(name, entry, target);
+      }
+    } catch (NoSuchFileException e) {
+      // The server has just deleted the file, and recovery will do the same.
     }
   }
 

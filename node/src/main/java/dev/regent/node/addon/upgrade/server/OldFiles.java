@@ -44,8 +44,6 @@ final class OldFiles {
       return;
     }
     OwnerOnly.makeFolder(to);
-    for (Path entry : Folders.list(from)) {
-      linkTree(entry, to.resolve(entry.toFile().getName()));
-    }
+    Folders.forEach(from, entry -> linkTree(entry, to.resolve(entry.toFile().getName())));
   }
 }

@@ -45,7 +45,27 @@ class SetupTest {
   }
 
   private void create(Ports ports, String repository) throws IOException {
-    new CreateCluster(first.host(), "shop", ports, repository).run(MEMBERS, false);
+    new CreateCluster(first.host(), "shop", ports, repository, "").run(MEMBERS, false);
+  }
+
+  @Test
+  void aVirtualMachineGetsAdviceAboutTheLease() throws IOException {
+    Files.createDirectories(first.host().path("/proc"));
+    Files.writeString(first.host().path("/proc/cpuinfo"), "flags\t: fpu hypervisor lahf_lm\n");
+    assertThat(new LeaseOption("").advice(first.host()).orElseThrow()).contains("timing.lease 5s");
+    assertThat(new LeaseOption("5s").advice(first.host())).isEmpty();
+  }
+
+  @Test
+  void theLeaseIsAnOption() throws IOException {
+    assertThatThrownBy(
+            () ->
+                new CreateCluster(first.host(), "shop", Ports.DEFAULT, "", "5").run(MEMBERS, false))
+        .hasMessageContaining("--lease needs a duration");
+    new CreateCluster(first.host(), "shop", Ports.DEFAULT, "", "5s").run(MEMBERS, false);
+    assertThat(unpacked(MEMBERS.getFirst().name()).configurationFile())
+        .content()
+        .contains("regent.timing.lease = 5s");
   }
 
   private Path bundle(String name) {

@@ -1,0 +1,132 @@
+package dev.regent.node.runtime;
+
+import dev.regent.core.values.Pressure;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reads the kernel's counters to tell whether this machine is overloaded. A machine that is merely
+ * fully used has no pressure. No method waits for a disk. Not thread-safe.
+ */
+public final class PressureGauge {
+  /** The default lease was seen to lapse with 45 runnable processes for each CPU. */
+  private static final int RUNNABLE_PER_CPU = 20;
+
+  private static final Pattern RUNNABLE = Pattern.compile("(\\d+)/");
+  private static final Pattern THROTTLED = Pattern.compile("nr_throttled (\\d+)");
+  private static final Pattern SOME_STALLED = Pattern.compile("some .* total=(\\d+)");
+  private static final Pattern ALL_STALLED = Pattern.compile("full .* total=(\\d+)");
+  private static final Pattern ALLOWED = Pattern.compile("Cpus_allowed_list:\\s*(\\S+)");
+  private static final Pattern LIMIT = Pattern.compile("^(\\d+)");
+
+  private final Path load;
+  private final long crowded;
+  private final List<Rate> rates;
+
+  /** Reads the counters for the first time. {@code root} contains {@code proc} and {@code sys}. */
+  public PressureGauge(Path root, long now) {
+    ControlGroups groups = new ControlGroups(root);
+    Matcher allowed = ALLOWED.matcher(ControlGroups.read(root.resolve("proc/self/status")));
+    long online = count(ControlGroups.read(root.resolve("sys/devices/system/cpu/online")));
+    long own = allowed.find() ? Math.min(online, count(allowed.group(1))) : online;
+    load = root.resolve("proc/loadavg");
+    crowded = RUNNABLE_PER_CPU * own + (online - own);
+    rates =
+        List.of(
+            // A limit applies to periods of 100 ms, so this rate means most of them.
+            new Rate(Pressure.CPU_LIMIT, throttling(groups), THROTTLED, 6, 400, now),
+            // These two count microseconds, so the rates mean a fifth and half of the time.
+            new Rate(Pressure.MEMORY, stalls(groups, "memory"), SOME_STALLED, 200_000, 900, now),
+            new Rate(Pressure.DISK, stalls(groups, "io"), ALL_STALLED, 500_000, 2000, now));
+  }
+
+  public static PressureGauge ofProcess() {
+    return new PressureGauge(Path.of("/"), System.nanoTime());
+  }
+
+  /** Returns the most dangerous pressure since the previous calls. */
+  public Optional<Pressure> read(long now) {
+    List<Pressure> found = rates.stream().filter(it -> it.isHigh(now)).map(it -> it.kind).toList();
+    return number(load, RUNNABLE) >= crowded
+        ? Optional.of(Pressure.RUN_QUEUE)
+        : found.stream().findFirst();
+  }
+
+  /** Prefers a group that has a limit. The innermost one may get a limit later. */
+  private static Path throttling(ControlGroups groups) {
+    List<Path> all = groups.of("cpu");
+    Stream<Path> limited =
+        all.stream()
+            .filter(
+                group ->
+                    Stream.of("cpu.max", "cpu.cfs_quota_us")
+                        .anyMatch(name -> number(group.resolve(name), LIMIT) > 0));
+    return Stream.concat(limited, all.stream())
+        .findFirst()
+        .orElse(groups.root())
+        .resolve("cpu.stat");
+  }
+
+  /** Returns the pressure stall information of this process's group, or else of the machine. */
+  private static Path stalls(ControlGroups groups, String resource) {
+    return groups.of(resource).stream()
+        .map(group -> group.resolve(resource + ".pressure"))
+        .filter(Files::exists)
+        .findFirst()
+        .orElse(groups.root().resolve("proc/pressure").resolve(resource));
+  }
+
+  /** Counts the CPUs in a list such as {@code 0-3,8}. */
+  private static long count(String list) {
+    return Stream.of(list.strip().split(",", -1))
+        .map(range -> range.split("-", -1))
+        .mapToLong(it -> it.length < 2 ? 1 : Long.parseLong(it[1]) - Long.parseLong(it[0]) + 1)
+        .sum();
+  }
+
+  private static long number(Path file, Pattern pattern) {
+    Matcher matcher = pattern.matcher(ControlGroups.read(file));
+    return matcher.find() ? Long.parseLong(matcher.group(1)) : 0;
+  }
+
+  /** A counter that shows pressure if it grows by {@code perSecond} for a whole window. */
+  private static final class Rate {
+    private final Pressure kind;
+    private final Path file;
+    private final Pattern pattern;
+    private final long perSecond;
+    private final long windowMillis;
+    private final boolean exists;
+    private long count;
+    private long readAt;
+    private boolean isHigh;
+
+    Rate(Pressure kind, Path file, Pattern pattern, long perSecond, long windowMillis, long now) {
+      this.kind = kind;
+      this.file = file;
+      this.pattern = pattern;
+      this.perSecond = perSecond;
+      this.windowMillis = windowMillis;
+      this.exists = !ControlGroups.read(file).isEmpty();
+      this.count = number(file, pattern);
+      this.readAt = now;
+    }
+
+    boolean isHigh(long now) {
+      long millis = Duration.ofNanos(now - readAt).toMillis();
+      if (exists && millis >= windowMillis) {
+        long next = number(file, pattern);
+        isHigh = (next - count) * 1000 >= perSecond * millis;
+        count = next;
+        readAt = now;
+      }
+      return isHigh;
+    }
+  }
+}
