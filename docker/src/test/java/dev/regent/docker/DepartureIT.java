@@ -70,14 +70,6 @@ final class DepartureIT {
             .output();
     run.goesOn();
     cluster.start(old, ARBITER);
-    // Whether the old primary has WAL that never left it depends on the moment of the kill.
-    Status back =
-        cluster.await(
-            old + " follows or keeps its data",
-            now -> now.keepsData(old) || now.inSync().contains(old));
-    if (back.keepsData(old)) {
-      cluster.exec(successor, "regent", "reinit", old.service(), "--yes");
-    }
     awaitEverybody(cluster);
     run.goesOn();
 

@@ -47,7 +47,7 @@ public record Status(dev.regent.playground.cluster.Status all) {
     return all.primariesServing();
   }
 
-  /** Whether the member keeps a diverged copy until {@code regent reinit} discards it. */
+  /** Whether the member has set its old data directory aside. */
   boolean keepsData(Member member) {
     return all.keepsData(member.service());
   }

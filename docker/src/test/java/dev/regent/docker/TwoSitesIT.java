@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -111,8 +112,9 @@ final class TwoSitesIT {
     Instant begin = Instant.now();
     types(cluster, PAGE.lines("Restart the lost site"));
     cluster.await(
-        "both keep the rows that never left",
-        now -> now.keepsData(PG_MASTER) && now.keepsData(PG_SLAVE));
+        "both have set the rows that never left aside, and follow",
+        now ->
+            Stream.of(PG_MASTER, PG_SLAVE).allMatch(it -> now.keepsData(it) && follows(now, it)));
     for (String line : PAGE.lines("Failback").lines().toList()) {
       types(cluster, line);
       run.goesOn();

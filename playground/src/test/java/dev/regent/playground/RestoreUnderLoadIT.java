@@ -157,14 +157,6 @@ final class RestoreUnderLoadIT {
         "--off",
         primary.name() + ",arbiter");
     archived.cluster.start();
-    // The old primary keeps its data if it had written WAL that the standby did not receive.
-    Status status =
-        archived.trial.await(
-            "the old primary follows or keeps its data",
-            it -> it.inSync().contains(primary.name()) || it.keepsData(primary.name()));
-    if (status.keepsData(primary.name())) {
-      archived.succeed(standby, "reinit", primary.name(), "--yes");
-    }
     archived.trial.redundant();
   }
 }

@@ -52,17 +52,6 @@ final class SiteIT {
             "the last contact with the primary was",
             "is now primary and accepts clients");
     here.forEach(Member::start);
-    for (Member member : here.stream().filter(Member::holdsData).toList()) {
-      // Whether a member has WAL that never left its site depends on the moment of the kill.
-      String name = member.name();
-      Status back =
-          trial.await(
-              name + " follows or keeps its data",
-              now -> now.keepsData(name) || follows(now, name));
-      if (back.keepsData(name)) {
-        types(trial, THERE, "reinit", name, "--yes");
-      }
-    }
     Status after = trial.await("the first site follows", now -> follow(now, here));
     assertThat(after.serves(THERE)).isTrue();
   }

@@ -126,9 +126,12 @@ final class ElectionPolicy {
    * cluster state among the votes, which may be newer than the state that this member knew (S4).
    */
   private static Phase won(Standby base, VoteRound voteRound, DecisionContext context) {
+    // Of equal versions, the own one counts, because regent readdress may have missed a voter.
+    Optional<ClusterState> own =
+        Optional.ofNullable(voteRound.granted().get(context.me()))
+            .flatMap(Answer.VoteGranted::clusterState);
     ClusterState bound =
-        voteRound
-            .newestClusterState()
+        ClusterState.newest(own, voteRound.newestClusterState())
             .orElseThrow(() -> new IllegalStateException("a candidate without a cluster state"));
     if (!StandbyPolicy.mayBeCandidate(base, bound, context)) {
       context.log(

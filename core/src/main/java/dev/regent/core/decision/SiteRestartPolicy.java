@@ -14,7 +14,7 @@ import dev.regent.protocol.values.MemberId;
 import java.util.List;
 
 /**
- * Delays elections after an outage of the whole site (S16). The site elects no primary until the
+ * Delays elections after an outage of the whole site (S17). The site elects no primary until the
  * data members of the other sites have answered, because one of them may have been promoted by
  * force during the outage.
  *

@@ -259,7 +259,8 @@ public final class SnapshotPolicy {
     String prefix = "its data has gone back in time: its WAL ends at " + check.reached();
     List<MemberId> ahead = ahead(state, check);
     if (!ahead.isEmpty()) {
-      return Optional.of("%s, and %s has more WAL".formatted(prefix, ahead.getFirst()));
+      String outcome = check.retryAt().isPresent() ? ", which could not be fetched" : "";
+      return Optional.of("%s, and %s has more WAL%s".formatted(prefix, ahead.getFirst(), outcome));
     }
     return unreported(rules, facts)
         .map(

@@ -45,7 +45,7 @@ public final class MemberFindings {
         ProblemCode.PRIMARY_DATA_OUTDATED,
         message,
         "this member is not elected while another member may have more WAL",
-        "start that member; if its WAL is lost or cannot be fetched, choose the primary with regent promote --accept-data-loss");
+        "start that member. If its WAL cannot be fetched, stop this member and run regent promote --accept-data-loss for that one; if its WAL is lost, run that command for this one");
   }
 
   static Finding dataDiverged(MemberId member, String reason) {
@@ -58,6 +58,16 @@ public final class MemberFindings {
                     + " then discard it with regent reinit %s")
                 .formatted(member))
         .withCommand("regent explain " + ProblemCode.DATA_DIVERGED);
+  }
+
+  static Finding restoredPrimaryLost(MemberId member, MemberId primary) {
+    return warning(
+        ProblemCode.RESTORE_NOT_FINISHED,
+        "has the data from before the restore, and has not cloned the restored primary " + primary,
+        "no other member has the restored data, and this member cannot tell whether that primary still serves clients",
+        ("start %s. Or, to undo the restore without it, power it off and run regent promote"
+                + " --accept-data-loss %s on this member")
+            .formatted(primary, member));
   }
 
   static Finding waitingForOtherSite(List<MemberId> silent) {

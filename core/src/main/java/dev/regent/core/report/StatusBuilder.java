@@ -22,6 +22,7 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
@@ -125,6 +126,7 @@ public final class StatusBuilder {
                     // A standby that has a primary catches up by streaming.
                     .filter(it -> !facts.witnesses().hears(facts.clusterState().orElseThrow(), now))
                     .map(it -> MemberFindings.primaryDataOutdated(it)))
+        .or(() -> restoredPrimaryLost(facts, me))
         .or(() -> attempts.kept().map(reason -> MemberFindings.dataDiverged(me, reason)))
         .or(
             () ->
@@ -140,6 +142,15 @@ public final class StatusBuilder {
         .or(() -> attempts.failure().map(reason -> withoutData(facts, reason)))
         .or(() -> notStreaming(state))
         .or(() -> unrecordedAddress(rules, facts));
+  }
+
+  private static Optional<Finding> restoredPrimaryLost(Facts facts, MemberId me) {
+    return facts
+        .clusterState()
+        .filter(known -> known.hasUnfinishedRestore() && known.inSync().isEmpty())
+        .filter(known -> facts.lost().contains(known.primary()))
+        .filter(known -> known.formerSystem().map(DatabaseSystem::id).equals(facts.systemId()))
+        .map(known -> MemberFindings.restoredPrimaryLost(me, known.primary()));
   }
 
   /**

@@ -20,16 +20,20 @@ import dev.regent.core.decision.state.Event.Directory;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.Phase.Upgrading;
+import dev.regent.core.report.StatusBuilder;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Upgrade;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests the switch to a restored database, and its undo (S15). */
@@ -137,6 +141,22 @@ class RestorePolicyTest {
         TestNode.witnessed(withoutStandby),
         new Event.Stopped(Optional.empty()));
     assertThat(standby.phase()).isInstanceOf(Phase.Standby.class);
+  }
+
+  @Test
+  void aStandbyNamesTheCommandThatUndoesTheRestoreWithoutItsPrimary() {
+    ClusterState state = restored().phase(Primary.class).committed().withInSync(NOBODY);
+    TestNode standby = TestNode.standby(Fixtures.pair(SLAVE), PAIR);
+    standby.later(Duration.ofSeconds(5)).on(TestNode.witnessed(state));
+    standby.on(new Event.GossipObserved(Set.of(MASTER)));
+    assertThat(StatusBuilder.of(standby.rules(), standby.state(), standby.now()).findings())
+        .extracting(Finding::remedy)
+        .singleElement()
+        .asString()
+        .contains("regent promote --accept-data-loss pg-slave");
+
+    standby.on(command(new OperatorCommand.ForcePromotion(SLAVE, Set.of(MASTER), 7)));
+    assertThat(standby.phase(Phase.Promoting.class).clusterState().systemId()).contains(SYSTEM);
   }
 
   @Test

@@ -87,6 +87,8 @@ class SnapshotPolicyTest {
     node.on(new Event.WalFetched(OLD));
     assertThat(becomesCandidate(node, Duration.ofSeconds(15))).as("the fetch failed").isFalse();
     assertThat(node.effects(Effect.FetchWal.class)).as("it is repeated").hasSize(1);
+    assertThat(SnapshotPolicy.problem(node.rules(), node.state().facts()).orElseThrow())
+        .endsWith("pg-slave has more WAL, which could not be fetched");
     assertThat(problems(node)).containsExactly(ProblemCode.PRIMARY_DATA_OUTDATED);
 
     assertThat(node.on(new Event.WalFetched(NEW)).phase()).isInstanceOf(Phase.Candidate.class);

@@ -136,7 +136,9 @@ enum Clause {
       core(lying(AlteredSnapshotChecks::nothingConfirmed)), Scenario.SNAPSHOT_OF_STANDBY),
   S16_THE_LEVEL_OF_THE_WAL_COUNTS(
       shell(ShellClause.S16_THE_LEVEL_OF_THE_WAL_COUNTS), Scenario.LEVEL_RAISED),
-  S16_A_RESTARTED_SITE_WAITS(
+  S16_A_SECOND_PRIMARY_KEEPS_ITS_DATA(
+      core(disobeying(AlteredOrders::settingNothingAside)), Scenario.DECLARED_OFF),
+  S17_A_RESTARTED_SITE_WAITS(
       core(lying(AlteredEvents::everybodyHeardAPrimary)), Scenario.SITE_LOST_WITH_COMMITS);
 
   private static final Map<Clause, Clause> FIRST_LINES =

@@ -6,7 +6,6 @@ import static dev.regent.docker.operations.Deployment.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.docker.Member;
-import dev.regent.docker.Status;
 import dev.regent.protocol.status.MemberRow;
 import java.util.BitSet;
 import java.util.List;
@@ -32,7 +31,7 @@ final class Disasters {
   }
 
   static void revertSnapshot(Operator operator) {
-    operator.allow(Remedy.WAL_KEPT, Remedy.SLOT_LOST);
+    operator.allow(Remedy.WAL_KEPT, Remedy.DATA_SET_ASIDE, Remedy.SLOT_LOST);
     Deployment deployment = operator.deployment;
     Member member = operator.anyMember();
     Fault.FREEZE.during(operator, member, () -> deployment.onDisk(member, "cp -a . /tmp/snapshot"));
@@ -99,22 +98,19 @@ final class Disasters {
 
     operator.cluster.start(lost);
     Member former = safe.member();
-    Status status =
-        operator.cluster.await(
-            "the former primary has compared its data",
-            now ->
-                now.all().keepsData(former.toString())
-                    || now.all().row(former.toString()).filter(MemberRow::ready).isPresent());
+    operator.allow(Remedy.DATA_SET_ASIDE);
+    operator.cluster.await(
+        "the former primary has rejoined",
+        now -> now.all().row(former.toString()).filter(MemberRow::ready).isPresent());
     eventually(
-        () ->
-            assertThat(
-                    Ledger.without(
-                        endangered, Ledger.parse(deployment.sql(former, "table ledger"))))
-                .as("acknowledged rows that the former primary has discarded")
-                .isEqualTo(new BitSet()));
-    if (status.all().keepsData(former.toString())) {
-      Remedy.DATA_DIVERGED.apply(operator, former);
-    }
+        () -> {
+          BitSet missing =
+              Ledger.without(endangered, Ledger.parse(deployment.sql(former, "table ledger")));
+          assertThat(
+                  missing.isEmpty() || operator.cluster.status().all().keepsData(former.toString()))
+              .as("the former primary has kept the acknowledged rows %s", missing)
+              .isTrue();
+        });
     return former;
   }
 }

@@ -44,7 +44,7 @@ final class Doctor {
     eventually(
         () -> {
           List<JsonNode> findings = findings(ARBITER);
-          findings.stream().filter(each -> code(each).equals("DATA_DIVERGED")).forEach(this::fix);
+
           assertThat(findings)
               .map(Doctor::code)
               .doesNotContain("MEMBER_UNREACHABLE", "NO_SYNC_STANDBY");

@@ -1,6 +1,5 @@
 package dev.regent.docker.operations;
 
-import static dev.regent.docker.Member.ARBITER;
 
 import dev.regent.docker.Member;
 
@@ -9,7 +8,7 @@ enum Remedy {
   SLOT_LOST,
   SLOT_DIVERGED,
   WAL_KEPT,
-  DATA_DIVERGED;
+  DATA_SET_ASIDE;
 
   void apply(Operator operator, Member member) {
     Deployment deployment = operator.deployment;
@@ -22,8 +21,7 @@ enum Remedy {
             "alter role regent reset regent."
                 + (this == SLOT_LOST ? "lost_slots" : "diverged_slots"));
       }
-      case WAL_KEPT -> deployment.onDisk(member, "rm -r data.kept/*");
-      case DATA_DIVERGED -> operator.regent(ARBITER, "reinit %s --yes".formatted(member));
+      case WAL_KEPT, DATA_SET_ASIDE -> deployment.onDisk(member, "rm -r data.kept/*");
     }
   }
 }

@@ -82,10 +82,10 @@ final class Upgrades {
     Backups.awaitFirstBackup(operator);
   }
 
-  /** After a forced promotion, members keep the data of an abandoned upgrade or restore. */
+  /** After a forced promotion, members may set an abandoned upgrade or restore aside. */
   static void allowKeptData(Operator operator) {
     if (operator.deployment.hasHadForcedPromotion) {
-      operator.allow(Remedy.DATA_DIVERGED);
+      operator.allow(Remedy.DATA_SET_ASIDE);
     }
   }
 

@@ -123,10 +123,10 @@ public record Status(
         && row(member).filter(row -> row.isStandby() && row.ready() && row.inSync()).isPresent();
   }
 
-  /** Whether the member's data has diverged and is kept until {@code regent reinit} discards it. */
+  /** Whether the member has set its old data directory aside. */
   public boolean keepsData(String member) {
     return row(member).stream()
         .flatMap(row -> row.findings().stream())
-        .anyMatch(finding -> finding.code() == ProblemCode.DATA_DIVERGED);
+        .anyMatch(finding -> finding.code() == ProblemCode.DATA_SET_ASIDE);
   }
 }

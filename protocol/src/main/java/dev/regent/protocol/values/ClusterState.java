@@ -357,7 +357,9 @@ public record ClusterState(
         || upgrade.filter(it -> it.knows(system)).isPresent();
   }
 
-  /** Returns the newer of two cluster states, either of which may be missing. */
+  /**
+   * Returns the newer of two states, which may be missing; the first if their versions are equal.
+   */
   public static Optional<ClusterState> newest(Optional<ClusterState> a, Optional<ClusterState> b) {
     return Stream.concat(a.stream(), b.stream()).max(ClusterState::compareTo);
   }

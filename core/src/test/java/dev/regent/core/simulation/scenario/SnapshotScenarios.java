@@ -136,6 +136,9 @@ final class SnapshotScenarios {
           cluster.members().stream()
               .filter(it -> cluster.scheduler().chance(0.8))
               .forEach(cluster::down);
+          if (cluster.scheduler().chance(0.3)) { // The missing WAL cannot be fetched.
+            cluster.members().forEach(cluster::recycleWal);
+          }
           for (Snapshot snapshot : snapshots) {
             int disks = cluster.scheduler().random().nextInt(3);
             cluster.revert(snapshot, disks != 0, disks != 1);

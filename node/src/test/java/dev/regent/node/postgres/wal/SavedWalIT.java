@@ -112,6 +112,11 @@ class SavedWalIT {
       TestMember standby, TestMember primary, List<PromotionRecord> history) throws Exception {
     Path data = standby.settings.dataDirectory();
     standby.ask("kill", standby.postgres.server().kill());
+    Retention diverged = new Retention(Retention.Scope.DIVERGED, history, DOUBT);
+    standby.ask("clone", standby.postgres.directory().cloneFrom(primary.upstream(), diverged));
+    Path kept = folder.resolve("one/data.kept");
+    assertThat(dumpAsTheManualSays(kept.resolve("diverged-1"), standby)).contains("dump complete");
+
     Files.write(data.resolve("global/pg_control"), new byte[0]);
     Retention required = new Retention(Retention.Scope.WAL, history, DOUBT);
     assertThatThrownBy(
@@ -126,14 +131,30 @@ class SavedWalIT {
       Files.setPosixFilePermissions(data.resolve(name), Set.of());
       standby.ask("clone", standby.postgres.directory().cloneFrom(primary.upstream(), damaged));
     }
-    Path kept = folder.resolve("one/data.kept");
-    assertThat(kept.toFile().list()).containsOnly("diverged-1", "damaged-3", "damaged-4");
-    assertThat(kept.resolve("diverged-1/data/global/pg_control")).isEmptyFile();
+    assertThat(kept.toFile().list())
+        .containsOnly("diverged-1", "diverged-2", "damaged-4", "damaged-5");
+    assertThat(kept.resolve("diverged-2/data/global/pg_control")).isEmptyFile();
     assertThat(standby.ask("caveats", standby.postgres.diagnostics().caveats()))
         .extracting(Finding::code)
         .containsExactly(ProblemCode.DATA_SET_ASIDE, ProblemCode.DATA_SET_ASIDE);
     Files.setPosixFilePermissions(
-        kept.resolve("damaged-3/data/pg_wal"), PosixFilePermissions.fromString("rwx------"));
+        kept.resolve("damaged-4/data/pg_wal"), PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private static String dumpAsTheManualSays(Path aside, TestMember member) throws Exception {
+    String steps =
+        """
+        set -e
+        rm -f data/postmaster.pid
+        pg_ctl start -D data -l log \\
+          -o "-p 5499 -c listen_addresses='' -c unix_socket_directories=$PWD -c primary_conninfo='' -c ssl=off" || cat log
+        trap 'pg_ctl stop -D data' EXIT
+        pg_dump -h $PWD -p 5499 -U postgres app
+        """;
+    ProcessBuilder shell = new ProcessBuilder("sh", "-c", steps).directory(aside.toFile());
+    shell.environment().put("PATH", member.settings.binaries() + ":" + System.getenv("PATH"));
+    Process process = shell.redirectErrorStream(true).start();
+    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   private static void walThatDoesNotReachBackToTheBranchIsNotSaved(TestMember member)

@@ -34,6 +34,10 @@ public final class UndoCheck {
       return Optional.empty(); // The primary itself rejects an undo if there is no restore.
     }
     List<String> holders = status.clusterState().orElseThrow().formerData();
+    String primary = status.recordedPrimary();
+    if (status.member(primary).filter(MemberRow::showsLife).isEmpty()) {
+      return Optional.of(withoutPrimary(primary, holders, status));
+    }
     List<CompletableFuture<Optional<String>>> answers =
         holders.stream().map(member -> obstacle(member, settings, status)).toList();
     List<String> obstacles = answers.stream().flatMap(answer -> answer.join().stream()).toList();
@@ -44,6 +48,29 @@ public final class UndoCheck {
             "too few members have the data from before the restore, so nothing was changed: "
                 + String.join("; ", obstacles))
         : Optional.empty();
+  }
+
+  /**
+   * A primary without an in-sync standby serves clients without a majority (S11). No election can
+   * therefore replace it, and only the operator can confirm that it is off.
+   */
+  private static String withoutPrimary(String primary, List<String> holders, ClusterStatus status) {
+    String problem = "primary %s does not answer, so nothing was changed: ".formatted(primary);
+    if (!status.inSync().isEmpty()) {
+      return problem + "run the command again when a standby has taken over";
+    }
+    return problem
+        + holders.stream()
+            .filter(member -> status.member(member).filter(MemberRow::showsLife).isPresent())
+            .findFirst()
+            .map(
+                member ->
+                    ("start it and run the command again. If it is lost, power it off and run regent"
+                            + " promote --accept-data-loss %s on %1$s. That undoes the restore; if"
+                            + " %1$s has already cloned the restored data, run regent restore --undo"
+                            + " afterwards")
+                        .formatted(member))
+            .orElse("start it, because no running member has the data from before the restore");
   }
 
   private static CompletableFuture<Optional<String>> obstacle(
