@@ -38,7 +38,8 @@ class PeriodicJobTest {
               action.run();
             });
     return kit.spawn(
-        PeriodicJob.create(new PeriodicJob.Plan("test", job, Duration.ofMillis(1), deadline), health));
+        PeriodicJob.create(
+            new PeriodicJob.Plan("test", job, Duration.ofMillis(1), deadline), health));
   }
 
   /** When a run begins, the actor has recorded the result of the previous one. */
