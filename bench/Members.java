@@ -260,7 +260,9 @@ class Members {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          false);
+          false,
+          Optional.empty(),
+          Optional.empty());
     }
 
     CompletionStage<Map<MemberId, Answer>> ask(Set<MemberId> whom, Request request) {

@@ -214,3 +214,17 @@ tests:
             exp_annotations:
               summary: The target 10.0.7.1:7626 lacks the label cluster or member.
               description: Without the label cluster, a healthy cluster hides the outage of another. Add both labels to the target.
+
+  - name: a slow failover
+    interval: 1m
+    input_series:
+      - {series: 'regent_failover_estimate_seconds{cluster="shop", member="pg-1"}', values: "90x10"}
+      - {series: 'regent_failover_estimate_seconds{cluster="wiki", member="pg-1"}', values: "1.1x10"}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RegentFailoverSlow
+        exp_alerts:
+          - exp_labels: {cluster: shop, severity: warning, code: FAILOVER_SLOW}
+            exp_annotations:
+              summary: "shop: A failover would take more than 30 s, or is not possible."
+              description: Run regent status, whose line "If it fails" names the cause.

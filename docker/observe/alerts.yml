@@ -40,6 +40,14 @@ groups:
           summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}No standby is in sync."
           description: Commits exist only on the primary, and no standby can take over. Run regent explain NO_SYNC_STANDBY.
 
+      - alert: RegentFailoverSlow
+        expr: min by (cluster) (regent_failover_estimate_seconds) > 30
+        for: 3m
+        labels: {severity: warning, code: FAILOVER_SLOW}
+        annotations:
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}A failover would take more than 30 s, or is not possible."
+          description: Run regent status, whose line "If it fails" names the cause.
+
       - alert: RegentStandbyLags
         expr: regent_standby_lag_bytes > 100e6
         for: 2m

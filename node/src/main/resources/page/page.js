@@ -54,6 +54,10 @@ function show(status, origin) {
   say(find('cluster'), status.cluster);
   say(find('source'), `${status.clusterState?.paused ? 'paused; ' : ''}live, as seen by ${status.answeredBy}`);
   status.summary.forEach((line, row) => change(rows[row], line));
+  const wait = status.waitingFor;
+  find('waiting').hidden = !wait || status.summary.some(line => line.text.includes(wait.text));
+  say(find('waiting'), wait ? `${wait.text}; ${Math.floor(wait.forMillis / SECOND)} s so far, ${
+    wait.leftMillis === null ? 'no estimate of the end' : `about ${Math.ceil(wait.leftMillis / SECOND)} s left`}` : '');
   find('backups').hidden = !status.backups;
   say(find('backups'), status.backups ? `Backups: ${status.backups.text}` : '');
   const command = status.findings?.find(finding => finding.command && !finding.members.length)?.command;

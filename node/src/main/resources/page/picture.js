@@ -93,7 +93,7 @@ function update(parts, member, status) {
   const remote = primary && primary.site !== member.site;
   say(parts.copy, member === primary ? (member.role === 'primary' ? 'primary' : 'last known primary')
       : member.inSync ? 'in sync' : remote ? `remote standby, site ${member.site || '(unnamed)'}` : 'not in sync');
-  say(parts.behind, member.lagBytes === null ? '' : `${bytes(member.lagBytes)} behind`);
+  say(parts.behind, member.lagBytes === null ? '' : `${bytes(Math.max(member.lagBytes, member.replay?.bytes ?? 0))} behind`);
   const longer = member.longerLease && `${(member.longerLease.millis / 1000).toFixed(1)} s, because ${member.longerLease.reason}`;
   say(parts.leaseText, member.leaseLeftMillis ? longer ?? 'valid' : member.reachable ? 'none' : 'unknown');
   run(parts.bar, member, status.leaseMillis);

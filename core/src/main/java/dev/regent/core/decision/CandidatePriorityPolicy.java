@@ -1,6 +1,7 @@
 package dev.regent.core.decision;
 
 import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Delay;
 import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
@@ -8,6 +9,7 @@ import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.WitnessKnowledge;
 import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
@@ -43,33 +45,52 @@ final class CandidatePriorityPolicy {
         : Durations.fraction(rules.lease(), 1 + rules.place(), 4);
   }
 
-  /** Whether this member lets another one become a candidate first. */
-  static boolean yieldsToAnother(
-      Standby phase, ClusterState clusterState, DecisionContext context) {
-    return yieldsToTarget(clusterState, context)
-        || yieldsToHigherPriority(phase, clusterState, context)
-        || yieldsForDiskSpace(phase, clusterState, context);
+  /** How long this member lets another one become a candidate first. */
+  static Optional<Delay> delay(Standby phase, ClusterState clusterState, DecisionContext context) {
+    return forDiskSpace(phase, clusterState, context)
+        .or(() -> forTarget(clusterState, context))
+        .or(() -> forHigherPriority(phase, clusterState, context));
+  }
+
+  private static Optional<Delay> yieldTo(
+      Optional<MemberId> other,
+      String why,
+      Moment until,
+      ClusterState clusterState,
+      DecisionContext context) {
+    Moment since = context.facts().vacantSince(clusterState.epoch());
+    return other
+        .filter(member -> context.now().isBefore(until))
+        .map(
+            member ->
+                Delay.of(
+                        WaitReason.OTHER_CANDIDATE,
+                        member,
+                        member + " to take over, because " + why,
+                        since)
+                    .endingAt(until));
   }
 
   /**
-   * Whether this member lets another member go first after the primary has resigned. If the
-   * resignation names a successor, only that successor may be a candidate for one lease, or for
-   * longer if the successor is in another site. If the resignation names no successor, the resigned
-   * primary itself waits, so that an in-sync standby can go first.
+   * Lets another member go first after the primary has resigned. If the resignation names a
+   * successor, only that successor may be a candidate for one lease, or for longer if the successor
+   * is in another site. If the resignation names no successor, the resigned primary itself waits,
+   * so that an in-sync standby can go first.
    */
-  private static boolean yieldsToTarget(ClusterState clusterState, DecisionContext context) {
-    boolean first =
+  private static Optional<Delay> forTarget(ClusterState clusterState, DecisionContext context) {
+    Optional<MemberId> first =
         target(clusterState, context)
-            .map(context.me()::equals)
-            .orElse(
-                !clusterState.primary().equals(context.me()) || clusterState.inSync().isEmpty());
-    return context.facts().hasResigned(clusterState.epoch())
-        && !first
-        && context
-            .facts()
-            .witnesses()
-            .resignedAt()
-            .isNewerThan(headStart(clusterState, context), context.now());
+            .or(
+                () ->
+                    clusterState.inSync().copies().stream()
+                        .map(Copy::member)
+                        .findFirst()
+                        .filter(it -> clusterState.primary().equals(context.me())))
+            .filter(
+                it ->
+                    !it.equals(context.me()) && context.facts().hasResigned(clusterState.epoch()));
+    Moment until = context.facts().witnesses().resignedAt().plus(headStart(clusterState, context));
+    return yieldTo(first, "the primary has resigned", until, clusterState, context);
   }
 
   private static Duration headStart(ClusterState clusterState, DecisionContext context) {
@@ -79,41 +100,45 @@ final class CandidatePriorityPolicy {
   }
 
   /**
-   * Whether this member waits for a reachable in-sync standby with a higher priority. It waits one
-   * {@code HEAD_START} for each member that ranks above it.
+   * Lets a reachable in-sync standby with a higher priority go first. This member waits one {@code
+   * HEAD_START} for each member that ranks above it.
    */
-  private static boolean yieldsToHigherPriority(
+  private static Optional<Delay> forHigherPriority(
       Standby phase, ClusterState clusterState, DecisionContext context) {
-    boolean another =
+    Optional<MemberId> first =
         context.rules().promotable().stream()
             .limit(context.rules().place())
             .filter(successor -> !successor.equals(clusterState.primary()))
             .filter(successor -> clusterState.inSync().copyOf(successor).isPresent())
-            .anyMatch(successor -> !context.facts().lost().contains(successor));
-    return another
-        && !isDesignated(phase, clusterState, context)
-        && earliestElection(clusterState, context)
-            .isNewerThan(Durations.times(context.rules().place(), HEAD_START), context.now());
+            .filter(successor -> !context.facts().lost().contains(successor))
+            .findFirst()
+            .filter(successor -> !isDesignated(phase, clusterState, context));
+    Moment until =
+        earliestElection(clusterState, context)
+            .plus(Durations.times(context.rules().place(), HEAD_START));
+    return yieldTo(first, "that member has a higher priority", until, clusterState, context);
   }
 
   /**
-   * Whether this standby lets another reachable member go first because its own disk is full. A
-   * promotion needs disk space for WAL.
+   * Lets another reachable member go first if this standby's own disk is full. A promotion needs
+   * disk space for WAL.
    */
-  private static boolean yieldsForDiskSpace(
+  private static Optional<Delay> forDiskSpace(
       Standby phase, ClusterState clusterState, DecisionContext context) {
-    boolean another =
+    if (context.facts().data().shortage().isEmpty()
+        || clusterState.primary().equals(context.me())
+        || isRequestedByOperator(phase)) {
+      return Optional.empty();
+    }
+    Optional<MemberId> first =
         Stream.concat(
                 Stream.of(clusterState.primary()),
                 clusterState.inSync().copies().stream().map(Copy::member))
             .filter(member -> !member.equals(context.me()))
-            .anyMatch(member -> !context.facts().lost().contains(member));
-    return context.facts().data().shortage().isPresent()
-        && another
-        && !clusterState.primary().equals(context.me())
-        && !isRequestedByOperator(phase)
-        && earliestElection(clusterState, context)
-            .isNewerThan(context.rules().timing().timeout(), context.now());
+            .filter(member -> !context.facts().lost().contains(member))
+            .findFirst();
+    Moment until = earliestElection(clusterState, context).plus(context.rules().timing().timeout());
+    return yieldTo(first, "its own disk is full", until, clusterState, context);
   }
 
   private static boolean isRequestedByOperator(Standby phase) {

@@ -1,24 +1,33 @@
 package dev.regent.core.decision;
 
 import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Delay;
 import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Elections;
 import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Moment;
+import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Phase.Standby;
+import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.VoteRound;
 import dev.regent.core.decision.state.WitnessKnowledge;
+import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Delays a candidacy that would probably do harm: while another member's election is in progress,
- * and while the primary's heartbeats are about to return after a network outage. Neither applies to
- * an ordinary failover.
+ * Lists every reason for which a standby that may be elected does not request votes yet. The status
+ * shows the same list, so a new delay needs no text elsewhere.
  */
-final class ElectionDelayPolicy {
+public final class ElectionDelayPolicy {
   private ElectionDelayPolicy() {}
 
   private static final Duration LONGEST_YIELD = Duration.ofSeconds(15);
@@ -48,10 +57,116 @@ final class ElectionDelayPolicy {
             context.facts().elections().withPrimaryAnsweredAt(Optional.of(context.now())));
   }
 
-  /** Whether this standby postpones its candidacy. A request to become a candidate overrides it. */
-  static boolean mustWait(Standby phase, ClusterState clusterState, DecisionContext context) {
-    return !phase.isCandidacyRequested(context.now())
-        && (isYielding(1, context) || isAwaitingHeartbeat(clusterState, context));
+  /**
+   * Returns every delay before this standby's candidacy. It becomes a candidate if there is none.
+   */
+  public static List<Delay> delays(Standby phase, ClusterState state, DecisionContext context) {
+    List<Delay> all = new ArrayList<>();
+    untilCandidateAt(phase, state, context).ifPresent(all::add);
+    CandidatePriorityPolicy.delay(phase, state, context).ifPresent(all::add);
+    SnapshotPolicy.delay(phase, state, context).ifPresent(all::add);
+    if (context.facts().failover().awaitsCommand()) {
+      Moment since = context.facts().vacantSince(state.epoch());
+      all.add(
+          Delay.of(
+              WaitReason.OPERATOR,
+              context.me(),
+              "regent failover, because failover is manual",
+              since));
+    }
+    if (!phase.isCandidacyRequested(context.now())) {
+      SiteRestartPolicy.delay(phase, context).ifPresent(all::add);
+      forRival(1, state, context).ifPresent(all::add);
+      forHeartbeat(state, context).ifPresent(all::add);
+      forReplay(state, context).ifPresent(all::add);
+    }
+    return all;
+  }
+
+  /** The pause after this member's start or demotion, or after a candidacy that failed. */
+  private static Optional<Delay> untilCandidateAt(
+      Standby phase, ClusterState state, DecisionContext context) {
+    if (!context.now().isBefore(phase.candidateAt())) {
+      return Optional.empty();
+    }
+    Delay first =
+        Delay.of(
+            WaitReason.HEARTBEAT,
+            state.primary(),
+            "the heartbeat of a primary before it requests votes",
+            phase.since());
+    return context
+        .facts()
+        .elections()
+        .backOff()
+        .or(() -> Optional.of(first.endingAt(phase.candidateAt())));
+  }
+
+  /**
+   * A standby replays its backlog before its election, because the promotion would wait for that
+   * anyway. Meanwhile the old primary or a faster standby can be elected. There is no delay if
+   * replay is paused, because only an election resumes it, or if a primary without a lease keeps
+   * sending WAL.
+   */
+  private static Optional<Delay> forReplay(ClusterState state, DecisionContext context) {
+    Facts facts = context.facts();
+    Duration lease = context.rules().lease();
+    Moment since = facts.vacantSince(state.epoch());
+    Moment lastWal = facts.witnesses().leaseEnd(lease).plus(lease);
+    return facts
+        .data()
+        .backlog()
+        .filter(it -> it.isReplaying(context.now()) && !it.receivedAt().isAfter(lastWal))
+        .map(it -> it.delay(context.me(), since, context.now()));
+  }
+
+  /** Describes what a round of votes waits for. */
+  public static Delay forVotes(VoteRound votes, ClusterState state, DecisionContext context) {
+    Moment since = context.facts().vacantSince(state.epoch());
+    MemberId primary = state.primary();
+    if (votes.stage() == VoteRound.Stage.ELECTED) {
+      return Delay.of(WaitReason.SHUTDOWN, primary, "the last WAL of " + primary, since);
+    }
+    MemberId missing =
+        state.voters().members().stream()
+            .filter(voter -> !votes.granted().containsKey(voter))
+            .min(
+                Comparator.<MemberId, Boolean>comparing(primary::equals)
+                    .thenComparing(context.me()::equals))
+            .orElse(context.me());
+    return forLease(state, context)
+        .orElse(Delay.of(WaitReason.VOTES, missing, "the votes of a majority", since));
+  }
+
+  /** Describes which WAL position an elected member waits for. */
+  public static Delay forDetachment(Phase.Elected phase, DecisionContext context) {
+    MemberId member = phase.awaited().stream().findFirst().orElse(context.me());
+    return Delay.of(
+        WaitReason.DETACHMENT,
+        member,
+        member.equals(context.me())
+            ? "the verification of its own WAL"
+            : member + " to disconnect from the old primary and verify its WAL",
+        phase.base().since());
+  }
+
+  /**
+   * The lease that this member's witness has granted, during which it votes for no other member.
+   */
+  public static Optional<Delay> forLease(ClusterState state, DecisionContext context) {
+    WitnessKnowledge own = context.facts().witnesses();
+    boolean runs =
+        own.heardUnder().equals(state.epoch())
+            && !state.primary().equals(context.me())
+            && !context.facts().hasResigned(state.epoch());
+    return Delay.of(
+            WaitReason.LEASE,
+            state.primary(),
+            "the lease of " + state.primary() + " to expire",
+            own.heardAt())
+        .lasting(
+            runs ? Rules.hold(own.grantedUntil().since(own.heardAt())) : Duration.ZERO,
+            context.now());
   }
 
   /**
@@ -59,45 +174,65 @@ final class ElectionDelayPolicy {
    * yielded before, because clients are waiting and the rival has usually lost.
    */
   static boolean delaysRenewal(DecisionContext context) {
-    return isYielding(2, context);
+    return context.facts().clusterState().flatMap(it -> forRival(2, it, context)).isPresent();
   }
 
   /**
-   * Whether another candidate still has time to finish its election. A vote grants no lease, so on
-   * slow disks two candidates would otherwise keep invalidating each other's epochs before either
-   * has recorded its election. The time is one lease at first, and four times as long each time.
+   * Gives another candidate time to finish its election. A vote grants no lease, so on slow disks
+   * two candidates would otherwise keep invalidating each other's epochs before either has recorded
+   * its election. The time is one lease at first, and four times as long each time.
    *
    * @param first the number of the first yield that takes any time
    */
-  private static boolean isYielding(int first, DecisionContext context) {
+  private static Optional<Delay> forRival(int first, ClusterState state, DecisionContext context) {
     Elections elections = context.facts().elections();
     Duration lease = context.rules().lease();
     Duration limit = Durations.max(lease, LONGEST_YIELD);
     if (elections.yields() < first) {
-      return false;
+      return Optional.empty();
     }
     // Three candidates that have split the vote would otherwise all try again at the same time.
     Duration stagger = Durations.fraction(lease, Math.max(0, context.rules().place() - 1), 4);
     Duration time = Durations.backoff(lease, 2 * (elections.yields() - first), limit).plus(stagger);
     return elections
         .yieldedAt()
-        .filter(since -> since.isNewerThan(time, context.now()))
-        .isPresent();
+        .map(
+            since ->
+                Delay.of(
+                    WaitReason.OTHER_CANDIDATE,
+                    rival(state, context),
+                    "another member to finish its election",
+                    since))
+        .flatMap(delay -> delay.lasting(time, context.now()));
+  }
+
+  /** A promise does not name its candidate, so this is the most likely one. */
+  private static MemberId rival(ClusterState state, DecisionContext context) {
+    return Stream.concat(
+            Stream.of(state.primary()), state.inSync().copies().stream().map(Copy::member))
+        .filter(member -> !member.equals(context.me()) && !context.facts().lost().contains(member))
+        .findFirst()
+        .orElse(state.primary());
   }
 
   /**
-   * Whether the primary's next heartbeat is still expected. TCP doubles the interval between
+   * Waits for the next heartbeat of a primary that responds. TCP doubles the interval between
    * retransmissions, so the next one follows within as long a time as the silence has lasted.
    */
-  private static boolean isAwaitingHeartbeat(ClusterState clusterState, DecisionContext context) {
-    WitnessKnowledge witnesses = context.facts().witnesses();
-    Moment now = context.now();
+  private static Optional<Delay> forHeartbeat(ClusterState state, DecisionContext context) {
+    Moment heardAt = context.facts().witnesses().heardAt();
     return context
-            .facts()
-            .elections()
-            .primaryAnsweredAt()
-            .filter(at -> at.isNewerThan(at.since(witnesses.heardAt()), now))
-            .isPresent()
-        && VoteRound.mayPrimaryReturn(clusterState, context);
+        .facts()
+        .elections()
+        .primaryAnsweredAt()
+        .filter(at -> VoteRound.mayPrimaryReturn(state, context))
+        .map(
+            at ->
+                Delay.of(
+                    WaitReason.HEARTBEAT,
+                    state.primary(),
+                    "a heartbeat of " + state.primary() + ", which is reachable again",
+                    at))
+        .flatMap(delay -> delay.lasting(delay.since().since(heardAt), context.now()));
   }
 }

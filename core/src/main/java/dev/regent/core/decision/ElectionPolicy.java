@@ -2,10 +2,12 @@ package dev.regent.core.decision;
 
 import dev.regent.core.decision.primary.PrimaryCopy;
 import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Delay;
 import dev.regent.core.decision.state.DetachingBuilder;
 import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Phase.Candidate;
@@ -15,6 +17,7 @@ import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.VoteRound;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
@@ -43,6 +46,9 @@ final class ElectionPolicy {
    */
   private static final Duration SLOW_DISK = Duration.ofSeconds(20);
 
+  /** How much longer it waits for a standby that is verifying a large amount of unreplayed WAL. */
+  private static final Duration LONGEST_VERIFICATION = Duration.ofMinutes(10);
+
   static Phase candidate(Candidate phase, Event event, DecisionContext context) {
     if (context.facts().stopping()) {
       return DemotionPolicy.stop(true, context);
@@ -60,7 +66,8 @@ final class ElectionPolicy {
           case Event.FromDatabase other -> phase.base();
           case Event.FromOperator other -> phase.base();
         };
-    if (SnapshotPolicy.mustWait(base, context.facts().clusterState().orElseThrow(), context)) {
+    ClusterState known = context.facts().clusterState().orElseThrow();
+    if (SnapshotPolicy.delay(base, known, context).isPresent()) {
       return base;
     }
     VoteRound voteRound = phase.voteRound();
@@ -91,7 +98,11 @@ final class ElectionPolicy {
       return won(base, voteRound, context);
     }
     return voteRound.isAbandoned(context) || hasAskedTooFew(voteRound, context)
-        ? backOff(base, retryDelay(voteRound, context), context)
+        ? backOff(
+            base,
+            retryDelay(voteRound, context),
+            ElectionDelayPolicy.forVotes(voteRound, known, context),
+            context)
         : new Candidate(base, voteRound);
   }
 
@@ -117,7 +128,17 @@ final class ElectionPolicy {
         .collect(Collectors.joining(", "));
   }
 
-  private static Phase backOff(Standby base, Duration retryDelay, DecisionContext context) {
+  /** Gives the member a lease period to become the primary, or to say that it is the primary. */
+  private static Phase yieldTo(MemberId member, Standby base, DecisionContext context) {
+    Duration lease = context.rules().lease();
+    Delay delay =
+        Delay.of(WaitReason.OTHER_CANDIDATE, member, member + " to take over", context.now());
+    return backOff(base, lease, delay.endingAt(context.now().plus(lease)), context);
+  }
+
+  private static Phase backOff(
+      Standby base, Duration retryDelay, Delay why, DecisionContext context) {
+    context.recordElections(context.facts().elections().withBackOff(Optional.of(why)));
     return base.withCandidateAt(context.now().plus(retryDelay));
   }
 
@@ -137,7 +158,7 @@ final class ElectionPolicy {
       context.log(
           "elected for epoch %s, but not promoted: this standby is not in sync in cluster state %s",
           voteRound.epoch(), bound.version());
-      return backOff(base, context.rules().lease(), context);
+      return yieldTo(bound.primary(), base, context);
     }
     SnapshotPolicy.checkVoters(voteRound, context);
     if (PrimaryCopy.isHere(bound, context)) {
@@ -162,7 +183,13 @@ final class ElectionPolicy {
     }
     if (ended) {
       return PromotionPolicy.begin(
-          bound.succeededBy(voteRound.epoch(), context.me(), InSyncSet.EMPTY), context);
+          Predecessor.succeed(
+              bound,
+              voteRound.epoch(),
+              InSyncSet.EMPTY,
+              context.facts().data().position(),
+              context),
+          context);
     }
     Set<MemberId> others =
         bound.inSync().copies().stream()
@@ -180,6 +207,7 @@ final class ElectionPolicy {
         round,
         Optional.empty(),
         Map.of(),
+        false,
         context.now().plus(context.rules().detachTimeout()));
   }
 
@@ -201,10 +229,24 @@ final class ElectionPolicy {
       case Event.Answered(long round, MemberId from, Answer.Detached told)
           when round == phase.round() && told.epoch().equals(phase.epoch()) ->
           chooseAmongDetached(phase.withDetachedStandby(from, told), context);
+      case Event.Answered(long round, MemberId from, Answer.Refused no)
+          when round == phase.round() ->
+          orGiveUp(phase.withRefused(true), context);
+      // The verification of the unreplayed WAL continues where its deadline has interrupted it.
+      case Event.Failed(Event.Operation operation, String reason)
+          when operation == Event.Operation.DETACH && isVerifying(phase, context) ->
+          context
+              .log("disconnecting from the old primary continues: %s", reason)
+              .emit(new Effect.Detach(phase.epoch()))
+              .to(phase);
       case Event.Failed(Event.Operation operation, String reason)
           when operation == Event.Operation.DETACH -> {
         context.warn("disconnecting from the old primary failed: %s", reason);
-        yield backOff(phase.base(), context.rules().lease(), context);
+        yield backOff(
+            phase.base(),
+            context.rules().lease(),
+            ElectionDelayPolicy.forDetachment(phase, context),
+            context);
       }
       case Event.Exited e -> phase.base().withServerState(Phase.ServerState.FAILED, context.now());
       case Event.DetachRequested later when later.epoch().isAfter(phase.epoch()) ->
@@ -225,15 +267,41 @@ final class ElectionPolicy {
       context.log(
           "not promoted: %s was elected for epoch %s",
           successor.get().primary(), successor.get().epoch());
-      return backOff(phase.base(), context.rules().lease(), context);
+      return yieldTo(successor.get().primary(), phase.base(), context);
     }
-    if (context.now().isBefore(hasDetached ? phase.until() : phase.until().plus(SLOW_DISK))) {
+    if (context.now().isBefore(hasDetached ? phase.until() : phase.until().plus(SLOW_DISK))
+        || isVerifying(phase, context)) {
       return phase;
     }
     context.warn(
         "not promoted: %d in-sync standbys reported how much WAL they have, but %d are needed",
         phase.detachedStandbys().size(), phase.newestClusterState().inSync().votersNeeded());
-    return backOff(phase.base(), context.rules().lease(), context);
+    return backOff(
+        phase.base(),
+        context.rules().lease(),
+        ElectionDelayPolicy.forDetachment(phase, context),
+        context);
+  }
+
+  /**
+   * Whether the missing WAL positions are still being determined, so that another election would
+   * only start that work again. This member is working if its replay advances. Another standby is
+   * working if it is reachable and has not refused.
+   */
+  private static boolean isVerifying(Elected phase, DecisionContext context) {
+    Facts facts = context.facts();
+    if (facts.witnesses().promise().isAfter(phase.epoch())
+        || phase.until().isOlderThan(LONGEST_VERIFICATION, context.now())) {
+      return false;
+    }
+    if (phase.own().isEmpty()) {
+      return facts.data().backlog().filter(it -> it.isReplaying(context.now())).isPresent();
+    }
+    List<MemberId> awaited = phase.awaited();
+    return !phase.refused()
+        && !awaited.isEmpty()
+        && !awaited.contains(context.me())
+        && awaited.stream().noneMatch(facts.lost()::contains);
   }
 
   /**
@@ -267,14 +335,24 @@ final class ElectionPolicy {
           "not promoted: %s %s, and is asked to take over",
           best, more ? "has more WAL" : "has as much WAL and a higher priority");
       context.ask(Set.of(best), new Request.BecomeCandidate(phase.epoch()));
-      return backOff(phase.base(), context.rules().lease(), context);
+      return yieldTo(best, phase.base(), context);
     }
     Optional<Position> awaited = awaitedFinalPosition(phase.newestClusterState(), mine, context);
     if (awaited.isPresent()) {
       context.warn(
           "not promoted: old primary %s stopped at %s, this standby has WAL up to %s only; waiting for %1$s",
           phase.newestClusterState().primary(), awaited.get(), mine);
-      return backOff(phase.base(), Durations.fraction(context.rules().lease(), 1, 4), context);
+      MemberId old = phase.newestClusterState().primary();
+      Moment since = context.facts().witnesses().resignedAt();
+      Delay delay =
+          Delay.of(
+                  WaitReason.MISSING_WAL,
+                  old,
+                  old + " to return, because it stopped with more WAL",
+                  since)
+              .endingAt(since.plus(context.rules().timing().resignHold()));
+      return backOff(
+          phase.base(), Durations.fraction(context.rules().lease(), 1, 4), delay, context);
     }
     List<Copy> equals =
         counted.stream()
@@ -283,13 +361,9 @@ final class ElectionPolicy {
             .map(Answer.Detached::copy)
             .sorted()
             .toList();
+    InSyncSet standbys = InSyncSet.of(equals, Math.min(set.acks(), equals.size()));
     return PromotionPolicy.begin(
-        phase
-            .newestClusterState()
-            .succeededBy(
-                phase.epoch(),
-                context.me(),
-                InSyncSet.of(equals, Math.min(set.acks(), equals.size()))),
+        Predecessor.succeed(phase.newestClusterState(), phase.epoch(), standbys, mine, context),
         context);
   }
 

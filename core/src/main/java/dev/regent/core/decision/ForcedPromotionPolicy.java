@@ -12,6 +12,7 @@ import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.Phase.Writable;
+import dev.regent.core.decision.state.Rules;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
@@ -74,7 +75,11 @@ final class ForcedPromotionPolicy {
             replyId,
             new Answer.Accepted(
                 "%s is promoted for epoch %s: %s%s"
-                    .formatted(context.me(), epoch, possibleLoss, clientAccess(context)))),
+                    .formatted(
+                        context.me(),
+                        epoch,
+                        possibleLoss,
+                        clientAccess(context) + oldSite(context)))),
         new Effect.BlockUpstream(Optional.of(last.primary())));
     ClusterState mine = context.facts().systemId().map(last::withCurrentSystem).orElse(last);
     return PromotionPolicy.begin(mine.forcedBy(epoch, context.me()), context);
@@ -110,9 +115,13 @@ final class ForcedPromotionPolicy {
 
   /**
    * Returns this member's {@code Standby} phase, if it has one. A candidate counts as a standby
-   * here, because it cannot win its election without a majority.
+   * here, because it cannot win its election without a majority. So does an elected member that
+   * still waits for other standbys.
    */
   private static Optional<Standby> standby(Phase phase) {
+    if (phase instanceof Phase.Elected elected) {
+      return Optional.of(elected.base());
+    }
     return phase instanceof Candidate candidate
         ? Optional.of(candidate.base())
         : phase instanceof Standby standby ? Optional.of(standby) : Optional.empty();
@@ -187,6 +196,15 @@ final class ForcedPromotionPolicy {
   private static String clientAccess(DecisionContext context) {
     return context.rules().commits().strict()
         ? ". Clients stay blocked until a standby has confirmed (replication.strict)"
+        : "";
+  }
+
+  /** Warns that the old site does not ask a member with {@code nofailover} before an election. */
+  private static String oldSite(DecisionContext context) {
+    Rules rules = context.rules();
+    return rules.isRemote(context.me())
+            && rules.memberList().member(context.me()).filter(it -> !it.promotable()).isPresent()
+        ? ". This member has nofailover, so the old site would elect a second primary without asking it: start that site only while it can reach this member"
         : "";
   }
 }

@@ -17,6 +17,7 @@ import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.Phase.UpgradeRequest;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
@@ -142,7 +143,8 @@ final class HandoverPolicy {
         isRecorded(phase, event) && event instanceof Event.Answered(long r, MemberId from, var a)
             ? phase.notified(from)
             : phase;
-    return mayLeave(next, succeeded, context) || isPointless(next, context)
+    boolean isDone = mayLeave(next, succeeded, context) && !isVoteAwaited(next, event, context);
+    return isDone || isPointless(next, context)
         ? leave(next, succeeded ? "handed over" : "resigned as primary", context)
         : next;
   }
@@ -167,6 +169,29 @@ final class HandoverPolicy {
             .isOlderThan(Durations.fraction(context.rules().lease(), 1, 2), context.now());
     return (succeeded || (told && returns))
         && ((returns && context.rules().commits().strict()) || waited);
+  }
+
+  /**
+   * Whether a stopping node stays because its successor needs its vote and accepts no clients yet.
+   * It asks for the successor's status at each of its heartbeats. In strict mode a successor may
+   * never accept clients, so its promotion is enough.
+   */
+  private static boolean isVoteAwaited(HandingOver phase, Event event, DecisionContext context) {
+    Set<MemberId> remaining = new HashSet<>(phase.notified());
+    ClusterState newest = context.facts().clusterState().orElseThrow();
+    remaining.add(newest.primary());
+    remaining.remove(context.me());
+    remaining.removeAll(context.facts().lost());
+    if (!context.facts().stopping() || newest.voters().hasMajority(remaining)) {
+      return false;
+    }
+    if (event instanceof Event.HeartbeatHeard) {
+      context.ask(Set.of(newest.primary()), new Request.ReportStatus());
+    }
+    return !(event instanceof Event.Answered(long r, MemberId from, Answer.StatusReported told)
+        && (told.status().fence().open()
+            || (context.rules().commits().strict()
+                && told.status().phaseCode() == PhaseCode.BLOCKING_CLIENTS)));
   }
 
   private static boolean isTargetLeaving(HandingOver phase, Event event) {

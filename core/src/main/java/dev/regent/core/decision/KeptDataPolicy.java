@@ -108,8 +108,7 @@ final class KeptDataPolicy {
       BegunPromotion begun, Position confirmed, MemberId me, List<PromotionRecord> history) {
     Epoch epoch = begun.epoch();
     int next = (int) history.stream().filter(it -> !it.epoch().isAfter(epoch)).count();
-    if (isForgotten(begun, confirmed, me, history)
-        || (next < history.size() && isReelection(history, next))) {
+    if (isForgotten(begun, confirmed, me, history)) {
       return Optional.of("the other members may have been restored from snapshots");
     }
     return history.stream().skip(next).anyMatch(it -> it.epoch().generation() != epoch.generation())

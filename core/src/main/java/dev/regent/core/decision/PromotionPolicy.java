@@ -19,6 +19,7 @@ import dev.regent.core.decision.state.VoteRound;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.ClusterStateBuilder;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
@@ -100,7 +101,7 @@ final class PromotionPolicy {
           setSyncStandbys(phase, context);
       case Event.SyncStandbysSet(var list, var after)
           when phase.step() == PromotionStep.SETTING_SYNC_STANDBYS
-              && list.equals(phase.clusterState().inSync()) ->
+              && list.equals(Predecessor.standbys(phase.clusterState(), context)) ->
           promote(phase, context);
       case Event.ReaderAccessChanged e
           when phase.step() == PromotionStep.SETTING_SYNC_STANDBYS
@@ -239,7 +240,11 @@ final class PromotionPolicy {
   }
 
   private static boolean areSyncStandbysSet(Promoting phase, DecisionContext context) {
-    return context.facts().data().syncStandbys().equals(Optional.of(phase.clusterState().inSync()));
+    return context
+        .facts()
+        .data()
+        .syncStandbys()
+        .equals(Optional.of(Predecessor.standbys(phase.clusterState(), context)));
   }
 
   private static Phase promote(Promoting phase, DecisionContext context) {
@@ -254,6 +259,7 @@ final class PromotionPolicy {
     ClusterStateUpdate update =
         expectedPromotion(context)
             .filter(promotion -> phase.clusterState().nextSystem().isEmpty())
+            .filter(promotion -> context.facts().data().backlog().isEmpty())
             .map(promotion -> record(promotion, phase, context))
             .orElse(phase.update());
     return phase.at(PromotionStep.PROMOTING).update(update);
@@ -269,9 +275,12 @@ final class PromotionPolicy {
       PromotionRecord promotion, ClusterState clusterState, DecisionContext context) {
     return clusterState.nextSystem().isPresent()
         ? clusterState.upgraded(promotion)
-        : clusterState.withPromotion(
-            SnapshotPolicy.marked(promotion, clusterState, context.facts()),
-            context.rules().promotions());
+        : ClusterStateBuilder.from(clusterState)
+            .inSync(Predecessor.standbys(clusterState, context))
+            .build()
+            .withPromotion(
+                SnapshotPolicy.marked(promotion, clusterState, context.facts()),
+                context.rules().promotions());
   }
 
   /**
@@ -309,7 +318,7 @@ final class PromotionPolicy {
       return promote(phase, context);
     }
     return context
-        .emit(new Effect.SetSyncStandbys(phase.clusterState().inSync()))
+        .emit(new Effect.SetSyncStandbys(Predecessor.standbys(phase.clusterState(), context)))
         .to(phase.at(PromotionStep.SETTING_SYNC_STANDBYS));
   }
 

@@ -1,6 +1,7 @@
 package dev.regent.core.decision;
 
 import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Delay;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Moment;
@@ -9,14 +10,18 @@ import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.SiteCheck;
 import dev.regent.core.decision.state.State;
 import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Delays elections after an outage of the whole site (S17). The site elects no primary until the
  * data members of the other sites have answered, because one of them may have been promoted by
- * force during the outage.
+ * force during the outage. A member with {@code nofailover} is not awaited, because {@code regent
+ * promote --site} never chooses it.
  *
  * <p>There is no delay if any member of this site has received a heartbeat from a primary since its
  * own start. Such a heartbeat shows that the site was not completely down.
@@ -47,6 +52,18 @@ public final class SiteRestartPolicy {
     return !awaited(context.rules(), context.facts()).isEmpty();
   }
 
+  static Optional<Delay> delay(Phase.Standby phase, DecisionContext context) {
+    return awaited(context.rules(), context.facts()).stream()
+        .findFirst()
+        .map(
+            member ->
+                Delay.of(
+                    WaitReason.OTHER_SITE,
+                    member,
+                    "an answer from " + member + ", whose site may have been promoted",
+                    phase.since()));
+  }
+
   /**
    * The members of other sites that must still answer before this standby can become a candidate.
    * The list is empty unless the standby is otherwise ready to become one.
@@ -66,7 +83,9 @@ public final class SiteRestartPolicy {
         || rules.isRemote(rules.me())) {
       return List.of();
     }
-    return rules.data().stream()
+    return rules.memberList().members().stream()
+        .filter(Member::promotable)
+        .map(Member::name)
         .filter(member -> rules.isRemote(member) && !check.answered().contains(member))
         .toList();
   }

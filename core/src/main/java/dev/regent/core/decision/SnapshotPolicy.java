@@ -1,10 +1,12 @@
 package dev.regent.core.decision;
 
 import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Delay;
 import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Facts;
+import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.SnapshotCheck;
@@ -14,6 +16,7 @@ import dev.regent.core.decision.state.State;
 import dev.regent.core.decision.state.SyncReplication;
 import dev.regent.core.decision.state.VoteRound;
 import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Lsn;
@@ -24,6 +27,7 @@ import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -107,39 +111,63 @@ public final class SnapshotPolicy {
         && standby.server() == Phase.ServerState.ABSENT) {
       return known.withWal(Optional.of(Position.NONE), false);
     }
-    Position reached = state.facts().snapshotCheck().reached();
+    Position replayed = state.facts().snapshotCheck().reached();
     boolean running = state.phase() instanceof Phase.InRecovery standby && standby.isRunning();
     boolean starting =
         state.phase() instanceof Phase.Standby standby
             ? standby.server() == Phase.ServerState.STARTING
             : state.phase() instanceof Phase.Starting && known.holdsData();
-    return known.withWal(
-        Optional.of(reached).filter(it -> running && !it.equals(Position.NONE)), starting);
+    Optional<Position> end =
+        Stream.concat(
+                Stream.of(replayed).filter(it -> running && !it.equals(Position.NONE)),
+                state.facts().data().onDisk().filter(it -> running || starting).stream())
+            .max(Comparator.naturalOrder());
+    return known.withWal(end, starting);
   }
 
-  /** Whether this member must not be a candidate yet, because another member may have more WAL. */
-  static boolean mustWait(Phase.Standby phase, ClusterState state, DecisionContext context) {
+  /** Delays this member's candidacy while another member may have more WAL. */
+  static Optional<Delay> delay(Phase.Standby phase, ClusterState state, DecisionContext context) {
     Facts facts = context.facts();
     SnapshotCheck check = facts.snapshotCheck();
     if (check.busy() || problem(context.rules(), facts).isPresent()) {
-      return true;
+      MemberId source =
+          ahead(state, check).stream()
+              .findFirst()
+              .or(() -> unreported(context.rules(), facts))
+              .orElse(context.me());
+      return Optional.of(
+          Delay.of(
+              WaitReason.MISSING_WAL,
+              source,
+              "WAL that it lacks and " + source + " may have",
+              phase.since()));
     }
     if (wasLastPrimary(state, facts, context.me())) {
-      return isReportAwaited(state, context);
+      return forReports(state, context);
     }
     if (isInvited(phase, state, facts)) {
-      return false;
+      return Optional.empty();
     }
-    Report primary = check.reports().get(state.primary());
     // Let the old primary be re-elected first. If it lacks WAL, it fetches that WAL from the other
     // members before it becomes a candidate.
-    boolean yields =
-        primary != null
-            && isAwaited(primary, context)
-            && (primary.expected()
-                || (primary.end().filter(it -> !it.equals(Position.NONE)).isPresent()
-                    && !ahead(state, check).isEmpty()));
-    return yields || (isRecorded(check.reached(), state) && isReportAwaited(state, context));
+    MemberId primary = state.primary();
+    return Optional.ofNullable(check.reports().get(primary))
+        .filter(
+            it ->
+                it.expected()
+                    || (it.end().filter(end -> !end.equals(Position.NONE)).isPresent()
+                        && !ahead(state, check).isEmpty()))
+        .flatMap(
+            it ->
+                awaiting(
+                    it,
+                    Delay.of(
+                        WaitReason.OTHER_CANDIDATE,
+                        primary,
+                        "the re-election of " + primary,
+                        it.since()),
+                    context))
+        .or(() -> forReports(state, context).filter(it -> isRecorded(check.reached(), state)));
   }
 
   private static boolean isInvited(Phase.Standby phase, ClusterState state, Facts facts) {
@@ -148,23 +176,37 @@ public final class SnapshotPolicy {
   }
 
   /**
-   * Whether another member is about to report its WAL position. The old primary and the in-sync
+   * Waits for members that are about to report their WAL position. The old primary and the in-sync
    * standbys have one lease for their first answer. That time begins with the first answer of any
    * member, because a slow machine may need many seconds to open its connections.
    */
-  private static boolean isReportAwaited(ClusterState state, DecisionContext context) {
+  private static Optional<Delay> forReports(ClusterState state, DecisionContext context) {
     SnapshotCheck check = context.facts().snapshotCheck();
-    boolean connecting =
-        check
-                .contactAt()
-                .filter(at -> at.isNewerThan(context.rules().lease(), context.now()))
-                .isPresent()
-            && Stream.concat(
-                    Stream.of(state.primary()), state.inSync().copies().stream().map(Copy::member))
-                .anyMatch(it -> !it.equals(context.me()) && !check.reports().containsKey(it));
-    return connecting
-        || check.reports().values().stream()
-            .anyMatch(it -> it.expected() && isAwaited(it, context));
+    Stream<Optional<Delay>> starting =
+        check.reports().entrySet().stream()
+            .sorted(Map.Entry.comparingByKey())
+            .filter(it -> it.getValue().expected() && it.getValue().end().isEmpty())
+            .map(
+                it ->
+                    awaiting(
+                        it.getValue(), forReport(it.getKey(), it.getValue().since()), context));
+    Stream<Optional<Delay>> connecting =
+        Stream.concat(
+                Stream.of(state.primary()), state.inSync().copies().stream().map(Copy::member))
+            .filter(it -> !it.equals(context.me()) && !check.reports().containsKey(it))
+            .map(
+                it ->
+                    check
+                        .contactAt()
+                        .flatMap(
+                            at ->
+                                forReport(it, at).lasting(context.rules().lease(), context.now())));
+    return Stream.concat(starting, connecting).flatMap(Optional::stream).findFirst();
+  }
+
+  private static Delay forReport(MemberId member, Moment since) {
+    return Delay.of(
+        WaitReason.WAL_POSITION, member, member + " to report where its WAL ends", since);
   }
 
   /**
@@ -203,13 +245,23 @@ public final class SnapshotPolicy {
   }
 
   /**
-   * Whether this member still waits for the member that sent this report. The wait is limited,
-   * because PostgreSQL may take a very long time to start on that member.
+   * Limits the wait for the member that sent this report, because PostgreSQL may take a very long
+   * time to start on that member.
    */
+  private static Optional<Delay> awaiting(Report report, Delay delay, DecisionContext context) {
+    return isAwaited(report, context)
+        ? delay.lasting(limit(report, context), context.now())
+        : Optional.empty();
+  }
+
   private static boolean isAwaited(Report report, DecisionContext context) {
-    Duration limit =
-        Durations.times(report.expected() ? START_TIMEOUTS : 1, context.rules().timing().timeout());
-    return report.isRecent(context.now()) && report.since().isNewerThan(limit, context.now());
+    return report.isRecent(context.now())
+        && report.since().isNewerThan(limit(report, context), context.now());
+  }
+
+  private static Duration limit(Report report, DecisionContext context) {
+    return Durations.times(
+        report.expected() ? START_TIMEOUTS : 1, context.rules().timing().timeout());
   }
 
   /**

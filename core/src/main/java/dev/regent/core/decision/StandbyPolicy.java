@@ -4,6 +4,7 @@ import dev.regent.core.decision.primary.MembershipPolicy;
 import dev.regent.core.decision.primary.PrimaryCopy;
 import dev.regent.core.decision.state.Crashes;
 import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Facts;
@@ -19,6 +20,7 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -192,7 +194,7 @@ public final class StandbyPolicy {
    * S3: whether the primary seems lost: gossip cannot reach it, its heartbeats are missing, or it
    * has resigned.
    */
-  private static boolean isSuspected(
+  public static boolean isSuspected(
       ClusterState clusterState, Standby phase, DecisionContext context) {
     Facts facts = context.facts();
     return clusterState.primary().equals(context.me())
@@ -204,15 +206,9 @@ public final class StandbyPolicy {
 
   private static Phase suspect(Standby phase, ClusterState clusterState, DecisionContext context) {
     Moment now = context.now();
-    boolean waits = SiteRestartPolicy.isWaiting(context) && !phase.isCandidacyRequested(now);
-    if (!waits && mayBeCandidate(phase, clusterState, context)) {
+    if (mayBeCandidate(phase, clusterState, context)) {
       SnapshotPolicy.catchUp(clusterState, context);
-      boolean early =
-          now.isBefore(phase.candidateAt())
-              || CandidatePriorityPolicy.yieldsToAnother(phase, clusterState, context)
-              || ElectionDelayPolicy.mustWait(phase, clusterState, context)
-              || context.facts().failover().awaitsCommand()
-              || SnapshotPolicy.mustWait(phase, clusterState, context);
+      boolean early = !ElectionDelayPolicy.delays(phase, clusterState, context).isEmpty();
       Optional<Standby> fetching =
           !early || SnapshotPolicy.mustFetch(context)
               ? SnapshotPolicy.fetchBeforeCandidacy(phase, clusterState, context)
@@ -221,9 +217,10 @@ public final class StandbyPolicy {
         return fetching.get();
       }
       if (!early) {
+        context.recordElections(context.facts().elections().withBackOff(Optional.empty()));
         return new Candidate(phase, VoteRound.begin(clusterState, context));
       }
-      return context.facts().snapshotCheck().passed()
+      return context.facts().snapshotCheck().passed() && !SiteRestartPolicy.isWaiting(context)
           ? phase
           : inquire(phase, SnapshotPolicy.isFollowUpDue(phase, context), context);
     }
@@ -292,9 +289,25 @@ public final class StandbyPolicy {
       context.ask(Set.of(waitedFor.get().primary()), new Request.Leave());
       return phase.leavingSince(context.now());
     }
-    return phase.leaving().get().isOlderThan(LEAVE_TIMEOUT, context.now())
+    return phase.leaving().get().isOlderThan(leaveTimeout(waitedFor.get(), context), context.now())
         ? stopPostgres(phase, context)
         : phase;
+  }
+
+  /**
+   * A standby whose vote the primary needs waits longer. If it stopped before a majority had
+   * recorded that it has left the in-sync set, the primary would lose its lease.
+   */
+  private static Duration leaveTimeout(ClusterState state, DecisionContext context) {
+    Set<MemberId> remaining = context.rules().others();
+    remaining.removeAll(context.facts().lost());
+    boolean isNeeded =
+        context.facts().stopping()
+            && !state.voters().hasMajority(remaining)
+            && !context.rules().commits().strict();
+    return isNeeded
+        ? Durations.max(LEAVE_TIMEOUT, context.rules().timing().handover().dividedBy(2))
+        : LEAVE_TIMEOUT;
   }
 
   /** Stops PostgreSQL, and starts it again unless the node is stopping. */

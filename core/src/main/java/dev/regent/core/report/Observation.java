@@ -23,6 +23,7 @@ import java.util.Set;
  * @param readable whether a standby accepts read-only clients
  * @param receiving whether the member is receiving WAL
  * @param inSync whether the cluster state lists the member's data directory in the in-sync set
+ * @param skipsReplay whether the primary has suspended {@code remote_apply}, because replay lags
  * @param lag a standby's replication lag; empty while it receives no WAL
  * @param answering the witnesses that acknowledge this primary's heartbeats
  * @param lateSeconds for each standby of this primary, how long WAL has been waiting for its
@@ -34,6 +35,7 @@ public record Observation(
     boolean readable,
     boolean receiving,
     boolean inSync,
+    boolean skipsReplay,
     Optional<Lag> lag,
     Set<MemberId> answering,
     Map<MemberId, Double> lateSeconds) {
@@ -57,6 +59,7 @@ public record Observation(
         data.readers(),
         data.receiving(),
         facts.isNamed(),
+        facts.witnesses().skipsReplay(),
         data.source()
             .filter(source -> data.receiving())
             .map(source -> source.end().lsn())

@@ -1,26 +1,18 @@
 package dev.regent.core.report;
 
-import dev.regent.core.decision.StandbyPolicy;
-import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
-import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.State;
 import dev.regent.protocol.messages.Answer;
-import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.status.Wait;
 import dev.regent.protocol.values.MemberId;
-import dev.regent.protocol.values.Position;
-import dev.regent.protocol.values.Resignation;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -40,11 +32,12 @@ final class Outage {
 
   private final Rules rules;
   private final Map<MemberId, Heard> answers = new HashMap<>();
-  private final Set<Reason> reported = EnumSet.noneOf(Reason.class);
-  private Optional<Reason> reason = Optional.empty();
-  private long since;
-  private Optional<Long> candidateAt = Optional.empty();
-  private Optional<Long> electedAt = Optional.empty();
+
+  /** How long each reason has applied during this outage. A candidate alternates between some. */
+  private final Map<String, Long> lasted = new HashMap<>();
+
+  private Optional<String> reason = Optional.empty();
+  private long decidedAt;
 
   Outage(Rules rules) {
     this.rules = rules;
@@ -52,116 +45,76 @@ final class Outage {
 
   private record Heard(String answer, long at) {}
 
-  private enum Reason {
-    BLOCKED("%s is primary and blocks clients"),
-    PAUSED("automatic failover is paused"),
-    DATABASE("PostgreSQL on %s is not running"),
-    NOT_IN_SYNC("%s cannot take over: its copy of the data is not in sync"),
-    WAITS("%s lets another member take over first"),
-    VOTES("%s cannot take over: no majority votes for it"),
-    STANDBYS(
-        "%s was elected, but too few of the in-sync standbys have reported their WAL position"),
-    MISSING_WAL("%s was elected, but lacks WAL that the old primary has"),
-    RECORDING("%s was elected, but no majority has recorded the election"),
-    ARBITER("%s receives no heartbeats from a primary");
-
-    private final String sentence;
-
-    Reason(String sentence) {
-      this.sentence = sentence;
-    }
-  }
-
   Optional<Change> decided(Event event, State after, long now) {
     if (event instanceof Event.Answered(long round, MemberId from, Answer answer)) {
       String said = answer instanceof Answer.Refused no ? no.reason().sentence() : "answers";
       answers.put(from, new Heard(said, now));
     }
-    Optional<Reason> next = trackReason(after, now);
-    if (next.isEmpty()) {
-      reported.clear();
-    }
-    if (!next.equals(reason)) {
-      reason = next;
-      since = now;
+    boolean isOutage = isOutage(after, now);
+    Optional<Wait> wait = isOutage ? Waits.of(rules, after, new Moment(now)) : Optional.empty();
+    Optional<String> before = reason;
+    long elapsed = now - decidedAt;
+    decidedAt = now;
+    reason = isOutage ? reason(wait, after) : Optional.empty();
+    if (!isOutage) {
+      lasted.clear();
     }
     return reason
-        .filter(why -> now - since > REPORT_AFTER_NANOS && reported.add(why))
-        .map(why -> change(why, after, now));
+        .filter(why -> before.equals(reason) && isDue(why, elapsed))
+        .map(why -> change(why, wait, after, now));
   }
 
-  private Optional<Reason> trackReason(State after, long now) {
-    Optional<ClusterState> known = after.facts().clusterState();
-    if (after.phase() instanceof Phase.Primary) {
-      return after.facts().fence().open() ? Optional.empty() : Optional.of(Reason.BLOCKED);
+  private boolean isDue(String why, long elapsed) {
+    long total = lasted.merge(why, elapsed, Long::sum);
+    return total > REPORT_AFTER_NANOS && total - elapsed <= REPORT_AFTER_NANOS;
+  }
+
+  private boolean isOutage(State state, long now) {
+    Facts facts = state.facts();
+    if (state.phase() instanceof Phase.Serving) {
+      return state.phase() instanceof Phase.Primary && !facts.fence().open();
     }
-    return known
-        .filter(it -> !isHeard(it, after.facts(), now))
-        .flatMap(it -> trackPhase(it, after, now));
+    boolean isHeard = now <= facts.witnesses().leaseEnd(rules.lease()).nanos();
+    return facts
+        .clusterState()
+        .filter(it -> it.primary().equals(rules.me()) || facts.hasResigned(it.epoch()) || !isHeard)
+        .isPresent();
   }
 
-  private boolean isHeard(ClusterState known, Facts facts, long now) {
-    return !known.primary().equals(rules.me())
-        && !facts.hasResigned(known.epoch())
-        && now <= facts.witnesses().leaseEnd(rules.lease()).nanos();
-  }
-
-  private Optional<Reason> trackPhase(ClusterState known, State after, long now) {
-    return switch (after.phase()) {
-      case Phase.Arbiter arbiter -> Optional.of(Reason.ARBITER);
-      case Phase.Standby standby -> Optional.of(idle(standby, known, after.facts(), now));
-      case Phase.Detaching detaching ->
-          Optional.of(idle(detaching.base(), known, after.facts(), now));
-      case Phase.Candidate candidate -> {
-        candidateAt = Optional.of(now);
-        yield Optional.of(unelected(known, after.facts(), now));
-      }
-      case Phase.Elected elected -> {
-        electedAt = Optional.of(now);
-        yield Optional.of(unelected(known, after.facts(), now));
-      }
-      case Phase.Promoting promoting ->
-          switch (promoting.step()) {
-            case RECORDING_ELECTION, RECORDING_SYSTEM, RECORDING_PROMOTION ->
-                Optional.of(Reason.RECORDING);
-            case INITIALIZING, STARTING, FETCHING_WAL, SETTING_SYNC_STANDBYS, PROMOTING ->
-                Optional.empty();
-          };
-      case Phase.Serving p -> Optional.empty();
-      case Phase.WithoutServer p -> Optional.empty();
-    };
-  }
-
-  /**
-   * Returns the reason for the outage on a standby that is between two rounds of voting, or is not
-   * a candidate at all.
-   */
-  private Reason idle(Phase.Standby standby, ClusterState known, Facts facts, long now) {
-    if (StandbyPolicy.mayBeCandidate(
-        standby, known, new DecisionContext(rules, facts, new Moment(now)))) {
-      return isFresh(candidateAt, now) ? unelected(known, facts, now) : Reason.WAITS;
+  /** The value of {@code reason} in the history. Hooks match on it, so several waits share one. */
+  private static Optional<String> reason(Optional<Wait> wait, State state) {
+    if (state.phase() instanceof Phase.Primary) {
+      return Optional.of("blocked");
     }
-    if (known.paused()) {
-      return Reason.PAUSED;
+    if (state.phase() instanceof Phase.WithoutServer) {
+      return Optional.of("arbiter").filter(it -> state.phase() instanceof Phase.Arbiter);
     }
-    return standby.server() == ServerState.RUNNING ? Reason.NOT_IN_SYNC : Reason.DATABASE;
+    return wait.map(
+            it ->
+                switch (it.reason()) {
+                  case OPERATOR -> state.facts().paused() ? "paused" : "waits";
+                  case POSTGRES_START, COPY -> "database";
+                  case ELIGIBLE_MEMBER -> "not-in-sync";
+                  case VOTES, LEASE, SHUTDOWN -> "votes";
+                  case DETACHMENT -> "standbys";
+                  case MISSING_WAL -> "missing-wal";
+                  case RECORDING -> "recording";
+                  case REPLAY -> "replay";
+                  case OTHER_CANDIDATE,
+                      OTHER_SITE,
+                      WAL_POSITION,
+                      HEARTBEAT,
+                      CONFIRMATION,
+                      STANDBY,
+                      UNKNOWN ->
+                      "waits";
+                  // A promotion has its own entry, and that of a new cluster is no outage.
+                  case PROMOTION, UPGRADE -> "";
+                })
+        .filter(key -> !key.isEmpty());
   }
 
-  private Reason unelected(ClusterState known, Facts facts, long now) {
-    if (!isFresh(electedAt, now)) {
-      return Reason.VOTES;
-    }
-    Optional<Position> end = facts.resignation(known.epoch()).flatMap(Resignation::finalPosition);
-    return end.filter(it -> it.isAfter(facts.data().position())).isPresent()
-        ? Reason.MISSING_WAL
-        : Reason.STANDBYS;
-  }
-
-  private static boolean isFresh(Optional<Long> at, long now) {
-    return at.filter(then -> now - then < FRESH_NANOS).isPresent();
-  }
-
-  private Change change(Reason why, State after, long now) {
+  private Change change(String why, Optional<Wait> wait, State after, long now) {
     Map<String, String> voters = new TreeMap<>();
     after
         .facts()
@@ -174,11 +127,16 @@ final class Outage {
         "no primary is known to serve clients for %d s: %s (%s)"
             .formatted(
                 REPORT_AFTER_NANOS / 1_000_000_000,
-                why.sentence.formatted(rules.me()),
+                wait.map(Wait::text)
+                    .orElse(
+                        rules.me()
+                            + (after.phase() instanceof Phase.Primary
+                                ? " is primary and blocks clients"
+                                : " receives no heartbeats from a primary")),
                 voters.entrySet().stream()
                     .map(each -> each.getKey() + ": " + each.getValue())
                     .collect(Collectors.joining("; "))),
-        Map.of("reason", why.name().toLowerCase(Locale.ROOT).replace('_', '-'), "voters", voters));
+        Map.of("reason", why, "voters", voters));
   }
 
   private String describeVoter(MemberId voter, State after, long now) {
@@ -186,7 +144,7 @@ final class Outage {
       return after.facts().heard().answering().contains(voter) ? "answers" : "no answer";
     }
     return Optional.ofNullable(answers.get(voter))
-        .filter(heard -> isFresh(Optional.of(heard.at()), now))
+        .filter(heard -> now - heard.at() < FRESH_NANOS)
         .map(Heard::answer)
         .orElse(voter.equals(rules.me()) ? "answers" : "no answer");
   }

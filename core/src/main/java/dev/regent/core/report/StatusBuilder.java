@@ -94,7 +94,9 @@ public final class StatusBuilder {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            facts.failover().manual());
+            facts.failover().manual(),
+            Waits.of(rules, state, now),
+            Waits.replay(state, now));
     return status.withFindings(finding(rules, state, now).stream().toList());
   }
 

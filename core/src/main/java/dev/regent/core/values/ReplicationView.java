@@ -21,6 +21,8 @@ import java.util.Optional;
  *     ({@code latest_end_lsn}); zero while nothing is received
  * @param replayed on a standby, the replayed position; zero if it accepts no queries
  * @param remote on a standby whose primary is in another site, its replay delay and WAL source
+ * @param withoutSubscriptions on a standby, whether the WAL up to {@code replayed} is known to have
+ *     enabled no subscription
  */
 @RecordBuilder
 public record ReplicationView(
@@ -31,7 +33,8 @@ public record ReplicationView(
     boolean receiving,
     Lsn sourceEnd,
     Lsn replayed,
-    Remote remote)
+    Remote remote,
+    boolean withoutSubscriptions)
     implements ReplicationViewBuilder.With {
 
   /** Creates the view of a server that is not a remote standby. */
@@ -43,7 +46,7 @@ public record ReplicationView(
       boolean receiving,
       Lsn sourceEnd,
       Lsn replayed) {
-    this(inRecovery, timeline, lsn, standbys, receiving, sourceEnd, replayed, Remote.NONE);
+    this(inRecovery, timeline, lsn, standbys, receiving, sourceEnd, replayed, Remote.NONE, false);
   }
 
   /**

@@ -261,6 +261,20 @@ class AnotherSiteTest {
   }
 
   @Test
+  void aSiteDoesNotWaitForARemoteStandbyWithNofailover() {
+    Rules rules = rules(MASTER);
+    var reporting = rules.memberList().member(THIRD).orElseThrow().withPromotable(false);
+    TestNode node =
+        TestNode.started(
+            new Rules(MASTER, rules.memberList().with(reporting), rules.commits(), rules.timing()));
+    node.on(
+        TestNode.witnessed(STATE),
+        new Event.DirectoryFound(Fixtures.directory(MASTERS)),
+        new Event.Started(at(2, "0/6000000")));
+    assertThat(asksForVotes(node)).isTrue();
+  }
+
+  @Test
   void s16ASiteThatLearnsOfAForcedPromotionElectsNoPrimary() {
     ClusterState forced = STATE.forcedBy(epoch(7_000_001), THIRD);
     assertThat(asksForVotes(restartedPrimary().answered(THIRD, knowing(forced)))).isFalse();

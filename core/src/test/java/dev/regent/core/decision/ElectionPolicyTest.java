@@ -262,9 +262,18 @@ class ElectionPolicyTest {
     TestNode node = slaveOfThree(TRIO).knows(MASTER_LOST).electedIn(2, THIRD, TRIO);
     node.detachedIn(2, at(2, "0/7000000"));
     assertThat(node.phase()).isInstanceOf(Elected.class);
-    node.passes(Duration.ofSeconds(5), MASTER_LOST);
+    node.passes(Duration.ofSeconds(5), new Event.GossipObserved(Set.of(MASTER, THIRD)));
     assertThat(node.phase()).isInstanceOf(Standby.class);
     assertThat(node.effects()).isEmpty();
+  }
+
+  @Test
+  void theElectionIsNotRepeatedWhileAReachableStandbyVerifiesItsWal() {
+    TestNode node = slaveOfThree(TRIO).knows(MASTER_LOST).electedIn(2, THIRD, TRIO);
+    node.detachedIn(2, at(2, "0/7000000")).passes(Duration.ofSeconds(60), MASTER_LOST);
+    assertThat(node.phase()).isInstanceOf(Elected.class);
+    node.refused(THIRD, 2, TRIO, Refusal.UNABLE);
+    assertThat(node.phase()).isInstanceOf(Standby.class);
   }
 
   @Test

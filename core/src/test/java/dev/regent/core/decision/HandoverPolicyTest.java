@@ -490,6 +490,7 @@ class HandoverPolicyTest {
   void s14AStopDuringASwitchoverMakesTheNodeExit() {
     TestNode node = switching().on(STOP, CHECKPOINTED).on(STOPPED);
     node.on(TestNode.resigned(PAIR, toSlave())).answered(MASTER, done());
+    node.answered(Fixtures.ARBITER, done());
     node.on(TestNode.witnessed(clusterState(2, 1, SLAVE, NOBODY)));
     node.later(HALF_A_LEASE).on(new Event.Ticked());
     assertThat(node.effects()).containsExactly(new Effect.Exit(0, "handed over"));

@@ -186,7 +186,7 @@ class KeptDataPolicyTest {
   @ParameterizedTest(name = "promoted in epoch 2, then {0} => proven: {1}")
   @CsvSource({
     "3 pg-third 0/5000000, true",
-    "3 pg-master 0/5000000, false",
+    "3 pg-master 0/5000000, true",
     "2 pg-third 0/5000000, false",
     "3 pg-third 0/5000000; 7000001 pg-master 0/4000000, false",
     FORCED + ", false"

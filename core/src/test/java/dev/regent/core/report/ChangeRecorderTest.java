@@ -223,8 +223,8 @@ class ChangeRecorderTest {
                 "no answer"));
     assertThat(outage.sentence())
         .isEqualTo(
-            "no primary is known to serve clients for 5 s: pg-slave cannot take over: no majority"
-                + " votes for it (arbiter: this witness reaches the primary; pg-master: no answer;"
+            "no primary is known to serve clients for 5 s: pg-slave waits for the votes of a"
+                + " majority (arbiter: this witness reaches the primary; pg-master: no answer;"
                 + " pg-slave: answers)");
   }
 

@@ -228,4 +228,11 @@ final class AlteredEvents {
         ? new Event.Answered(round, from, known.heardPrimary(true))
         : event;
   }
+
+  /** A standby never sees a subscription. */
+  static Event noSubscriptions(Rules rules, State state, Event event) {
+    return event instanceof Event.ReplicationSeen(var view)
+        ? new Event.ReplicationSeen(view.withWithoutSubscriptions(true))
+        : event;
+  }
 }

@@ -51,6 +51,8 @@ enum Clause {
   S4_THE_PRIMARY_SHOWS_ITS_COPY(core(lying(AlteredEvents::unnamedCopies)), Scenario.RESTORED),
   S4_A_PRIMARY_IS_ITSELF_AFTER_ANY_BOOT(
       shell(ShellClause.S4_A_PRIMARY_IS_ITSELF_AFTER_ANY_BOOT), Scenario.PRIMARY_POWER_CUT),
+  S4_A_SUBSCRIPTION_EXCLUDES_THE_PREDECESSOR(
+      core(lying(AlteredEvents::noSubscriptions)), Scenario.BACKLOG),
   S4_NOTED_BEFORE_RELIED_ON(
       shell(ShellClause.S4_NOTED_BEFORE_RELIED_ON), Scenario.COMMITS_FROM_MEMORY),
   S4_ASKED_BEFORE_STREAMING(

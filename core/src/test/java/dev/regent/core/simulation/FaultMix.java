@@ -29,6 +29,7 @@ final class FaultMix {
     LOSE_RECORD(2),
     STALL_DISK(3),
     REINITIALIZE(2),
+    BACKLOG(3),
     LOCK_CATALOGS(3),
     DAMAGE(3),
     RECYCLE_WAL(3);

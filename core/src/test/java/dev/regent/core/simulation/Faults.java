@@ -229,6 +229,10 @@ final class Faults {
       case HANG_POSTGRES ->
           victim.server().life().freeze(scheduler.chance(0.3) ? Long.MAX_VALUE / 2 : until);
       case LOCK_CATALOGS -> victim.server().lock(lasting);
+      case BACKLOG -> {
+        victim.server().slowReplay(scheduler.between(2_000, 20_000), 2 * lasting);
+        world.members().forEach(each -> each.server().writeBulk(scheduler.between(0, 60_000)));
+      }
       case STALL_DISK -> injection.stallDisk(victim, lasting);
       case FREEZE -> injection.freeze(victim, lasting);
       case FREEZE_NODE -> {

@@ -109,7 +109,9 @@ final class Simulation {
       scheduler.after(i * Scheduler.MILLI, client::next);
     }
     Subscription subscription = new Subscription(world);
-    scheduler.after(2 * Scheduler.MILLI, subscription::next);
+    if (world.setting().subscribes()) {
+      scheduler.after(2 * Scheduler.MILLI, subscription::next);
+    }
   }
 
   void pass(long duration) {

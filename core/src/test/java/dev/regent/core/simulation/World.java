@@ -81,6 +81,7 @@ final class World implements Environment, Overview, Watch {
               () -> pace.flush() * Scheduler.MILLI,
               this);
       Server server = new Server(me, new Kernel(setting.fenceWorks()), place);
+      server.subscribes(setting.subscribes());
       servers.put(me, server);
       double drift = (scheduler.random().nextDouble() - 0.5) * setting.drift();
       Clock clock = new Clock(scheduler.between(0, 1_000_000) * Scheduler.SECOND, drift);

@@ -26,6 +26,7 @@ import dev.regent.node.postgres.server.ReplayConflicts;
 import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.postgres.server.Walsenders;
 import dev.regent.node.postgres.wal.ArchivedWal;
+import dev.regent.node.postgres.wal.UnreplayedWal;
 import dev.regent.node.postgres.wal.WalFetch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
@@ -46,6 +47,7 @@ import java.util.function.Function;
 final class ReplicationOperations implements Replication {
   final WalReceiver walReceiver;
   final ArchivedWal archivedWal;
+  final UnreplayedWal unreplayedWal;
   final ReplicationQuery query;
   final ReplayConflicts replayConflicts;
   final Checkpointer checkpointer;
@@ -109,6 +111,7 @@ final class ReplicationOperations implements Replication {
     archivedWal =
         new ArchivedWal(
             data, configuration, files.commands(), sessions, slots.physical()::recreateOn);
+    unreplayedWal = new UnreplayedWal(data);
     streamCheck = new StreamCheck(data, sessions);
     Impostors impostors = new Impostors(configuration, sql.questions());
     postmaster.onReplicationLogLine(impostors::checkNow);
@@ -159,6 +162,11 @@ final class ReplicationOperations implements Replication {
   @Override
   public void onComplaint(Consumer<ProcessFailure> listener) {
     complaintListeners.add(listener);
+  }
+
+  @Override
+  public void onWalFound(Consumer<Position> listener) {
+    unreplayedWal.onFound(listener);
   }
 
   void reportFailure(ProcessFailure said) {
@@ -290,6 +298,11 @@ final class ReplicationOperations implements Replication {
   }
 
   @Override
+  public boolean skipsReplay() {
+    return replayWait.isSkipped();
+  }
+
+  @Override
   public Map<String, Duration> confirmationDelays() {
     return query.delays();
   }
@@ -308,6 +321,7 @@ final class ReplicationOperations implements Replication {
           streamCheck.seen(seen, from.filter(source -> !remote.backlog()));
           failoverSlots.poll(seen, from, this::correctUpstream);
           slotStatus.poll();
+          unreplayedWal.seen(seen);
           replayConflicts.seen(seen, files.configuration().settings().remote().readsArchive());
           if (from.isPresent() && seen.inRecovery()) {
             holdBack(from.get());

@@ -123,6 +123,7 @@ final class ServerOperations implements Server {
     if (!process.isRunning()) {
       replication.archivedWal.fetch(lacked, isCurrent);
       requireWal();
+      replication.unreplayedWal.beforeStart();
     }
     Position position = startup.run(isCurrent);
     replication.query.reached(position);

@@ -1,10 +1,12 @@
 package dev.regent.node.wiring;
 
 import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.State;
 import dev.regent.core.report.Change;
 import dev.regent.core.report.ChangeRecorder;
+import dev.regent.core.report.WaitLog;
 import dev.regent.node.core.coordinator.AsyncObserver;
 import dev.regent.node.core.coordinator.Coordinator;
 import dev.regent.node.core.coordinator.CurrentState;
@@ -47,6 +49,7 @@ final class DecisionObservers implements Coordinator.Observer {
   private final Tally tally;
   private final History history;
   private final ChangeRecorder changes;
+  private final WaitLog waits;
   private final LeaseRenewals renewals = Environment.ofProcess().renewals();
   private final Systemd systemd;
   private final Executor thread;
@@ -65,6 +68,7 @@ final class DecisionObservers implements Coordinator.Observer {
     this.tally = new Tally();
     this.history = new History(settings.me().name(), settings.witnessDirectory());
     this.changes = new ChangeRecorder(rules);
+    this.waits = new WaitLog(rules);
     Hooks.follow(history, settings.hooks());
   }
 
@@ -101,6 +105,7 @@ final class DecisionObservers implements Coordinator.Observer {
     try {
       tally.count(event, now);
       renewals.decided(event, after, now);
+      waits.decided(after, new Moment(now)).ifPresent(line -> LOG.info("{}", line));
       changes.decided(before, event, after, now).forEach(change -> tell(change, now));
     } catch (RuntimeException e) { // An error in the history must not stop the node.
       LOG.error("internal error: an event is missing from the history", e);

@@ -195,6 +195,9 @@ final class Guardian {
         context.spawn(
             Heartbeat.create(peers, heartbeats(timing), load(), timing.witnessGone(), events),
             "heartbeat");
+    data.ifPresent(
+        side ->
+            heartbeat.tell(new Heartbeat.ReportReplay(side.postgres().replication()::skipsReplay)));
     ActorRef<ScatterGather.Command> scatterGather =
         context.spawn(ScatterGather.create(peers), "scatter-gather");
     Optional<LocalDatabase.Actuators> database =

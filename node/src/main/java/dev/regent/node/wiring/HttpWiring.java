@@ -82,6 +82,7 @@ final class HttpWiring {
   private final MemberAddOns addOns;
   private final FindingsWatch findings;
   private final LastHour hour = new LastHour();
+  private volatile Optional<ClusterStatus> lastStatus = Optional.empty();
 
   HttpWiring(
       NodeContext node,
@@ -135,6 +136,7 @@ final class HttpWiring {
         .thenApply(
             document -> {
               findings.update(document);
+              lastStatus = Optional.of(document);
               hour.add(document);
               return document;
             });
@@ -199,6 +201,7 @@ final class HttpWiring {
     Metrics metrics = new Metrics(observers.state()::observe, this::walUsage, observers.tally());
     metrics.withNames(settings.cluster(), settings.me().name().name());
     metrics.withFindings(findings::current);
+    metrics.withFailoverTime(() -> lastStatus);
     metrics.withSites(
         member -> node.currentMembers().memberList().member(new MemberId(member)).map(Member::site),
         hour::lags);

@@ -20,6 +20,7 @@ public final class Observations {
         false,
         false,
         false,
+        false,
         Optional.empty(),
         Set.of(Statuses.P, Statuses.A),
         Map.of(Statuses.S, 0.25));
@@ -30,6 +31,20 @@ public final class Observations {
     return standby(inSync, Optional.of(new Lag(0, unreplayed)));
   }
 
+  /** Returns an in-sync standby whose primary has suspended {@code remote_apply}. */
+  public static Observation notAwaited() {
+    return new Observation(
+        Statuses.standby(Statuses.COPY_OF_S),
+        true,
+        true,
+        true,
+        true,
+        true,
+        Optional.of(new Lag(0, 0)),
+        Set.of(),
+        Map.of());
+  }
+
   /** Returns a standby that receives no WAL, and whose lag is unknown. */
   public static Observation cutOff() {
     return standby(false, Optional.empty());
@@ -37,11 +52,20 @@ public final class Observations {
 
   private static Observation standby(boolean inSync, Optional<Lag> lag) {
     MemberStatus status = Statuses.standby(Statuses.COPY_OF_S);
-    return new Observation(status, true, true, lag.isPresent(), inSync, lag, Set.of(), Map.of());
+    return new Observation(
+        status, true, true, lag.isPresent(), inSync, false, lag, Set.of(), Map.of());
   }
 
   public static Observation arbiter() {
     return new Observation(
-        Statuses.arbiter(), false, false, false, false, Optional.empty(), Set.of(), Map.of());
+        Statuses.arbiter(),
+        false,
+        false,
+        false,
+        false,
+        false,
+        Optional.empty(),
+        Set.of(),
+        Map.of());
   }
 }

@@ -7,6 +7,8 @@ import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.status.NearMisses;
 import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.status.ReplayStatus;
+import dev.regent.protocol.status.Wait;
 import dev.regent.protocol.text.PlainText;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
@@ -51,6 +53,9 @@ import java.util.stream.Stream;
  * @param cache its part in cache warming; empty if it has none
  * @param longerLease the lease of a primary under load; empty while it uses the configured one
  * @param manualFailover whether it replaces a failed primary only on a command
+ * @param waitingFor what keeps it from being or following a primary, or from having a synchronous
+ *     standby
+ * @param replay its unreplayed WAL; empty unless it is a standby that knows its replayed position
  */
 @RecordBuilder
 public record MemberStatus(
@@ -83,7 +88,9 @@ public record MemberStatus(
     Optional<NearMisses> nearMisses,
     Optional<CacheStatus> cache,
     Optional<LongerLease> longerLease,
-    boolean manualFailover) {
+    boolean manualFailover,
+    Optional<Wait> waitingFor,
+    Optional<ReplayStatus> replay) {
 
   /**
    * The maximum length of {@code trouble} and {@code loss}, in characters. The limit is needed
@@ -105,6 +112,8 @@ public record MemberStatus(
     backups = backups == null ? Optional.empty() : backups;
     cache = cache == null ? Optional.empty() : cache;
     longerLease = longerLease == null ? Optional.empty() : longerLease;
+    waitingFor = waitingFor == null ? Optional.empty() : waitingFor;
+    replay = replay == null ? Optional.empty() : replay;
     nearMisses = nearMisses == null ? Optional.empty() : nearMisses;
     slots = slots == null ? List.of() : List.copyOf(slots);
     unreachable = unreachable == null ? Set.of() : Set.copyOf(unreachable);

@@ -48,9 +48,15 @@ public sealed interface Request {
    *
    * @param leaseNanos how long the primary serves clients after a majority has acknowledged this
    *     heartbeat
+   * @param skipsReplay whether commits do not wait for replay although {@code remote_apply} is
+   *     configured; versions before 0.5.0 do not send this
    */
-  record Heartbeat(Epoch epoch, long revision, long sequence, long leaseNanos)
+  record Heartbeat(Epoch epoch, long revision, long sequence, long leaseNanos, boolean skipsReplay)
       implements ToWitness, OfDataMember {
+    public Heartbeat(Epoch epoch, long revision, long sequence, long leaseNanos) {
+      this(epoch, revision, sequence, leaseNanos, false);
+    }
+
     /**
      * Returns how long a witness refuses to vote for another member after it has granted a lease.
      * This time is 2% longer than the lease, because the clocks of the primary and the witness may

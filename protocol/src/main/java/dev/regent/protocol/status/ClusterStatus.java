@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param backups what the backup repository can restore; empty if none is configured
  * @param backupSummary the verdict on the backups; empty without a repository or a problem. It is
  *     not part of {@code summary}, because earlier versions expect three lines there
+ * @param waitingFor what the cluster waits for while it has no primary or no synchronous standby
+ * @param failoverMillis how long a failover would take now; empty if none is possible, or if the
+ *     successor's replay makes no progress
  */
 @RecordBuilder
 public record ClusterStatus(
@@ -30,7 +33,9 @@ public record ClusterStatus(
     List<SummaryLine> summary,
     List<Finding> findings,
     Optional<BackupStatus> backups,
-    Optional<SummaryLine> backupSummary) {
+    Optional<SummaryLine> backupSummary,
+    Optional<Wait> waitingFor,
+    Optional<Long> failoverMillis) {
 
   /** Fills in the fields that another version does not send. */
   public ClusterStatus {
@@ -42,6 +47,8 @@ public record ClusterStatus(
     findings = list(findings);
     backups = backups == null ? Optional.empty() : backups;
     backupSummary = backupSummary == null ? Optional.empty() : backupSummary;
+    waitingFor = waitingFor == null ? Optional.empty() : waitingFor;
+    failoverMillis = failoverMillis == null ? Optional.empty() : failoverMillis;
   }
 
   /**

@@ -34,6 +34,9 @@ import java.util.Optional;
  * @param cache its part in cache warming; empty if it has none
  * @param longerLease the lease of a primary under load; empty while it uses the configured one
  * @param manualFailover whether it replaces a failed primary only on a command
+ * @param waitingFor what keeps it from being or following a primary, or from having a synchronous
+ *     standby
+ * @param replay its unreplayed WAL; empty unless it is a standby that knows its replayed position
  */
 @RecordBuilder
 public record MemberRow(
@@ -78,7 +81,9 @@ public record MemberRow(
     Optional<NearMisses> nearMisses,
     Optional<CacheStatus> cache,
     Optional<LongerLease> longerLease,
-    boolean manualFailover) {
+    boolean manualFailover,
+    Optional<Wait> waitingFor,
+    Optional<ReplayStatus> replay) {
 
   /** Fills in the fields that another version does not send. */
   public MemberRow {
@@ -94,6 +99,8 @@ public record MemberRow(
     phaseCode = phaseCode == null ? LegacyText.phaseCode(phase) : phaseCode;
     cache = cache == null ? Optional.empty() : cache;
     longerLease = longerLease == null ? Optional.empty() : longerLease;
+    waitingFor = waitingFor == null ? Optional.empty() : waitingFor;
+    replay = replay == null ? Optional.empty() : replay;
     nearMisses = nearMisses == null ? Optional.empty() : nearMisses;
     trouble = trouble == null ? Optional.empty() : trouble;
     findings =

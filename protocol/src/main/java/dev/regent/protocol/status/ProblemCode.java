@@ -31,6 +31,7 @@ public enum ProblemCode {
   TOO_FEW_SYNC_STANDBYS,
   NO_STANDBY_IN_SITE,
   QUORUM_AT_RISK,
+  FAILOVER_SLOW,
 
   // Members and replication.
   MEMBER_UNREACHABLE,

@@ -6,6 +6,9 @@ import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.status.NearMisses;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.status.ReplayStatus;
+import dev.regent.protocol.status.Wait;
+import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
@@ -196,7 +199,10 @@ final class Samples {
         Optional.of(new NearMisses(3, 1, 2100, 0, 400, 300)),
         Optional.of(new CacheStatus(CacheStatus.WARMING, 7, 8192, 4096, 1024)),
         Optional.of(new LongerLease(4000, "many processes wait for a CPU")),
-        false);
+        false,
+        Optional.of(
+            new Wait(WaitReason.REPLAY, "pg-slave", "pg-slave waits", 3000, Optional.of(9000L))),
+        Optional.of(new ReplayStatus(1L << 30, Optional.empty())));
   }
 
   private static MemberStatus arbiter() {
@@ -230,6 +236,8 @@ final class Samples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty());
   }
 }

@@ -4,6 +4,8 @@ import dev.regent.core.decision.state.ClusterStateUpdate;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Phase.Primary;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Voters;
 import java.util.Comparator;
@@ -44,13 +46,38 @@ public final class VoterPolicy {
     if (phase.committed().paused()) {
       return new Change.None();
     }
-    Optional<Voters> next = next(phase.committed().voters(), soleVoter, context);
+    Voters current = phase.committed().voters();
+    Set<MemberId> silent =
+        needsOwnMajority(phase, soleVoter, context)
+            ? Set.copyOf(current.members())
+            : context.facts().heard().silent();
+    Optional<Voters> next = next(current, soleVoter, silent, context);
     if (next.isEmpty()) {
       return new Change.None();
     }
     return phase.hasSettledVoters(context.rules().lease(), context.now())
         ? new Change.Now(next.get())
         : new Change.Later();
+  }
+
+  /**
+   * Whether this primary is stopping, and its successor would need a majority that it will not have
+   * afterwards: for its lease, or for its election after a long replay. Voters that do not answer
+   * then lose their vote at once.
+   */
+  private static boolean needsOwnMajority(
+      Primary phase, MemberId successor, DecisionContext context) {
+    InSyncSet inSync = phase.committed().inSync();
+    Optional<Copy> copy = inSync.copyOf(successor);
+    if (copy.isEmpty() || !context.facts().heard().answering().contains(successor)) {
+      return false;
+    }
+    Set<MemberId> remaining = new HashSet<>(context.facts().heard().answering());
+    remaining.remove(context.me());
+    return !phase.committed().voters().hasMajority(remaining)
+        && (inSync.copies().size() > 1
+            || phase.replication().standbys().unreplayed(copy.get())
+                > context.rules().commits().maximumLag());
   }
 
   public static Primary apply(Primary phase, Voters next, DecisionContext context) {
@@ -74,6 +101,10 @@ public final class VoterPolicy {
         context.warn(
             "%s is no longer a voter: unreachable for %d s; it will be a voter again once it answers",
             member, context.rules().timing().witnessGone().toSeconds());
+      } else if (!member.equals(context.me())
+          && !context.facts().heard().answering().contains(member)) {
+        context.warn(
+            "%s is no longer a voter: it does not answer, and the primary is stopping", member);
       } else {
         context.warn("%s is no longer a voter: only one of the last two members can vote", member);
       }
@@ -112,9 +143,14 @@ public final class VoterPolicy {
    * @param soleVoter the only voter when just two members are left
    */
   public static Optional<Voters> next(Voters current, MemberId soleVoter, DecisionContext context) {
+    return next(current, soleVoter, context.facts().heard().silent(), context);
+  }
+
+  private static Optional<Voters> next(
+      Voters current, MemberId soleVoter, Set<MemberId> silent, DecisionContext context) {
     Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
     answering.add(context.me());
-    Set<MemberId> eligible = eligible(current, answering, context);
+    Set<MemberId> eligible = eligible(current, answering, silent, context);
     Set<MemberId> goal = eligible.size() < MIN_VOTERS ? Set.of(soleVoter) : eligible;
     return step(current, goal, answering, soleVoter).filter(next -> next.hasMajority(answering));
   }
@@ -124,15 +160,13 @@ public final class VoterPolicy {
    * witnessGone} timeout. A member that is not a voter becomes one only if it answers.
    */
   private static Set<MemberId> eligible(
-      Voters current, Set<MemberId> answering, DecisionContext context) {
+      Voters current, Set<MemberId> answering, Set<MemberId> silent, DecisionContext context) {
     Set<MemberId> eligible = context.rules().members();
     eligible.removeIf(context.rules()::isLeaving);
     eligible.removeIf(context.rules()::isRemote);
     eligible.removeIf(
         member ->
-            !answering.contains(member)
-                && (context.facts().heard().silent().contains(member)
-                    || !current.contains(member)));
+            !answering.contains(member) && (silent.contains(member) || !current.contains(member)));
     return eligible;
   }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
  *     arrived since
  * @param promotionTimeouts how many of this member's promotions have timed out since it was last
  *     the primary
+ * @param backOff why its last candidacy was postponed; empty once the next one has begun
  */
 @RecordBuilder
 public record Elections(
@@ -23,10 +24,11 @@ public record Elections(
     Optional<Moment> yieldedAt,
     int yields,
     Optional<Moment> primaryAnsweredAt,
-    int promotionTimeouts)
+    int promotionTimeouts,
+    Optional<Delay> backOff)
     implements ElectionsBuilder.With {
   public static final Elections NONE =
-      new Elections(Epoch.NONE, Optional.empty(), 0, Optional.empty(), 0);
+      new Elections(Epoch.NONE, Optional.empty(), 0, Optional.empty(), 0, Optional.empty());
 
   Elections requesting(Epoch epoch) {
     return ElectionsBuilder.from(this).requested(epoch).yieldedAt(Optional.empty()).build();
@@ -44,6 +46,7 @@ public record Elections(
   }
 
   Elections heartbeatHeard() {
-    return new Elections(Epoch.NONE, Optional.empty(), 0, Optional.empty(), promotionTimeouts);
+    return new Elections(
+        Epoch.NONE, Optional.empty(), 0, Optional.empty(), promotionTimeouts, Optional.empty());
   }
 }

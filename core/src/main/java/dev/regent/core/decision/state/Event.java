@@ -55,7 +55,12 @@ public sealed interface Event {
   /**
    * This member's witness acknowledged a primary's heartbeat, and granted a lease of this length.
    */
-  record HeartbeatHeard(MemberId from, Epoch epoch, Duration lease) implements FromMembers {}
+  record HeartbeatHeard(MemberId from, Epoch epoch, Duration lease, boolean skipsReplay)
+      implements FromMembers {
+    public HeartbeatHeard(MemberId from, Epoch epoch, Duration lease) {
+      this(from, epoch, lease, false);
+    }
+  }
 
   /**
    * This member's witness has written to disk that the member has detached from the old primary for
@@ -139,6 +144,9 @@ public sealed interface Event {
       this(new FetchedWal(end, List.of(), 0));
     }
   }
+
+  /** The files show that the WAL reaches this position, which PostgreSQL has not replayed yet. */
+  record WalFound(Position end) implements FromDatabase {}
 
   /** The postmaster has exited. */
   record Exited() implements FromDatabase {}

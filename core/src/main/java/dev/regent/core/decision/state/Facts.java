@@ -90,6 +90,9 @@ public record Facts(
    * @param source the end of the primary's WAL, as of the last time that this standby received WAL
    * @param replayed the replayed position; zero if it is not known
    * @param remote the replay delay and the WAL source of a standby whose primary is in another site
+   * @param withoutSubscriptions whether the replayed WAL is known to have enabled no subscription
+   * @param backlog the unreplayed WAL, if there is much
+   * @param onDisk the end of the last complete WAL record, if it was read before its replay
    */
   @RecordBuilder
   public record Data(
@@ -104,12 +107,16 @@ public record Facts(
       Moment shortageSince,
       Optional<Source> source,
       Lsn replayed,
-      ReplicationView.Remote remote)
+      ReplicationView.Remote remote,
+      boolean withoutSubscriptions,
+      Optional<Backlog> backlog,
+      Optional<Position> onDisk)
       implements DataBuilder.With {
 
     public Data of(Directory found) {
       return DataBuilder.from(this)
           .directory(Optional.of(found))
+          .onDisk(Optional.empty())
           .syncStandbys(Optional.empty())
           .build();
     }
@@ -180,7 +187,10 @@ public record Facts(
             now,
             Optional.empty(),
             Lsn.ZERO,
-            ReplicationView.Remote.NONE),
+            ReplicationView.Remote.NONE,
+            false,
+            Optional.empty(),
+            Optional.empty()),
         DatabaseHealth.NONE,
         new FenceReport(false, now, false),
         Poolers.NONE,
@@ -219,8 +229,7 @@ public record Facts(
                   .witnessed(e.detached()));
       case Event.HeartbeatHeard e ->
           isOfThePrimary(e)
-              ? with(witnesses.heard(e.epoch(), e.lease(), now))
-                  .withElections(elections.heartbeatHeard())
+              ? with(witnesses.heard(e, now)).withElections(elections.heartbeatHeard())
               : this;
       case Event.HeartbeatRefused e ->
           with(witnesses.merge(e.promise(), e.clusterState(), e.resignation(), now));
@@ -260,6 +269,7 @@ public record Facts(
       case Event.Started e ->
           with(data.at(e.end(), false)
                   .replayed(Lsn.ZERO, data.remote())
+                  .withBacklog(Optional.empty())
                   .withSyncStandbys(Optional.empty())
                   .withSyncStandbysAhead(Optional.empty())
                   .withRejoinAttempts(data.rejoinAttempts().started()))
@@ -284,7 +294,7 @@ public record Facts(
       case Event.PoolerSeen e ->
           FactsBuilder.from(this).poolers(poolers.seen(e.pooler(), e.paused(), now)).build();
       case Event.WalFetched e -> with(data.at(e.result().end(), false));
-
+      case Event.WalFound e -> with(data.withOnDisk(Optional.of(e.end())));
       case Event.Followed e -> this;
       case Event.Checkpointed e -> this;
       case Event.ShutDown e -> this;
@@ -317,6 +327,11 @@ public record Facts(
   /** Whether the primary of that epoch has resigned. */
   public boolean hasResigned(Epoch epoch) {
     return resignation(epoch).isPresent();
+  }
+
+  /** When the primary of that epoch resigned, or else was last heard. */
+  public Moment vacantSince(Epoch epoch) {
+    return hasResigned(epoch) ? witnesses.resignedAt() : witnesses.heardAt();
   }
 
   /** The resignation of this epoch's primary. */
@@ -379,7 +394,9 @@ public record Facts(
     Data next =
         data.at(view.position(), view.receiving())
             .withRejoinAttempts(rejoinAttempts)
-            .replayed(view.replayed(), view.remote());
+            .replayed(view.replayed(), view.remote())
+            .withWithoutSubscriptions(view.withoutSubscriptions())
+            .withBacklog(Backlog.seen(data.backlog(), view, now));
     Position end = new Position(view.timeline(), view.sourceEnd());
     boolean told = view.receiving() && view.sourceEnd().isAfter(Lsn.ZERO);
     if (!told || clusterState().isEmpty()) {
@@ -395,6 +412,8 @@ public record Facts(
 
   private Data stopped() {
     return data.withSyncStandbys(Optional.empty())
+        .withBacklog(Optional.empty())
+        .withOnDisk(Optional.empty())
         .withRejoinAttempts(data.rejoinAttempts().stopped());
   }
 

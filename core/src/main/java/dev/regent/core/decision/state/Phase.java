@@ -2,6 +2,7 @@ package dev.regent.core.decision.state;
 
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
@@ -11,6 +12,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -236,6 +238,7 @@ public sealed interface Phase {
    *
    * @param detachedStandbys the answers of the in-sync standbys that have detached, including this
    *     member. Each answer contains the standby's WAL position
+   * @param refused whether a standby has answered that it cannot detach
    */
   @RecordBuilder
   record Elected(
@@ -245,10 +248,19 @@ public sealed interface Phase {
       long round,
       Optional<Position> own,
       Map<MemberId, Answer.Detached> detachedStandbys,
+      boolean refused,
       Moment until)
       implements InRecovery, ElectedBuilder.With {
     public Elected {
       detachedStandbys = Map.copyOf(detachedStandbys);
+    }
+
+    /** The in-sync standbys that have not detached yet. */
+    public List<MemberId> awaited() {
+      return newestClusterState.inSync().copies().stream()
+          .map(Copy::member)
+          .filter(member -> !detachedStandbys.containsKey(member))
+          .toList();
     }
 
     public Elected detached(Position position) {

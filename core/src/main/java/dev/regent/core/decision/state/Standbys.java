@@ -142,6 +142,13 @@ public record Standbys(
           .build();
     }
 
+    /** When the standby was last dropped from the in-sync set, or else was first seen. */
+    public Moment outSince() {
+      return drops == 0
+          ? outUntil
+          : outUntil.plus(Durations.backoff(FIRST_BACKOFF, drops - 1, LONGEST_BACKOFF).negated());
+    }
+
     public StandbyProgress dropped(Moment now) {
       int times = outUntil.isOlderThan(PENALTY_PERIOD, now) ? 0 : drops;
       Duration backoff = Durations.backoff(FIRST_BACKOFF, times, LONGEST_BACKOFF);

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  *     the cluster state
  * @param heardUnder the epoch of that heartbeat
  * @param lease the lease that this heartbeat asked for
+ * @param grantedUntil when all leases of that epoch end, including longer ones from before a reload
+ * @param skipsReplay whether that heartbeat said that {@code remote_apply} is suspended
  * @param resignedAt when this member learned of the newest resignation
  * @param contested the highest epoch for which two witnesses have named different primaries (S16)
  */
@@ -35,6 +37,8 @@ public record WitnessKnowledge(
     Moment heardAt,
     Epoch heardUnder,
     Duration lease,
+    Moment grantedUntil,
+    boolean skipsReplay,
     Moment resignedAt,
     Epoch contested) {
 
@@ -48,6 +52,8 @@ public record WitnessKnowledge(
         now,
         Epoch.NONE,
         Duration.ZERO,
+        now,
+        false,
         now,
         Epoch.NONE);
   }
@@ -120,8 +126,16 @@ public record WitnessKnowledge(
         .build();
   }
 
-  public WitnessKnowledge heard(Epoch epoch, Duration asked, Moment now) {
-    return WitnessKnowledgeBuilder.from(this).heardAt(now).heardUnder(epoch).lease(asked).build();
+  public WitnessKnowledge heard(Event.HeartbeatHeard heartbeat, Moment now) {
+    Epoch epoch = heartbeat.epoch();
+    Moment until = now.plus(heartbeat.lease());
+    return WitnessKnowledgeBuilder.from(this)
+        .heardAt(now)
+        .heardUnder(epoch)
+        .lease(heartbeat.lease())
+        .skipsReplay(heartbeat.skipsReplay())
+        .grantedUntil(epoch.equals(heardUnder) ? Moment.later(grantedUntil, until) : until)
+        .build();
   }
 
   /**

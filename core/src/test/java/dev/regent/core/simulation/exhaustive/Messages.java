@@ -3,6 +3,7 @@ package dev.regent.core.simulation.exhaustive;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Moment;
+import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.simulation.exhaustive.Cluster.Message;
 import dev.regent.core.simulation.member.ShellClause;
 import dev.regent.core.voter.SimulatedWitness.OnDisk;
@@ -166,7 +167,13 @@ final class Messages {
       case Request.ExecuteCommand asked ->
           throw new IllegalStateException("no decision's: " + asked);
       case Request.ToSettings asked -> throw new IllegalStateException("no decision's: " + asked);
-      case Request.ReportStatus asked -> throw new IllegalStateException("no decision's: " + asked);
+      case Request.ReportStatus asked ->
+          play.host(to)
+              .node()
+              .map(
+                  it ->
+                      new Answer.StatusReported(
+                          StatusBuilder.of(play.rules(to), it.state(), new Moment(play.now()))));
       case Request.ToWitness question -> vote(sender, to, question);
     };
   }

@@ -4,14 +4,18 @@ import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Event.Operation;
 import dev.regent.core.decision.state.Pace;
+import dev.regent.core.replication.ReplayLag;
 import dev.regent.core.simulation.engine.Life;
 import dev.regent.core.simulation.engine.Scheduler;
 import dev.regent.core.simulation.model.Server;
 import dev.regent.core.values.Health;
 import dev.regent.core.values.ProcessFailure;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.protocol.values.Copy;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Starts, stops, kills and polls the local PostgreSQL. */
@@ -19,6 +23,7 @@ public final class Database {
   private static final long STOP_DEADLINE = 3 * Scheduler.SECOND;
   private static final long START_DEADLINE = 20 * Scheduler.SECOND;
   private static final long LOOK = 5 * Scheduler.MILLI;
+  private static final Duration REPLAY_PATIENCE = Duration.ofMillis(500);
 
   private final Node node;
   private final Scheduler scheduler;
@@ -34,6 +39,7 @@ public final class Database {
   /** The server whose clean shutdown has been reported. */
   private @Nullable Life drained;
 
+  private final ReplayLag replayLag = new ReplayLag();
   private boolean starting;
   private long looks;
   private long lives;
@@ -116,6 +122,7 @@ public final class Database {
           } else {
             starting = true;
             streaming.forget();
+            node.tell(new Event.WalFound(server.directory().written().position()));
             server.start(
                 node.environment().keeps(ShellClause.S8_START_IN_RECOVERY),
                 node.environment().keeps(ShellClause.S5_STARTS_STREAMING_FROM_NOBODY),
@@ -130,7 +137,12 @@ public final class Database {
   }
 
   private void giveUpStarting(Life begun) {
-    if (starting && server.life() == begun) {
+    if (starting
+        && server.life() == begun
+        && begun.runs(scheduler.now())
+        && server.replayTime() > 0) {
+      node.later(START_DEADLINE, () -> giveUpStarting(begun));
+    } else if (starting && server.life() == begun) {
       server.end();
     }
   }
@@ -323,10 +335,37 @@ public final class Database {
           if (looks == mine) {
             if (server.answers() && (server.isInRecovery() || !server.isLocked())) {
               // A standby's processes and files are enough for this, so no login is needed.
-              node.tell(server.view());
+              node.tell(new Event.ReplicationSeen(withReplayLag(server.view().view())));
+              if (server.isInRecovery() && server.replayTime() > 0) {
+                node.tell(new Event.WalFound(server.directory().flushed().position()));
+              }
             }
             look(mine, period);
           }
         });
+  }
+
+  /** Lowers {@code remote_apply} to {@code on} while the production code finds replay too slow. */
+  private ReplicationView withReplayLag(ReplicationView view) {
+    ReplicationView result = view;
+    if (view.inRecovery() || !server.isRemoteApply() || node.member().isStrict()) {
+      replayLag.reset();
+    } else {
+      Set<String> synchronous = new HashSet<>();
+      server.list().copies().forEach(copy -> synchronous.add(copy.applicationName()));
+      Set<String> local = new HashSet<>();
+      server.senders().stream()
+          .filter(sender -> node.othersInSite().contains(sender.copy().member()))
+          .forEach(sender -> local.add(sender.copy().applicationName()));
+      result =
+          replayLag.recordPoll(
+              view,
+              new ReplayLag.Commits(synchronous, false),
+              local::contains,
+              REPLAY_PATIENCE,
+              node.now());
+    }
+    server.skipReplay(replayLag.isTooSlow());
+    return result;
   }
 }

@@ -22,6 +22,10 @@ final class Streaming {
   private static final long DEADLINE = 2 * Scheduler.SECOND;
   private static final long LOOK = 10 * Scheduler.MILLI;
   private static final long WALSENDERS = 300 * Scheduler.MILLI;
+  private static final long DETACH_DEADLINE = 10 * Scheduler.SECOND;
+
+  /** How many times faster than a slow replay the unreplayed WAL is verified. */
+  private static final long VERIFICATION_SPEED = 2;
 
   private final Node node;
   private final Scheduler scheduler;
@@ -99,7 +103,7 @@ final class Streaming {
               !server.isReceiving()
                   || !node.environment().keeps(ShellClause.S5_DETACH_BEFORE_TELLING);
           if (quiet && silent == 1) {
-            node.tell(new Event.Detached(epoch, server.directory().written().position()));
+            verifyWal(epoch);
           } else {
             if (!quiet && scheduler.now() - since > WALSENDERS) {
               server.endReceiver();
@@ -107,6 +111,19 @@ final class Streaming {
             awaitSilence(epoch, quiet ? 1 : 0, since);
           }
         });
+  }
+
+  /** Reading the WAL that has not been replayed takes time, and may exceed the deadline. */
+  private void verifyWal(Epoch epoch) {
+    long time = server.replayTime() / VERIFICATION_SPEED;
+    Event detached = new Event.Detached(epoch, server.directory().written().position());
+    if (time == 0) {
+      node.tell(detached);
+    } else if (time > DETACH_DEADLINE) {
+      node.later(DETACH_DEADLINE, () -> fail(Operation.DETACH, "timed out"));
+    } else {
+      step(Operation.DETACH, time / Scheduler.MILLI, () -> node.tell(detached));
+    }
   }
 
   void setSyncStandbys(InSyncSet list) {

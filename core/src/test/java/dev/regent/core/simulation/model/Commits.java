@@ -73,6 +73,12 @@ final class Commits {
     flush(++inserted, () -> {});
   }
 
+  /** Writes this many records at once, as a bulk write does before its commit. */
+  void log(long records) {
+    inserted += records;
+    flush(inserted, () -> {});
+  }
+
   private void flush(long index, Runnable then) {
     long stall = server.stalledFor();
     if (stall > 0) {

@@ -54,6 +54,11 @@ public final class DataDirectory {
   Optional<MemberId> upstream = Optional.empty();
   InSyncSet list = InSyncSet.EMPTY;
 
+  /**
+   * How far a slow replay has come, so that a restart continues there; the maximum if it is done.
+   */
+  long replayed = Long.MAX_VALUE;
+
   public DataDirectory(Copy copy, String systemId, Point content) {
     this(copy, systemId, 0, content);
   }

@@ -31,6 +31,9 @@ public final class Server {
       LongSupplier flush,
       Watch watch) {}
 
+  /** A slow replay advances in steps of this duration. */
+  static final long REPLAY_STEP = 100 * Scheduler.MILLI;
+
   private final MemberId me;
   private final Kernel kernel;
   private final Place place;
@@ -62,6 +65,13 @@ public final class Server {
   private Epoch promotionEpoch = Epoch.NONE;
   private Level level;
   private boolean reliesOnMemory;
+
+  /** Whether {@code remote_apply} works like {@code on}, because replay lags. */
+  private boolean skipsReplay;
+
+  private boolean subscribes = true;
+  private long slowReplayUntil;
+  private long recordsPerSecond;
 
   /** The last commit from before commits began to wait. Recovered commits count as confirmed. */
   private long unconfirmed = -1;
@@ -188,7 +198,78 @@ public final class Server {
 
   /** Returns the commit level in force. */
   Level level() {
-    return isRemoteWrite() && !reliesOnMemory ? Level.ON : level;
+    return (isRemoteWrite() && !reliesOnMemory) || (isRemoteApply() && skipsReplay)
+        ? Level.ON
+        : level;
+  }
+
+  /** Whether {@code remote_apply} is the configured level. */
+  public boolean isRemoteApply() {
+    return level == Level.REMOTE_APPLY;
+  }
+
+  /** Whether the database has a subscription, which commits as soon as the server is promoted. */
+  public boolean subscribes() {
+    return subscribes;
+  }
+
+  public void subscribes(boolean next) {
+    subscribes = next;
+  }
+
+  public void skipReplay(boolean next) {
+    skipsReplay = next;
+  }
+
+  /** Limits the replay of received WAL to this rate for a while, also after a restart. */
+  public void slowReplay(long perSecond, long duration) {
+    recordsPerSecond = perSecond;
+    slowReplayUntil = scheduler.now() + duration;
+  }
+
+  boolean replaysSlowly() {
+    return scheduler.now() < slowReplayUntil;
+  }
+
+  /** Returns how far one step of replay can come. */
+  long replayedInAStepFrom(long record) {
+    return replaysSlowly()
+        ? record + recordsPerSecond * REPLAY_STEP / Scheduler.SECOND
+        : Long.MAX_VALUE;
+  }
+
+  /** Returns how long the replay of the WAL on disk will take; zero unless replay is slow. */
+  public long replayTime() {
+    return replaysSlowly() && directory != null
+        ? Math.max(0, directory.flushed().index() - directory.replayed)
+            * Scheduler.SECOND
+            / recordsPerSecond
+        : 0;
+  }
+
+  /** Writes many records at once, if this is a primary. */
+  public void writeBulk(long records) {
+    if (isPrimary() && answers()) {
+      commits().log(records);
+    }
+  }
+
+  /** Runs the action after the delay, as soon as the WAL on disk has been replayed. */
+  private void afterReplay(long delay, Runnable action) {
+    scheduler.in(
+        life,
+        delay,
+        () -> {
+          if (replayTime() == 0) {
+            directory().replayed = Long.MAX_VALUE;
+            action.run();
+            return;
+          }
+          if (reception == null) { // The server is starting.
+            directory().replayed = replayedInAStepFrom(directory().replayed);
+          }
+          afterReplay(REPLAY_STEP, action);
+        });
   }
 
   /** Whether this acknowledged commit waited for standbys. */
@@ -294,8 +375,8 @@ public final class Server {
     }
     read = directory().list;
     waiting.begin(!read.isEmpty());
-    scheduler.in(
-        life,
+    skipsReplay = false;
+    afterReplay(
         scheduler.around(40 * Scheduler.MILLI),
         () -> {
           accepting = true;
@@ -447,8 +528,7 @@ public final class Server {
   public void promote(Epoch epoch, int number) {
     reception().endReceiver();
     directory().upstream = Optional.empty();
-    scheduler.in(
-        life,
+    afterReplay(
         scheduler.around(20 * Scheduler.MILLI),
         () -> {
           if (!recovery) {
@@ -524,21 +604,14 @@ public final class Server {
     Point at = recovery ? directory().written() : directory().flushed();
     return new ReplicationSeen(
         new ReplicationView(
-            recovery,
-            at.position().timeline(),
-            at.position().lsn(),
-            senders.stream()
-                .map(
-                    each ->
-                        new ReplicationView.Standby(
-                            each.copy().applicationName(),
-                            each.isStreaming() ? "streaming" : "catchup",
-                            Point.lsn(each.confirmed()),
-                            Point.lsn(each.confirmed())))
-                .toList(),
-            isReceiving(),
-            reception == null ? Lsn.ZERO : reception.sourceEnd(),
-            reception == null || !recovery ? Lsn.ZERO : Point.lsn(reception.replayed())));
+                recovery,
+                at.position().timeline(),
+                at.position().lsn(),
+                senders.stream().map(each -> each.view(isRemoteApply())).toList(),
+                isReceiving(),
+                reception == null ? Lsn.ZERO : reception.sourceEnd(),
+                reception == null || !recovery ? Lsn.ZERO : Point.lsn(reception.replayed()))
+            .withWithoutSubscriptions(!subscribes && !locked));
   }
 
   /** Adds WAL that was copied from another member, and replays it. */

@@ -62,6 +62,10 @@ final class WalReceiver {
     return receiver != null;
   }
 
+  long flushed() {
+    return directory.flushed().index();
+  }
+
   long replayed() {
     return replayed;
   }
@@ -171,13 +175,15 @@ final class WalReceiver {
       return;
     }
     replaying = true;
-    long upTo = directory.flushed().index();
+    boolean slow = host.replaysSlowly();
+    long upTo = Math.min(directory.flushed().index(), host.replayedInAStepFrom(replayed));
     scheduler.in(
         life,
-        scheduler.around(Scheduler.MILLI),
+        slow ? Server.REPLAY_STEP : scheduler.around(Scheduler.MILLI),
         () -> {
           replaying = false;
           replayed = Math.max(replayed, upTo);
+          directory.replayed = slow ? replayed : Long.MAX_VALUE;
           confirm();
           replay();
         });

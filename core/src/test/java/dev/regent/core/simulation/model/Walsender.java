@@ -3,6 +3,7 @@ package dev.regent.core.simulation.model;
 import dev.regent.core.simulation.engine.Life;
 import dev.regent.core.simulation.engine.Links;
 import dev.regent.core.simulation.engine.Scheduler;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 
@@ -36,6 +37,8 @@ public final class Walsender {
   private long sent;
   private long confirmed;
   private long toConfirm;
+  private long flushed;
+  private long replayed;
   private long heardAtSource;
   private long heardAtStandby;
 
@@ -85,6 +88,16 @@ public final class Walsender {
 
   public long confirmed() {
     return confirmed;
+  }
+
+  /** Returns this session's row of {@code pg_stat_replication}. */
+  ReplicationView.Standby view(boolean showsReplay) {
+    return new ReplicationView.Standby(
+        copy.applicationName(),
+        isStreaming() ? "streaming" : "catchup",
+        Point.lsn(showsReplay ? replayed : confirmed),
+        Point.lsn(Math.max(confirmed, flushed)),
+        Point.lsn(replayed));
   }
 
   public boolean isOpenAtSource() {
@@ -152,12 +165,16 @@ public final class Walsender {
       return;
     }
     replying = false;
+    long hasFlushed = standby.flushed();
+    long hasReplayed = standby.replayed();
     scheduler.in(
         sourceLife,
         0,
         () -> {
           if (openAtSource) {
             confirmed = Math.max(confirmed, index);
+            flushed = Math.max(flushed, hasFlushed);
+            replayed = Math.max(replayed, hasReplayed);
             source.confirmed(this);
           }
         });

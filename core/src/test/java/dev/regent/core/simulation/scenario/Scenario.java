@@ -67,6 +67,8 @@ public enum Scenario {
   WOKEN_TOO_LATE(
       ScenarioSettings.small().pace(new Pace(5, 20, 200, 150)), SuccessionScenarios::wokenTooLate),
   LAGGARD(ScenarioSettings.large(), SuccessionScenarios::laggard),
+  BACKLOG(ScenarioSettings.small(), BacklogScenarios::successorFails),
+  BACKLOG_AMONG_MANY(ScenarioSettings.large(), BacklogScenarios::successorFails),
   UNRECORDED_PROMOTION(ScenarioSettings.of(4, 1, 1), SuccessionScenarios::unrecordedPromotion),
   SHORT_TERM(ScenarioSettings.of(4, 1, 1), SuccessionScenarios::shortTerm),
   CANDIDATE_AGAIN(ScenarioSettings.small(), SuccessionScenarios::candidateAgain),

@@ -5,12 +5,14 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ReplayStatus;
 import dev.regent.protocol.values.Epoch;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats the status for the terminal: the summary, a row per member, then the details. */
 final class StatusTable {
@@ -58,6 +60,10 @@ final class StatusTable {
     int[] widths = widths(rows);
     StringBuilder text = new StringBuilder();
     status.summary().forEach(line -> text.append(line(line)));
+    status
+        .waitingFor()
+        .filter(wait -> text.indexOf(wait.text()) < 0)
+        .ifPresent(wait -> text.append(line("Waiting", wait.sentence())));
     members.stream()
         .flatMap(member -> member.lastBackup().stream())
         // Just after a switchover, both the old and the new primary report a last backup.
@@ -170,7 +176,7 @@ final class StatusTable {
         shown(member.epoch().map(Epoch::new)),
         shown(member.timeline()),
         shown(member.lsn()),
-        primary ? NONE : member.lagBytes().map(Bytes::format).orElse(NONE),
+        primary ? NONE : lag(member).map(Bytes::format).orElse(NONE),
         primary || !data ? NONE : member.inSync() ? "yes" : "no",
         shown(member.leaseLeftMillis().filter(left -> left > 0).map(left -> left + "ms")),
         shown(
@@ -178,6 +184,14 @@ final class StatusTable {
                 .fence()
                 .filter(fence -> !fence.kind().isEmpty() && !fence.kind().equals("none"))
                 .map(fence -> fence.open() ? "open" : fence.holdsSessions() ? "held" : "blocked")));
+  }
+
+  /** The WAL that the member has not confirmed, or has not replayed if that is more. */
+  private static Optional<Long> lag(MemberRow member) {
+    return Stream.concat(
+            member.lagBytes().stream(),
+            member.replay().map(ReplayStatus::bytes).filter(bytes -> bytes > 0).stream())
+        .max(Long::compare);
   }
 
   private static String shown(Optional<?> value) {

@@ -16,6 +16,7 @@ import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -52,6 +53,11 @@ public final class Heartbeat {
   public record Load(
       Supplier<Optional<Pressure>> pressure, Consumer<Optional<LongerLease>> status) {}
 
+  /**
+   * Makes each heartbeat say whether {@code remote_apply} is suspended. The test must not block.
+   */
+  public record ReportReplay(BooleanSupplier isSkipped) implements Command {}
+
   private record Replied(Reply reply) implements Command {}
 
   private enum Tick implements Command {
@@ -70,6 +76,7 @@ public final class Heartbeat {
   private final TimerScheduler<Command> timers;
   private final Load load;
   private final AdaptiveLease lease = new AdaptiveLease();
+  private BooleanSupplier skipsReplay = () -> false;
   private Duration interval;
   private Optional<LongerLease> reported = Optional.empty();
 
@@ -121,6 +128,9 @@ public final class Heartbeat {
             lease.begin(System.nanoTime());
             return sending(effect, send(effect, pending, peers.members()), begun());
           }
+          if (command instanceof ReportReplay report) {
+            skipsReplay = report.isSkipped();
+          }
           if (command instanceof SetTiming timing) {
             use(timing);
           }
@@ -171,6 +181,10 @@ public final class Heartbeat {
               case SetTiming timing -> {
                 use(timing);
                 yield sending(effect, pending, liveness);
+              }
+              case ReportReplay report -> {
+                skipsReplay = report.isSkipped();
+                yield Behaviors.same();
               }
               case End end -> {
                 timers.cancelAll();
@@ -240,7 +254,12 @@ public final class Heartbeat {
     PendingHeartbeats next = pending.send(now, lease.next(pressure, now).toNanos());
     long sequence = next.sequence();
     Request.Heartbeat heartbeat =
-        new Request.Heartbeat(effect.epoch(), effect.revision(), sequence, next.askedNanos());
+        new Request.Heartbeat(
+            effect.epoch(),
+            effect.revision(),
+            sequence,
+            next.askedNanos(),
+            skipsReplay.getAsBoolean());
     to.forEach(member -> peers.send(member, heartbeat, sequence, replyTo));
     report(lease.longer(now));
     return next;

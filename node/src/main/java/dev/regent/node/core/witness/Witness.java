@@ -251,7 +251,10 @@ public final class Witness {
     if (result.answer() instanceof Answer.HeartbeatAcked acked) {
       coordinator.tell(
           new Event.HeartbeatHeard(
-              asked.from(), acked.epoch(), Duration.ofNanos(result.record().leaseNanos())));
+              asked.from(),
+              acked.epoch(),
+              Duration.ofNanos(result.record().leaseNanos()),
+              asked.request() instanceof Request.Heartbeat heartbeat && heartbeat.skipsReplay()));
     }
   }
 

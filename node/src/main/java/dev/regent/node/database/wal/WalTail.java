@@ -110,6 +110,20 @@ public final class WalTail {
     return progress();
   }
 
+  /** Finds the start of the last segment that has WAL. It reads only one page of each segment. */
+  public Lsn lastSegment() throws IOException {
+    began = timelines.newest(reached);
+    long start = checkpoint - Long.remainderUnsigned(checkpoint, segmentSize);
+    try {
+      while (read(start + segmentSize)) {
+        start += segmentSize;
+      }
+    } finally {
+      close();
+    }
+    return new Lsn(start);
+  }
+
   /** The position up to which the last call has found valid WAL, even if it was interrupted. */
   public Position progress() {
     return new Position(timelineOf(end), new Lsn(end));

@@ -42,9 +42,9 @@ public record HealthPolicy(long maximumLag) {
       case "", "primary", "master", "read-write", "leader" -> member.serves();
       case "replica" -> isReplica(query, member);
       case "read-only" -> member.serves() || isReplica(query, member);
-      case "sync", "synchronous", "quorum" -> member.inSync() && isReplica(query, member);
+      case "sync", "synchronous", "quorum" -> isSynchronous(query, member);
       case "read-only-sync", "read-only-synchronous", "read-only-quorum" ->
-          member.serves() || (member.inSync() && isReplica(query, member));
+          member.serves() || isSynchronous(query, member);
       case "async", "asynchronous" -> !member.inSync() && isReplica(query, member);
       case "health" -> member.running();
       case "liveness" -> true;
@@ -55,6 +55,11 @@ public record HealthPolicy(long maximumLag) {
                   && isWithin(LagLimit.of(query).orElse(maximumLag), counted(query), member));
       default -> false; // standby-leader: Regent has no standby clusters.
     };
+  }
+
+  /** Readers of a synchronous standby expect every commit, which only its replay makes visible. */
+  private static boolean isSynchronous(Map<String, String> query, Observation member) {
+    return member.inSync() && !member.skipsReplay() && isReplica(query, member);
   }
 
   private static boolean isReplica(Map<String, String> query, Observation member) {

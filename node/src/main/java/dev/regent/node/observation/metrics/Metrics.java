@@ -4,6 +4,7 @@ import dev.regent.core.report.Observation;
 import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Lsn;
@@ -137,6 +138,24 @@ public final class Metrics {
     lags.forEach(
         (member, lag) -> siteOf.apply(member).ifPresent(site -> least.merge(site, lag, Math::min)));
     return least;
+  }
+
+  /** Adds the estimate of the latest cluster status, if that status shows a primary. */
+  public Metrics withFailoverTime(Supplier<Optional<ClusterStatus>> status) {
+    gauge(
+        "regent_failover_estimate_seconds",
+        "How long a failover would take now; +Inf if none is possible or replay has stopped.",
+        gauge ->
+            status
+                .get()
+                .filter(it -> it.servingPrimary().isPresent())
+                .map(
+                    it ->
+                        it.failoverMillis()
+                            .map(millis -> millis / MILLIS_PER_SECOND)
+                            .orElse(Double.POSITIVE_INFINITY))
+                .ifPresent(gauge::call));
+    return this;
   }
 
   /** Adds the cluster's current problems, as this member sees them. */

@@ -28,6 +28,7 @@ public final class Diagnosis {
   private final Optional<MemberRow> primary;
   private final Optional<Finding> outage;
   private final Optional<Finding> obstacle;
+  private final Optional<Finding> slowness;
 
   /** Diagnoses the status, ignoring any summary and findings that it already has. */
   public Diagnosis(ClusterStatus status) {
@@ -36,6 +37,17 @@ public final class Diagnosis {
     this.outage =
         primary.isPresent() ? Optional.empty() : Optional.of(new NoPrimary(status).explain());
     this.obstacle = primary.flatMap(serving -> new Successors(status, serving).obstacle());
+    this.slowness =
+        primary
+            .filter(serving -> obstacle.isEmpty())
+            .flatMap(serving -> new Successors(status, serving).slowness());
+  }
+
+  /** Returns how long a failover would take; empty if none is possible, or its time is unknown. */
+  Optional<Long> failoverMillis() {
+    return primary
+        .filter(serving -> obstacle.isEmpty())
+        .flatMap(serving -> new Successors(status, serving).estimate());
   }
 
   /**
@@ -55,6 +67,7 @@ public final class Diagnosis {
                 primary.stream().flatMap(this::ofPrimary),
                 primary.flatMap(serving -> formerData()).stream(),
                 obstacle.stream(),
+                slowness.stream(),
                 new Unreachable(status).findings(),
                 status.members().stream().flatMap(this::ofMember))
             .flatMap(each -> each)
@@ -164,8 +177,8 @@ public final class Diagnosis {
                         + (isAsynchronous(serving)
                             ? "; the last commits may be lost"
                             : "; no commit is lost"),
-                    Tone.GOOD,
-                    Optional.empty()));
+                    slowness.map(Finding::tone).orElse(Tone.GOOD),
+                    slowness.map(Finding::code)));
   }
 
   /**

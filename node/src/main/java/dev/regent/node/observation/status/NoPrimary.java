@@ -7,7 +7,9 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.status.Wait;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -267,22 +269,26 @@ record NoPrimary(ClusterStatus status) {
                 .since(former.flatMap(MemberRow::silentMillis)));
   }
 
+  /** Reports what the election waits for, in the words of the member that waits. */
   private Finding election() {
-    Finding inProgress =
-        bad(
-            ProblemCode.ELECTION_IN_PROGRESS,
-            "a new primary is being elected",
-            "this takes about a second",
-            "");
     Optional<MemberRow> former = status.member(status.recordedPrimary());
-    return former.filter(UnreachableTime::isLong).isPresent()
+    Optional<Wait> wait = new ClusterWait(status).find();
+    boolean isLong = former.filter(UnreachableTime::isLong).isPresent();
+    ProblemCode code = isLong ? ProblemCode.NO_PRIMARY : ProblemCode.ELECTION_IN_PROGRESS;
+    if (wait.isPresent()) {
+      return bad(code, wait.get().text(), wait.get().timing(), "")
+          .withDetails(
+              Map.of("waitingFor", wait.get().reason().name(), "member", wait.get().member()));
+    }
+    return isLong
         ? bad(
-                ProblemCode.NO_PRIMARY,
+                code,
                 "no primary has been elected for some time",
                 "enough members are reachable to elect a primary",
                 "look up the reason in the history")
             .withCommand("regent history")
-        : inProgress.since(former.flatMap(MemberRow::silentMillis));
+        : bad(code, "a new primary is being elected", "clients cannot connect until then", "")
+            .since(former.flatMap(MemberRow::silentMillis));
   }
 
   private static Finding bad(ProblemCode code, String problem, String meaning, String remedy) {

@@ -75,6 +75,8 @@ public final class StatusDocument {
             List.of(),
             List.of(),
             document.backups(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return diagnosed(status);
   }
@@ -87,6 +89,8 @@ public final class StatusDocument {
         .summary(diagnosis.summary())
         .findings(findings)
         .backupSummary(BackupVerdict.of(status, findings))
+        .waitingFor(new ClusterWait(status).find())
+        .failoverMillis(diagnosis.failoverMillis())
         .build();
   }
 
@@ -222,6 +226,8 @@ public final class StatusDocument {
         .cache(answer.cache())
         .longerLease(answer.longerLease())
         .manualFailover(answer.manualFailover())
+        .waitingFor(answer.waitingFor())
+        .replay(answer.replay())
         .loss(nonEmpty(answer.loss()))
         .replayDelayMillis(Optional.of(answer.replayDelayMillis()).filter(millis -> millis > 0))
         .upstream(nonEmpty(answer.upstream()));

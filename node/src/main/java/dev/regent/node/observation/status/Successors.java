@@ -6,6 +6,8 @@ import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.status.ReplayStatus;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -18,19 +20,85 @@ record Successors(ClusterStatus status, MemberRow primary) {
   /** The time from the expiry of the lease, when an election can begin, to the first write. */
   private static final long PROMOTION_MILLIS = 200;
 
+  /** A failover that would take this much longer than usual is reported. */
+  private static final long SLOW_MILLIS = 10_000;
+
   /** Describes which standby takes over, and how soon. */
   String sentence() {
     List<String> able = eligible();
-    long lease = status.leaseMillis();
-    return "%s%s takes over%s"
+    return "%s%s takes over%s%s"
         .formatted(
             String.join(" or ", able),
             able.size() == 1 ? "" : ", whichever has the most WAL,",
             isManual()
                 ? " only when you run regent failover"
-                : lease == 0
-                    ? ""
-                    : " in about %d s".formatted(Math.round((lease + PROMOTION_MILLIS) / 1000.0)));
+                : estimate()
+                    .filter(it -> status.leaseMillis() > 0)
+                    .map(it -> " in about %d s".formatted(Math.round(it / 1000.0)))
+                    .orElse(""),
+            slowness()
+                .map(
+                    it ->
+                        (estimate().isPresent() && !isManual() ? ", because " : ", but ")
+                            + it.problem())
+                .orElse(""));
+  }
+
+  /**
+   * How long a failover would take; empty if a successor's replay makes no progress. Replay
+   * continues while the lease expires, and any of the successors may have the most WAL.
+   */
+  Optional<Long> estimate() {
+    long lease = Math.max(status.leaseMillis(), primary.leaseLeftMillis().orElse(0L));
+    return slowest()
+        .map(Successors::replayMillis)
+        .orElse(Optional.of(0L))
+        .map(replay -> Math.max(lease, replay) + PROMOTION_MILLIS);
+  }
+
+  /** Returns why a failover would take much longer than usual, if that is the case. */
+  Optional<Finding> slowness() {
+    long limit = status.leaseMillis() + SLOW_MILLIS;
+    String meaning =
+        estimate()
+            .map(it -> "a failover would take about %d s".formatted(Math.round(it / 1000.0)))
+            .orElse("a failover would first have to replay that WAL");
+    Optional<MemberRow> slow =
+        slowest().filter(row -> replayMillis(row).orElse(Long.MAX_VALUE) > limit);
+    if (slow.isPresent()) {
+      boolean advances = replayMillis(slow.get()).isPresent();
+      return Optional.of(
+          Finding.of(
+              ProblemCode.FAILOVER_SLOW,
+              Tone.WARNING,
+              slow.get().member()
+                  + (advances ? " has a backlog of WAL to replay" : " has stopped replaying WAL"),
+              meaning,
+              advances
+                  ? "write less or give that member a faster disk; the estimate falls as it catches up"
+                  : "check on that member whether replay is paused, or waits for a query"));
+    }
+    return primary
+        .leaseLeftMillis()
+        .filter(left -> left > limit)
+        .map(
+            left ->
+                Finding.of(
+                    ProblemCode.FAILOVER_SLOW,
+                    Tone.WARNING,
+                    primary.member() + " holds a lease that is much longer than timing.lease",
+                    meaning,
+                    ""));
+  }
+
+  private Optional<MemberRow> slowest() {
+    return eligible().stream()
+        .flatMap(name -> status.member(name).stream())
+        .max(Comparator.comparing(row -> replayMillis(row).orElse(Long.MAX_VALUE)));
+  }
+
+  private static Optional<Long> replayMillis(MemberRow row) {
+    return row.replay().map(ReplayStatus::millis).orElse(Optional.of(0L));
   }
 
   /** Returns why no member could take over, if that is the case. */

@@ -51,6 +51,7 @@ public final class ServerActuator {
           postgres
               .replication()
               .onComplaint(said -> coordinator.tell(new Event.ProcessFailed(said)));
+          postgres.replication().onWalFound(end -> coordinator.tell(new Event.WalFound(end)));
           return new ServerActuator(postgres, upstreams, coordinator, self)
               .in(new Stage(0, false, false));
         });

@@ -32,6 +32,12 @@ public interface Replication {
    */
   void onComplaint(Consumer<ProcessFailure> listener);
 
+  /** Passes the end of WAL to the listener that is on disk, but has not been replayed yet. */
+  void onWalFound(Consumer<Position> listener);
+
+  /** Whether this primary has suspended {@code remote_apply}, or is about to. Does not block. */
+  boolean skipsReplay();
+
   /** Runs the listener whenever PostgreSQL's log indicates a change of replication. */
   void onReplicationLogLine(Runnable listener);
 

@@ -39,6 +39,7 @@ public final class ReplayWait {
   private volatile Optional<String> applied = Optional.empty();
 
   private volatile boolean isPrimary;
+  private volatile boolean isTooSlow;
 
   public ReplayWait(Path data, Configuration configuration, Reload reload) {
     this.data = data;
@@ -49,6 +50,11 @@ public final class ReplayWait {
   /** The value of {@code synchronous_commit} that new statements use. */
   public String level() {
     return applied.filter(FLUSH::equals).orElseGet(configuration::synchronousCommit);
+  }
+
+  /** Whether a commit may not wait for replay although {@code remote_apply} is configured. */
+  public boolean isSkipped() {
+    return isTooSlow || applied.equals(Optional.of(FLUSH));
   }
 
   /**
@@ -68,7 +74,8 @@ public final class ReplayWait {
     } else {
       lag.reset();
     }
-    String wanted = lag.isTooSlow() ? FLUSH : "";
+    isTooSlow = lag.isTooSlow();
+    String wanted = isTooSlow ? FLUSH : "";
     if (!isPrimary) {
       applied = Optional.empty(); // The file may still have the level from before a restart.
     } else if (!applied.equals(Optional.of(wanted)) && change.isDone()) {

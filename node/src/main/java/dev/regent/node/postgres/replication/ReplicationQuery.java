@@ -89,6 +89,7 @@ public final class ReplicationQuery {
         (select latest_end_lsn from pg_stat_wal_receiver) as source_end,
         pg_last_wal_replay_lsn() as replayed,
         (select string_agg(pid::text, ',') from pg_stat_get_subscription(null)) as subscriptions,
+        exists(select from pg_subscription where subenabled) as subscribes,
         (IMPOSTORS) as impostors,
         standby.pid, standby.application_name, standby.state, standby.flush_lsn, standby.replay_lsn,
         CONFIRMED as confirmed, standby.sync_priority > 0 as synchronous, WAITING as waiting,
@@ -126,6 +127,9 @@ public final class ReplicationQuery {
 
   /** The processes of this server's own subscriptions at the last query. */
   private volatile String subscriptions = "";
+
+  /** The replayed position at the last query. */
+  private volatile Lsn lastReplayed = Lsn.ZERO;
 
   private final AtomicBoolean newSubscriptions = new AtomicBoolean();
 
@@ -283,6 +287,10 @@ public final class ReplicationQuery {
     }
     subscriptions = running;
     impostors.report(Objects.requireNonNullElse(rows.getString("impostors"), ""));
+    // The query's snapshot is older than its replayed position, unless replay has not advanced.
+    boolean withoutSubscriptions =
+        inRecovery && replayed.equals(lastReplayed) && !rows.getBoolean("subscribes");
+    lastReplayed = replayed;
     int receiver = rows.getInt("receiver");
     // A WAL receiver that gets no WAL, or cannot write it, also reports streaming for a moment
     // before it exits. So the same process must be seen in two consecutive queries.
@@ -313,7 +321,8 @@ public final class ReplicationQuery {
     delays = confirmedAfter;
     senders = streaming;
     commits = new ReplayLag.Commits(synchronous, hasOldWaiters);
-    return new ReplicationView(inRecovery, timeline, lsn, standbys, receiving, sourceEnd, replayed);
+    return new ReplicationView(inRecovery, timeline, lsn, standbys, receiving, sourceEnd, replayed)
+        .withWithoutSubscriptions(withoutSubscriptions);
   }
 
   private static Lsn lsn(@Nullable String text) {

@@ -56,6 +56,8 @@ final class Situation {
               List.of(),
               List.of(),
               Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
               Optional.empty()),
           three(
               phase(
@@ -179,6 +181,8 @@ final class Situation {
         members,
         List.of(),
         List.of(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -107,7 +107,9 @@ class StatusDocumentTest {
                 "nearMisses": null,
                 "cache": null,
                 "longerLease": null,
-                "manualFailover": false
+                "manualFailover": false,
+                "waitingFor": null,
+                "replay": null
               }, {
                 "member": "s",
                 "host": "127.0.0.2",
@@ -156,7 +158,9 @@ class StatusDocumentTest {
                 "nearMisses": null,
                 "cache": null,
                 "longerLease": null,
-                "manualFailover": false
+                "manualFailover": false,
+                "waitingFor": null,
+                "replay": null
               }, {
                 "member": "a",
                 "host": "127.0.0.3",
@@ -205,7 +209,9 @@ class StatusDocumentTest {
                 "nearMisses": null,
                 "cache": null,
                 "longerLease": null,
-                "manualFailover": false
+                "manualFailover": false,
+                "waitingFor": null,
+                "replay": null
               } ],
               "summary": [ {
                 "title": "Primary",
@@ -225,7 +231,9 @@ class StatusDocumentTest {
               } ],
               "findings": [ ],
               "backups": null,
-              "backupSummary": null
+              "backupSummary": null,
+              "waitingFor": null,
+              "failoverMillis": 1100
             }\
             """);
   }

@@ -119,7 +119,9 @@ public final class Statuses {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty());
   }
 
   public static MemberStatus standby(String copy) {
@@ -153,7 +155,9 @@ public final class Statuses {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Returns an arbiter that knows an older cluster state than the other members. */
@@ -188,6 +192,8 @@ public final class Statuses {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty());
   }
 }

@@ -1,0 +1,33 @@
+package dev.regent.core.decision.state;
+
+import dev.regent.protocol.status.WaitReason;
+import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A wait of this member, with its reason and its time.
+ *
+ * @param member the member on which the wait depends
+ * @param subject completes the sentence "this member waits for"
+ * @param until when the wait should end; empty if that is unknown
+ */
+public record Delay(
+    WaitReason reason, MemberId member, String subject, Moment since, Optional<Moment> until) {
+
+  /** Describes a wait whose end is unknown. */
+  public static Delay of(WaitReason reason, MemberId member, String subject, Moment since) {
+    return new Delay(reason, member, subject, since, Optional.empty());
+  }
+
+  public Delay endingAt(Moment end) {
+    return new Delay(reason, member, subject, since, Optional.of(end));
+  }
+
+  /** Limits the wait to this duration, and returns empty if that has passed. */
+  public Optional<Delay> lasting(Duration duration, Moment now) {
+    return since.isNewerThan(duration, now)
+        ? Optional.of(endingAt(since.plus(duration)))
+        : Optional.empty();
+  }
+}
