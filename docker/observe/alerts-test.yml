@@ -18,6 +18,20 @@ tests:
               summary: "shop: pg-2 took over (unreachable)."
               description: Run regent history for the cause and the duration of each stage.
 
+  - name: a failover that manual mode has withheld
+    interval: 5s
+    input_series:
+      - {series: 'regent_failovers_withheld_total{cluster="shop", member="pg-2"}', values: "0x12 1x59"}
+    alert_rule_test:
+      - {eval_time: 30s, alertname: RegentWouldHaveFailedOver}
+      - eval_time: 90s
+        alertname: RegentWouldHaveFailedOver
+        exp_alerts:
+          - exp_labels: {cluster: shop, severity: warning, member: pg-2, code: FAILOVER_AWAITS_COMMAND}
+            exp_annotations:
+              summary: "shop: pg-2 would have taken over, but failover is manual."
+              description: Run regent history for the time and the cause. If there is still no primary, run regent failover.
+
   - name: no primary
     interval: 5s
     input_series:

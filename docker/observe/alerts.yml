@@ -66,7 +66,7 @@ groups:
         expr: increase(regent_failovers_withheld_total[10m]) > 0
         labels: {severity: warning, code: FAILOVER_AWAITS_COMMAND}
         annotations:
-          summary: "{{ $labels.member }} would have taken over, but failover is manual."
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}{{ or $labels.member $labels.instance }} would have taken over, but failover is manual."
           description: "Run regent history for the time and the cause. If there is still no primary, run regent failover."
 
       - alert: RegentSlotKeepsWal

@@ -20,9 +20,19 @@
     <appender-ref ref="stdout"/>
   </appender>
 
+  <!-- The last lines stay in memory for a report of the doctor. -->
+  <appender name="recent-node" class="dev.regent.node.runtime.RecentLog">
+    <filter class="dev.regent.node.runtime.RepeatedWarnings"/>
+    <layout>
+      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX"} %-5level %logger{0}: %plain(%msg%failure{6}){}%nopex</pattern>
+    </layout>
+  </appender>
+  <appender name="recent-server" class="dev.regent.node.runtime.RecentLog"/>
+
   <!-- Libraries log only warnings and errors. -->
   <root level="WARN">
     <appender-ref ref="queue"/>
+    <appender-ref ref="recent-node"/>
   </root>
   <!-- Pekko would log every failed connection to a member that is down. Regent reports the outage once. -->
   <logger name="org.apache.pekko.stream.Materializer" level="ERROR"/>
@@ -41,5 +51,6 @@
   <appender name="server" class="dev.regent.node.runtime.ServerLogAppender"/>
   <logger name="postgresql.server" level="INFO" additivity="false">
     <appender-ref ref="server"/>
+    <appender-ref ref="recent-server"/>
   </logger>
 </configuration>

@@ -5,8 +5,7 @@ const { run, Logger } = require('graphile-worker')
 const { Pool } = require('pg')
 
 async function main() {
-  const { HOST: host, PORT: port, DATABASE: database } = process.env
-  const pgPool = new Pool({ host, port, database, user: 'app' })
+  const pgPool = new Pool({ connectionString: process.env.NODE_POSTGRES_URL })
   pgPool.on('error', console.error)
   pgPool.on('connect', client => client.on('error', console.error))
   await pgPool.query('create table if not exists done (item int)')

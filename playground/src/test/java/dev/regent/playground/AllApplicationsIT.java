@@ -43,6 +43,8 @@ final class AllApplicationsIT {
       suite.add(Software.FLYWAY, direct, proxy);
       suite.add(Software.GITEA, proxy);
       suite.add(Software.GRAPHILE_WORKER, proxy);
+      suite.add(Software.POSTGRES_JS, direct, proxy);
+      suite.add(Software.ASYNCPG, pooler);
       suite.add(Software.DEBEZIUM, proxy);
 
       suite.worksWithoutErrors("healthy");

@@ -10,7 +10,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The proxy and the poolers of an application's machine, and the addresses that they offer. */
 final class ApplicationServer implements AutoCloseable {
@@ -33,21 +35,30 @@ final class ApplicationServer implements AutoCloseable {
 
   /** Returns the multi-host URLs that {@code regent url} prints. */
   Address direct() throws Exception {
-    JsonNode urls = new Operator(cluster, "arbiter").types("url", "--json").json();
-    return new Address("direct", 0, urls.get("libpq").asText(), urls.get("jdbc").asText());
+    return new Address("direct", 0, printedUrls("--hosts=inside"));
   }
 
   /** Starts {@code regent proxy}, and returns the URLs that {@code regent url} prints for it. */
   Address startProxy() throws Exception {
     int port = FreePorts.choose();
     start(port, "proxy", "--read-port=0");
-    JsonNode urls = new Operator(cluster, "arbiter").types("url", "--hosts=proxy", "--json").json();
-    String own = "127.0.0.1:" + port;
-    return new Address(
-        "proxy",
-        port,
-        urls.get("libpq").asText().replace("localhost:6433", own),
-        urls.get("jdbc").asText().replace("localhost:6433", own));
+    String where = "--proxy=127.0.0.1:" + port;
+    Map<String, String> urls = printedUrls(where);
+    urls.put("NODE_POSTGRES_URL", url(where, "--for=node-postgres-url").out().strip());
+    return new Address("proxy", port, urls);
+  }
+
+  private Map<String, String> printedUrls(String where) throws Exception {
+    JsonNode printed = url(where, "--json").json();
+    return new HashMap<>(
+        Map.of(
+            "LIBPQ_URL", printed.get("libpq").asText(),
+            "JDBC_URL", printed.get("jdbc").asText(),
+            "POSTGRES_JS_URL", url(where, "--for=postgres-js").out().strip()));
+  }
+
+  private Operator.Outcome url(String where, String format) throws Exception {
+    return new Operator(cluster, "arbiter").types("url", where, format);
   }
 
   /** Starts {@code regent pooler} with these lines as its {@code pgbouncer.ini}. */
@@ -65,7 +76,12 @@ final class ApplicationServer implements AutoCloseable {
     poolerFolders.add(folder);
     start(port, "pooler", "--folder=" + folder, "--run=" + folder);
     String rest = "127.0.0.1:%d/app?sslmode=disable".formatted(port);
-    return new Address("pooler", port, "postgresql://app@" + rest, "jdbc:postgresql://" + rest);
+    String url = "postgresql://app@" + rest;
+    return new Address(
+        "pooler",
+        port,
+        Map.of(
+            "LIBPQ_URL", url, "NODE_POSTGRES_URL", url, "JDBC_URL", "jdbc:postgresql://" + rest));
   }
 
   /** Gives the poolers the current password of the role {@code app}. */

@@ -101,14 +101,13 @@ final class ScriptedApplication implements AutoCloseable {
     Address own = address.of(database());
     Map<String, String> environment = builder.environment();
     environment.clear();
+    environment.putAll(own.urls());
     environment.putAll(software.environment(cluster.plan().postgres().folder()));
     environment.putAll(
         Map.of(
             "HOME", home.toString(),
             "USER", cluster.plan().account().name(),
             "ADDRESS", own.name(),
-            "LIBPQ_URL", own.libpq(),
-            "JDBC_URL", own.jdbc(),
             "HOST", "127.0.0.1",
             "PORT", Integer.toString(own.port()),
             "DATABASE", database(),

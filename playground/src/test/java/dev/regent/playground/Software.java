@@ -14,6 +14,8 @@ import java.util.Map;
 /** The third-party applications of the compatibility tests, and how to run their scripts. */
 enum Software {
   DJANGO("django_app.py"),
+  ASYNCPG("asyncpg_app.py"),
+  POSTGRES_JS("postgres-js.cjs"),
   PG_DUMP("dump-restore"),
   GITEA("gitea_app.py"),
   GRAPHILE_WORKER("job-queue.cjs"),
@@ -57,9 +59,10 @@ enum Software {
 
   List<String> command() {
     return switch (this) {
-      case DJANGO, GITEA -> List.of(PYTHON, script);
+      case DJANGO, ASYNCPG, GITEA -> List.of(PYTHON, script);
       case PG_DUMP -> List.of("bash", script);
-      case GRAPHILE_WORKER -> List.of(INSTALLED.resolve("node/bin/node").toString(), script);
+      case GRAPHILE_WORKER, POSTGRES_JS ->
+          List.of(INSTALLED.resolve("node/bin/node").toString(), script);
       case FLYWAY, DEBEZIUM ->
           List.of(
               Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -40,8 +40,11 @@ public final class ShortCommands implements CommandRoutes.Commands {
    */
   private static final Set<String> REPEATED = Set.of("pause", "resume");
 
-  /** Options with which a command runs until it is interrupted. */
-  private static final Set<String> ENDLESS = Set.of("--follow", "--watch");
+  /**
+   * Options with which a command runs until it is interrupted, or writes a file and uses
+   * credentials, which must be the caller's own.
+   */
+  private static final Set<String> OWN_PROCESS = Set.of("--follow", "--watch", "--report");
 
   private static final int MAX_CONCURRENT = 2;
 
@@ -66,7 +69,7 @@ public final class ShortCommands implements CommandRoutes.Commands {
         !words.isEmpty()
             && ((order ? WRITING : READING).contains(words.getFirst())
                 || (!order && !Regent.isCommand(words.getFirst(), addOns)))
-            && words.stream().noneMatch(word -> ENDLESS.contains(word.replaceFirst("=.*", "")));
+            && words.stream().noneMatch(word -> OWN_PROCESS.contains(word.replaceFirst("=.*", "")));
     return here && free.tryAcquire()
         ? CompletableFuture.supplyAsync(
             () -> {

@@ -4,6 +4,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.concat;
 
 import dev.regent.node.api.Check;
 import dev.regent.node.api.MemberExtension;
+import dev.regent.node.cli.Regent;
 import dev.regent.node.cli.ShortCommands;
 import dev.regent.node.cli.command.HistoryClient;
 import dev.regent.node.core.coordinator.CurrentState;
@@ -18,6 +19,7 @@ import dev.regent.node.http.CrossSiteProtection;
 import dev.regent.node.http.HistoryRoutes;
 import dev.regent.node.http.HourRoutes;
 import dev.regent.node.http.LiveRoutes;
+import dev.regent.node.http.LogRoutes;
 import dev.regent.node.http.ManagementServer;
 import dev.regent.node.http.MetricsRoutes;
 import dev.regent.node.http.OperatorRoutes;
@@ -37,6 +39,7 @@ import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.history.LastHour;
 import dev.regent.node.observation.metrics.Metrics;
 import dev.regent.node.observation.status.FindingsWatch;
+import dev.regent.node.runtime.ClusterLog;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.ClusterStatus;
@@ -83,6 +86,9 @@ final class HttpWiring {
   private final FindingsWatch findings;
   private final LastHour hour = new LastHour();
   private volatile Optional<ClusterStatus> lastStatus = Optional.empty();
+
+  /** A shared arbiter chooses this name itself, so it may differ from the configured one. */
+  private final ClusterLog log = ClusterLog.current();
 
   HttpWiring(
       NodeContext node,
@@ -190,6 +196,7 @@ final class HttpWiring {
                             anyOf(addOns.collect(MemberExtension::routes)),
                             new OperatorRoutes(addOns.guarding(commands), audit).routes(),
                             new ConfigRoutes(clusterSettings::command, audit).routes(),
+                            new LogRoutes(Regent.version(), log.cluster(), audit).routes(),
                             pages.routes())))));
   }
 

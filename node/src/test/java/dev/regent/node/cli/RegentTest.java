@@ -70,6 +70,9 @@ class RegentTest {
 
                 If the primary's machine loses power, a client with these URLs can wait 15 minutes for an error.
                 To avoid that, connect through regent proxy: regent url --hosts proxy
+
+                Node.js drivers reject the libpq URL. For Postgres.js: regent url --for postgres-js
+                For node-postgres, which accepts only one host: regent url --hosts proxy --for node-postgres-url
                 """,
                 ""));
   }
@@ -142,6 +145,20 @@ class RegentTest {
         .doesNotContain("socketTimeout");
     assertThat(run("url", "--for", library, "--verify-full", "authority.crt").out())
         .contains("authority.crt");
+  }
+
+  @Test
+  void urlsForNodeDriversAreEncryptedAndHaveOnlyParametersThatTheyKnow() {
+    assertThat(run("url", "--hosts=proxy", "--for=node-postgres-url").out())
+        .isEqualTo("postgresql://app@localhost:6433/app?connect_timeout=35&sslmode=no-verify\n");
+    assertThat(run("url", "--hosts=proxy", "--for=node-postgres-url", "--verify-full=ca").out())
+        .endsWith("&sslmode=verify-full&sslrootcert=ca\n");
+    assertThat(run("url", "--for=node-postgres-url").err()).contains("add --hosts proxy");
+    assertThat(run("url", "--for=postgres-js").out())
+        .endsWith("/app?target_session_attrs=primary&connect_timeout=2&sslmode=require\n");
+    TypedCommand verified = run("url", "--for=postgres-js", "--verify-full=ca");
+    assertThat(verified.out()).endsWith("&sslmode=verify-full\n");
+    assertThat(verified.err()).contains("NODE_EXTRA_CA_CERTS=ca");
   }
 
   @Test

@@ -56,6 +56,12 @@ class ShortCommandsTest {
   }
 
   @Test
+  void theNodeWritesNoReportWithItsOwnPrivileges(@TempDir Path folder) throws Exception {
+    assertThat(run(false, "doctor", "--report")).isEmpty();
+    assertThat(run(false, "doctor", "--report=" + folder.resolve("report.zip"))).isEmpty();
+  }
+
+  @Test
   void aReadRequestCannotRunACommandThatChangesTheCluster() throws Exception {
     assertThat(run(false, "pause")).isEmpty();
     assertThat(run(true, "pause", "--help")).isPresent();

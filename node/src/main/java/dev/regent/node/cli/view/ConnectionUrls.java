@@ -4,6 +4,7 @@ import dev.regent.node.settings.ConnectionTimeouts;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Connection URLs that list all data members, so that the client's driver finds the primary. The
@@ -92,6 +93,25 @@ record ConnectionUrls(
     return "postgresql://%s@%s/%s?%s"
             .formatted(escaped(user), String.join(",", hosts), escaped(database), hostSelection())
         + encryption();
+  }
+
+  /**
+   * Returns the URL for node-postgres, which accepts only one host, and verifies the server even
+   * with {@code sslmode=require}.
+   */
+  Optional<String> nodePostgres() {
+    return proxied
+        ? Optional.of(plain().replace("&sslmode=require", "&sslmode=no-verify"))
+        : Optional.empty();
+  }
+
+  /**
+   * Returns the URL for Postgres.js. Version 3 would send {@code sslrootcert} to the server as a
+   * setting, so the client gets the certificate from {@code NODE_EXTRA_CA_CERTS}. With {@code
+   * read-write}, it would also accept a standby.
+   */
+  String postgresJs() {
+    return plain().replace("=read-write&", "=primary&").replaceFirst("&sslrootcert=.*", "");
   }
 
   private String hostSelection() {

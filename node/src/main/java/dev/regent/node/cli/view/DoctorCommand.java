@@ -1,18 +1,29 @@
 package dev.regent.node.cli.view;
 
 import com.typesafe.config.Config;
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.FindingText;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.text.PlainJson;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -24,10 +35,24 @@ import picocli.CommandLine.Option;
       "Prints a remedy for each problem. Changes nothing, and takes a few seconds at most."
     },
     mixinStandardHelpOptions = true,
-    footer = {"", "Exit status: 0 no problems were found, 1 there are problems."})
+    footer = {
+      "",
+      "Exit status: 0 no problems were found, 1 there are problems.",
+      "With --report, the status says only whether the archive was written."
+    })
 public class DoctorCommand extends ConfiguredCommand {
   @Option(names = "--json", description = "Print the findings as JSON.")
   private boolean json;
+
+  @Option(
+      names = "--report",
+      arity = "0..1",
+      paramLabel = "FILE",
+      description =
+          "Write a ZIP archive with the findings and the status, history, settings, versions and"
+              + " recent logs of all reachable members, without secrets. FILE must not exist;"
+              + " - is standard output. Default: a new file in the temporary directory")
+  protected @Nullable String report;
 
   record Output(List<Finding> findings, List<Finding> hints) {}
 
@@ -37,14 +62,55 @@ public class DoctorCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() {
+    if (report != null && json) {
+      throw usageError("--report and --json are mutually exclusive");
+    }
     NodeSettings settings = settingsIgnoringErrors();
     Map<String, String> members = MemberAddresses.ofMembers(settings);
     DoctorClient doctor = new DoctorClient(MemberHttp.of(settings));
     List<Finding> findings = doctor.examine(members);
+    if (report != null) {
+      ReportArchive archive = new ReportArchive(MemberHttp.ofOperator(settings));
+      archive.add("findings.json", json(findings, doctor.hints()));
+      archive.collect(members);
+      return write(archive, report, settings.cluster());
+    }
     if (!json) {
       doctor.sites().forEach(spec.commandLine().getOut()::println);
     }
     return print(findings, doctor.hints(), String.join(", ", members.keySet()));
+  }
+
+  private int write(ReportArchive archive, String target, String cluster) {
+    String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replaceAll("[-:]", "");
+    String name = "regent-%s-%s".formatted(cluster, time);
+    archive.missing().forEach(sentence -> CommandOutput.error(spec, sentence));
+    try {
+      byte[] zip = archive.zip(name);
+      if (target.equals("-")) {
+        new FileOutputStream(FileDescriptor.out).write(zip);
+        return ExitStatus.OK;
+      }
+      Path file =
+          target.isEmpty()
+              ? Path.of(System.getProperty("java.io.tmpdir"), name + ".zip")
+              : Path.of(target);
+      var onlyOwner =
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+      Files.write(Files.createFile(file, onlyOwner), zip);
+      print(
+          "Wrote %s. It has host, role and database names: read it before you share it."
+              .formatted(file));
+      return ExitStatus.OK;
+    } catch (IOException e) {
+      return notDone(
+          "cannot write the report as the user %s (%s): choose a new file, or use --report - >FILE"
+              .formatted(System.getProperty("user.name"), Failures.describe(e)));
+    }
+  }
+
+  private static String json(List<Finding> findings, List<Finding> hints) {
+    return PlainJson.mapper().valueToTree(new Output(findings, hints)).toPrettyString();
   }
 
   protected final int print(List<Finding> findings, String examined) {
@@ -54,7 +120,7 @@ public class DoctorCommand extends ConfiguredCommand {
   private int print(List<Finding> findings, List<Finding> hints, String examined) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(PlainJson.mapper().valueToTree(new Output(findings, hints)).toPrettyString());
+      out.println(json(findings, hints));
     } else {
       out.print(findings.isEmpty() ? "" : FindingText.of(findings) + "\n");
       out.println(

@@ -16,6 +16,8 @@ enum Library {
   PSYCOPG,
   SQLALCHEMY,
   NODE_POSTGRES,
+  NODE_POSTGRES_URL,
+  POSTGRES_JS,
   PRISMA,
   RAILS;
 
@@ -29,6 +31,8 @@ enum Library {
       case PSYCOPG -> psycopg(urls);
       case SQLALCHEMY -> sqlalchemy(urls);
       case NODE_POSTGRES -> nodePostgres(urls);
+      case NODE_POSTGRES_URL -> urls.nodePostgres().orElseThrow() + "\n";
+      case POSTGRES_JS -> urls.postgresJs() + "\n";
       case PRISMA -> prisma(urls);
       case RAILS -> rails(urls);
     };

@@ -1,6 +1,7 @@
 package dev.regent.node.cli.view;
 
 import com.typesafe.config.Config;
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
@@ -42,6 +43,13 @@ public final class UrlCommand extends ConfiguredCommand {
 
       If the primary's machine loses power, a client with these URLs can wait 15 minutes for an error.
       To avoid that, connect through regent proxy: regent url --hosts proxy
+      """;
+
+  private static final String NODE_ADVICE =
+      """
+
+      Node.js drivers reject the libpq URL. For Postgres.js: regent url --for postgres-js
+      For node-postgres, which accepts only one host: regent url --hosts proxy --for node-postgres-url
       """;
 
   private static final String DEFAULT_PROXY = "localhost:6433";
@@ -137,6 +145,10 @@ public final class UrlCommand extends ConfiguredCommand {
       }
       where = Hosts.proxy;
     }
+    if (library == Library.NODE_POSTGRES_URL && where != Hosts.proxy) {
+      throw usageError(
+          "a URL for node-postgres has only one host: add --hosts proxy, or use --for node-postgres");
+    }
     Config config = configuration.get();
     NodeSettings settings = SettingsReader.read(config);
     List<Host> members = members(settings);
@@ -164,11 +176,15 @@ public final class UrlCommand extends ConfiguredCommand {
     PrintWriter out = spec.commandLine().getOut();
     if (library != null) {
       out.print(library.settings(urls));
+      if (library == Library.POSTGRES_JS && !authority.isEmpty()) {
+        CommandOutput.error(spec, "Start Node.js with NODE_EXTRA_CA_CERTS=" + authority);
+      }
     } else if (json) {
       out.println(Json.pretty(output(urls, password)));
     } else {
       out.print(text(urls, password));
       out.print(urls.proxied() && proxy.isEmpty() ? OTHER_PROXY_ADDRESSES : "");
+      out.print(NODE_ADVICE);
     }
     out.flush();
     return ExitStatus.OK;

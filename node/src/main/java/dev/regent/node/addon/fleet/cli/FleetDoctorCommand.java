@@ -30,6 +30,9 @@ public final class FleetDoctorCommand extends DoctorCommand {
     if (all == null) {
       return super.call();
     }
+    if (report != null) {
+      throw usageError("--report describes one cluster: run it without --all, on a data member");
+    }
     return switch (FleetClient.client().ask(all).join()) {
       case Answer.Received<FleetStatus>(String text, FleetStatus status) ->
           print(status.findings(), status.clusters().size() + " clusters");

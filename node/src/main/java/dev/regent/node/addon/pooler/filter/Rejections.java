@@ -17,6 +17,10 @@ final class Rejections {
   private static final Pattern MARKED =
       Pattern.compile("\0C(?:42601\0M[^\0]*'|22P02\0M[^\0]*)" + MARKER + "([\\w. ()]*[\\w.)])");
 
+  /** A role or a custom parameter usually differs between clients, so losing it is dangerous. */
+  private static final Pattern SET_PARAMETER =
+      Pattern.compile("SET (?!role\\b|session_authorization\\b)([a-z_]+)(?: by set_config\\(\\))?");
+
   private Rejections() {}
 
   /**
@@ -82,6 +86,18 @@ final class Rejections {
     } else {
       return "Connect through regent proxy.";
     }
-    return "Use %s in a transaction, or connect through regent proxy.".formatted(alternative);
+    return "Use %s in a transaction, or connect through regent proxy.".formatted(alternative)
+        + permission(statement);
+  }
+
+  /** Frameworks such as Laravel send SET on every connection, which their users cannot change. */
+  private static String permission(String statement) {
+    Matcher set = SET_PARAMETER.matcher(statement);
+    return set.matches()
+        ? (" If every client sets the same value, make it the default with ALTER ROLE, and allow"
+            + " the statement in the pooler's pgbouncer.ini:"
+            + " ignore_startup_parameters = extra_float_digits, "
+            + set.group(1))
+        : "";
   }
 }

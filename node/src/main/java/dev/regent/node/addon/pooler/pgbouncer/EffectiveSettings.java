@@ -32,9 +32,9 @@ record EffectiveSettings(Map<String, String> values) {
 
   /**
    * The parameters that clients may always set. PgBouncer itself restores the first five whenever a
-   * client gets a server connection. The last two, {@code client_min_messages} and {@code
-   * extra_float_digits}, are lost after the transaction. They are allowed because drivers set them
-   * when they connect, and because losing them does not change query results.
+   * client gets a server connection. The others are lost after the transaction. They are allowed
+   * because drivers set them on their own, as asyncpg does with {@code jit}, and because losing
+   * them does not change query results.
    */
   private static final List<String> ALWAYS_ALLOWED =
       List.of(
@@ -44,7 +44,8 @@ record EffectiveSettings(Map<String, String> values) {
           "standard_conforming_strings",
           "timezone",
           "client_min_messages",
-          "extra_float_digits");
+          "extra_float_digits",
+          "jit");
 
   static EffectiveSettings of(String configuration) {
     Map<String, String> values = new HashMap<>();

@@ -195,6 +195,7 @@ class FollowerIT {
       assertThatThrownBy(() -> execute(one, "set search_path = tenant1"))
           .hasMessageContaining("SET search_path needs a session")
           .hasMessageContaining("Use SET LOCAL in a transaction, or connect through regent proxy")
+          .hasMessageContaining("ignore_startup_parameters = extra_float_digits, search_path")
           .hasFieldOrPropertyWithValue("SQLState", "0A000");
       for (int i = 0; i < 7; i++) { // pgjdbc names a statement from its fifth execution on.
         assertThatThrownBy(() -> value(lock, 1))
