@@ -111,7 +111,11 @@ export function offer(now, origin) {
     button.disabled = away || !status.clusterState;
     button.title = title;
   }
-  find('switch-over').disabled ||= !status.members.some(member => member.role === 'primary' && member.ready);
+  const isReady = role => status.members.some(member => member.role === role && member.ready && (role === 'primary' || member.inSync));
+  if (!away && !(isReady('primary') && isReady('standby'))) {
+    find('switch-over').disabled = true;
+    find('switch-over').title = 'A switchover needs a primary, and a standby that is in sync';
+  }
   const took = waiting && performance.now() - waiting.at;
   const done = waiting && order.done(waiting);
   if (done || took > LIMIT) {

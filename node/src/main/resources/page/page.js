@@ -2,6 +2,7 @@ import {follow} from './live.js';
 import {say} from './dom.js';
 import {draw} from './picture.js';
 import {plot} from './charts.js';
+import {report} from './problems.js';
 import {remember} from './timeline.js';
 import {offer, withdraw} from './orders.js';
 
@@ -43,6 +44,13 @@ function change(row, line) {
   else now();
 }
 
+/** Adds the time of the last backup to the verdict. A member that runs Regent 0.4.0 sends no verdict. */
+function backupLine(status) {
+  const line = status.backupSummary ?? (status.backups && {title: 'Backups', text: status.backups.text, tone: 'unknown'});
+  const last = status.members.map(member => member.lastBackup).filter(time => time).sort().at(-1);
+  return line && last ? {...line, text: `${line.text}; last backup ${last.replace('T', ' ').replace('Z', '+00')}`} : line;
+}
+
 function show(status, origin) {
   document.body.classList.toggle('stale', !status);
   if (!status) {
@@ -50,7 +58,9 @@ function show(status, origin) {
     return;
   }
   heard = new Date();
-  document.title = `${status.summary[0].text} · ${status.cluster}`;
+  const findings = status.findings ?? [];
+  const causes = findings.filter(finding => !finding.causedBy).length;
+  document.title = `${causes ? `(${causes}) ` : ''}${status.summary[0].text} · ${status.cluster}`;
   say(find('cluster'), status.cluster);
   say(find('source'), `${status.clusterState?.paused ? 'paused; ' : ''}live, as seen by ${status.answeredBy}`);
   status.summary.forEach((line, row) => change(rows[row], line));
@@ -58,11 +68,10 @@ function show(status, origin) {
   find('waiting').hidden = !wait || status.summary.some(line => line.text.includes(wait.text));
   say(find('waiting'), wait ? `${wait.text}; ${Math.floor(wait.forMillis / SECOND)} s so far, ${
     wait.leftMillis === null ? 'no estimate of the end' : `about ${Math.ceil(wait.leftMillis / SECOND)} s left`}` : '');
-  find('backups').hidden = !status.backups;
-  say(find('backups'), status.backups ? `Backups: ${status.backups.text}` : '');
-  const command = status.findings?.find(finding => finding.command && !finding.members.length)?.command;
-  find('command').hidden = !command;
-  say(find('command').firstElementChild, command ?? '');
+  const backups = backupLine(status);
+  find('backups').hidden = !backups;
+  if (backups) change(find('backups'), backups);
+  report(findings);
   draw(status);
   plot(status, origin);
   remember(status, origin);

@@ -4,7 +4,6 @@ const still = matchMedia('(prefers-reduced-motion: reduce)');
 const list = document.getElementById('members');
 const links = document.getElementById('links');
 const cards = new Map();
-const clock = new Intl.DateTimeFormat(undefined, {timeStyle: 'long'});
 let drawn = '';
 let shown = null;
 
@@ -17,7 +16,7 @@ function card(name) {
   };
   const facts = make('dl');
   for (const [key, title] of Object.entries({
-    writes: 'Clients', copy: 'Data', lease: 'Lease', vote: 'Vote', reaches: 'Reaches'})) {
+    writes: 'Clients', copy: 'Data', cache: 'Cache', lease: 'Lease', vote: 'Vote', reaches: 'Reaches'})) {
     parts[key] = make('dd');
     facts.append(make('div', {className: key}, make('dt', {textContent: title}), parts[key]));
   }
@@ -54,9 +53,17 @@ function nearMisses(day, leaseMillis) {
   return parts.length ? `Near misses in 24 h: ${parts.join(', ')}` : '';
 }
 
-function reaches(member) {
-  if (!member.unreachable) return 'unknown';
-  return member.unreachable.length ? `all except ${member.unreachable.join(', ')}` : 'all members';
+/** Returns the members that this one does not reach. Its gossip omits those that were stopped gracefully. */
+function missed(member, status) {
+  return member.unreachable && status.members.filter(other => member.unreachable.includes(other.member)
+      || other.cutOffFrom?.includes(member.member)
+      || (!other.reachable && !other.cutOffFrom?.length)).map(other => other.member);
+}
+
+function reaches(member, status) {
+  const names = missed(member, status);
+  if (!names) return 'unknown';
+  return names.length ? `all except ${names.join(', ')}` : 'all members';
 }
 
 /** Animates the remaining lease time until the next status shows a renewal. */
@@ -70,15 +77,9 @@ function run(bar, member, whole) {
   }
 }
 
-/** The start time of each problem, computed once so that the text does not flicker. */
-const begun = new Map();
-
-function sentence(finding) {
-  const key = `${finding.members} ${finding.problem}`;
-  if (finding.forMillis === null) begun.delete(key);
-  else if (!begun.has(key)) begun.set(key, clock.format(new Date(Date.now() - finding.forMillis)));
-  const since = begun.has(key) ? `, since ${begun.get(key)}` : '';
-  return [`${finding.problem}${since}`, finding.meaning, finding.remedy].filter(part => part).join('; ') + (finding.code ? `. [${finding.code}]` : '.');
+function cache({role, cache: state}) {
+  if (role !== 'standby' || !state?.hotBytes) return '';
+  return `${state.state}, ${Math.round(100 * state.cachedBytes / state.hotBytes)} % of ${bytes(state.hotBytes)}`;
 }
 
 function update(parts, member, status) {
@@ -98,10 +99,13 @@ function update(parts, member, status) {
   say(parts.leaseText, member.leaseLeftMillis ? longer ?? 'valid' : member.reachable ? 'none' : 'unknown');
   run(parts.bar, member, status.leaseMillis);
   say(parts.vote, !voters.length || voters.includes(member.member) ? 'counts' : 'does not count');
-  say(parts.reaches, reaches(member));
+  say(parts.reaches, reaches(member, status));
+  say(parts.cache, cache(member));
+  parts.cache.parentNode.hidden = !cache(member);
   say(parts.slots, readers(member));
   say(parts.misses, nearMisses(member.nearMisses, status.leaseMillis));
-  say(parts.trouble, (status.findings ?? []).filter(finding => finding.members.includes(member.member)).map(sentence).join(' '));
+  const codes = (status.findings ?? []).filter(finding => finding.members.includes(member.member)).map(finding => finding.code);
+  say(parts.trouble, [...new Set(codes)].join(', '));
 }
 
 /** Returns a curve between two cards, both whole and split into one half per end. */
@@ -137,9 +141,10 @@ function anchor(name, edge, sideways, shift = 0) {
       : [x + width / 2 + shift, edge === 'wal' ? y : y + height];
 }
 
-function seen(observer, subject) {
-  if (!observer.unreachable) return 'unknown';
-  return observer.unreachable.includes(subject.member) ? 'broken' : 'whole';
+function seen(observer, subject, status) {
+  const names = missed(observer, status);
+  if (!names) return 'unknown';
+  return names.includes(subject.member) ? 'broken' : 'whole';
 }
 
 function connect(status) {
@@ -151,7 +156,7 @@ function connect(status) {
   members.forEach((one, i) => members.slice(i + 1).forEach((other, gap) => {
     const line = halves(anchor(one.member, 'reach', sideways, 12), anchor(other.member, 'reach', sideways, -12),
         (sideways ? -1 : 1) * (10 + 9 * gap), sideways);
-    const views = [seen(one, other), seen(other, one)];
+    const views = [seen(one, other, status), seen(other, one, status)];
     shapes.push(shape('path', {d: line.near, class: `reach ${views[0]}`}));
     shapes.push(shape('path', {d: line.far, class: `reach ${views[1]}`}));
     if (views.includes('broken')) {
@@ -180,7 +185,7 @@ function connect(status) {
 /** Redraws the lines only if they have changed, because redrawing restarts their animation. */
 function reconnect(status) {
   const now = JSON.stringify([innerWidth, status.members.map(member =>
-      [member.member, member.role, member.inSync, member.upstream, member.lagBytes, member.unreachable, cards.get(member.member).item.offsetHeight])]);
+      [member.member, member.role, member.inSync, member.upstream, member.lagBytes, missed(member, status), cards.get(member.member).item.offsetHeight])]);
   if (now !== drawn) connect(status);
   drawn = now;
 }
@@ -188,7 +193,6 @@ function reconnect(status) {
 export function draw(status) {
   shown = status;
   const names = status.members.map(member => member.member);
-  if (!status.findings?.length) begun.clear();
   cards.forEach((parts, name) => {
     if (!names.includes(name)) {
       parts.item.remove();

@@ -4,7 +4,7 @@ import {make, say} from './dom.js';
 const SHOWN = 50;
 
 /** These kinds are always shown. Consecutive rows of other kinds are collapsed. */
-const NOTEWORTHY = new Set(['failover', 'switchover', 'start', 'outage', 'database', 'order', 'cluster', 'setting', 'hook']);
+const NOTEWORTHY = new Set(['failover', 'switchover', 'start', 'outage', 'database', 'order', 'cluster', 'setting', 'hook', 'finding']);
 const CHANGES = new Set(['failover', 'switchover']);
 const FEW = 3;
 
@@ -17,6 +17,7 @@ const today = new Intl.DateTimeFormat(undefined, {timeStyle: 'medium'});
 const earlier = new Intl.DateTimeFormat(undefined, {dateStyle: 'medium', timeStyle: 'medium'});
 let shown = SHOWN;
 let known = '';
+let later = 0;
 
 function clock(at) {
   const date = new Date(at);
@@ -122,11 +123,13 @@ const ask = origin => refresh(origin).catch(() => {});
 export function remember(status, origin) {
   const state = status.clusterState;
   const now = JSON.stringify([state?.epoch, state?.revision,
-    status.members.map(member => [member.role, member.reachable, member.ready])]);
+    status.members.map(member => [member.role, member.reachable, member.ready]), status.findings?.map(finding => finding.code)]);
   if (now === known) return;
   known = now;
   ask(origin);
   setTimeout(ask, 3000, origin); // A failover is recorded only after it has completed.
+  clearTimeout(later);
+  later = setTimeout(ask, 25000, origin); // A problem is recorded only after it has lasted for two checks.
 }
 
 older.addEventListener('click', () => {

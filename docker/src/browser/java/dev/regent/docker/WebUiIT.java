@@ -59,6 +59,7 @@ final class WebUiIT {
           Duration.between(served, shown),
           RIGHT_WITHIN.plus(CALM));
       shows(page, "If it fails", "failover is not possible: no standby is in sync");
+      listsTheStoppedMemberFirst(page, old);
       page.click("#timeline .failover summary");
       page.waitForSelector("#timeline .failover td");
 
@@ -77,6 +78,21 @@ final class WebUiIT {
           .allMatch(text -> text.endsWith(", accepts clients"));
     }
     assertThat(errors).isEmpty();
+  }
+
+  /** The root cause and its advice must be on a phone's first screen too. */
+  private static void listsTheStoppedMemberFirst(Page page, Member stopped) {
+    page.waitForSelector(
+        "#problems > li:first-child:has-text('%s: does not answer')".formatted(stopped));
+    page.waitForSelector("#problems > li:first-child li:has-text('[NO_SYNC_STANDBY]')");
+    page.waitForSelector("#members .primary .reaches:has-text('all except %s')".formatted(stopped));
+    page.waitForSelector("#switch-over:disabled");
+    page.waitForSelector("#timeline > .finding");
+    page.setViewportSize(390, 844);
+    assertThat(page.locator("#problems > li:first-child > .remedy").boundingBox().y)
+        .isLessThan(844);
+    assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
+    page.setViewportSize(1000, 560);
   }
 
   /**

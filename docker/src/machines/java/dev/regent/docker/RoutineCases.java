@@ -97,7 +97,7 @@ abstract class RoutineCases {
     cluster.awaitRedundant(FIRST, SECOND);
     awaitWorkMemory(SECOND, "24MB");
     assertThat(ARBITER.type("regent history").lines())
-        .filteredOn(line -> line.contains("postgres.settings.work_mem is now \"24MB\""))
+        .filteredOn(line -> line.contains("postgres.settings.work_mem is stored as \"24MB\""))
         .map(line -> line.split(" +", -1)[2])
         .containsExactlyInAnyOrder("pg-1", "pg-2", "arbiter");
   }

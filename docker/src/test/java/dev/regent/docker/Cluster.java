@@ -2,6 +2,7 @@ package dev.regent.docker;
 
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -386,6 +387,12 @@ public final class Cluster {
             "the cluster is redundant",
             TIMEOUT,
             () -> Optional.of(status()).filter(now -> now.redundant(profile)));
+  }
+
+  /** Waits until every member that answers reports this problem of these members first. */
+  void awaitFirstProblem(ProblemCode code, Member... affected) {
+    String[] names = Stream.of(affected).map(Member::service).toArray(String[]::new);
+    await("all report %s first".formatted(code), now -> now.all().allReportFirst(code, names));
   }
 
   public Status await(String what, Predicate<Status> condition) {

@@ -8,6 +8,7 @@ import static dev.regent.docker.Profile.SMALL_DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,6 +43,7 @@ final class DiskFullIT {
                 .flatMap(MemberRow::trouble)
                 .filter(trouble -> trouble.contains("disk almost full"))
                 .isPresent());
+    cluster.awaitFirstProblem(ProblemCode.DISK_ALMOST_FULL, PG_SLAVE);
 
     Instant begin = Instant.now();
     cluster.exec(PG_SLAVE, "rm", "ballast");

@@ -3,6 +3,7 @@ package dev.regent.docker;
 import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -102,10 +103,12 @@ final class FailoverIT {
 
     cluster.kill(standby);
     cluster.await("the standby is dropped", now -> now.serves(old) && now.inSync().isEmpty());
+    cluster.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, standby);
     run.goesOn();
     cluster.kill(old);
     cluster.start(standby);
     cluster.await("the standby answers", now -> now.row(standby).isPresent());
+    cluster.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, old);
     cluster.never(
         "the standby is promoted",
         Duration.ofSeconds(8),

@@ -3,6 +3,7 @@ package dev.regent.docker;
 import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,6 +65,7 @@ final class PartitionIT {
     run.goesOn();
     cluster.never(
         "somebody is elected", Duration.ofSeconds(5), now -> now.epoch() > before.epoch());
+    cluster.awaitFirstProblem(ProblemCode.LINK_BROKEN, primary, primary.partner());
     cluster.network().heal(primary);
     Status after = cluster.awaitRedundant();
 

@@ -7,6 +7,7 @@ import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.time.Instant;
 import org.junit.jupiter.api.Order;
@@ -43,6 +44,7 @@ final class FailoverIT {
       standby.kill();
       trial.readsFromPrimary(load);
       trial.await("the standby was dropped", now -> now.inSync().isEmpty());
+      trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, standby);
       noSwitchover(new Operator(trial.cluster(), "arbiter"), standby);
       standby.start();
       Status again = trial.redundant();
@@ -98,6 +100,7 @@ final class FailoverIT {
       old.freeze();
       trial.await("another serves", now -> now.servedAfter(crashed));
       trial.await("the guard has ended PostgreSQL", now -> !Members.postgresRuns(old));
+      trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, old);
       trial.goesOn(load);
       old.thaw();
       Status after = trial.redundant();

@@ -1,5 +1,7 @@
 package dev.regent.playground;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.playground.cluster.Cluster;
@@ -11,9 +13,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs {@code regent} commands on a member, as the members' user. */
 final class Operator {
+  private static final Logger LOG = LoggerFactory.getLogger(Operator.class);
+
   private final Cluster cluster;
   private final String member;
   private final Duration deadline;
@@ -57,6 +63,28 @@ final class Operator {
       Files.delete(out);
       Files.delete(err);
     }
+  }
+
+  /**
+   * Runs the doctor, and then each command that it prints, exactly as printed.
+   *
+   * @return the commands, which have all succeeded
+   */
+  List<String> followsTheDoctor() throws IOException, InterruptedException {
+    String advice = types("doctor").out();
+    LOG.info("regent doctor:\n{}", advice);
+    List<String> commands =
+        advice
+            .lines()
+            .map(String::strip)
+            .filter(line -> line.startsWith("regent "))
+            .distinct()
+            .toList();
+    for (String command : commands) {
+      Outcome outcome = types(command.substring("regent ".length()).split(" "));
+      assertThat(outcome.status()).as("%s: %s", command, outcome).isZero();
+    }
+    return commands;
   }
 
   private static String read(Path file) throws IOException {

@@ -11,6 +11,7 @@ import dev.regent.playground.load.Load;
 import dev.regent.playground.load.WriterResult;
 import dev.regent.playground.machine.Account;
 import dev.regent.playground.machine.PostgresBinaries;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,6 +116,12 @@ final class TestCluster implements AutoCloseable {
 
   Status await(String what, Predicate<Status> condition) {
     return cluster.await(what, TIMEOUT, condition);
+  }
+
+  /** Waits until every running member reports this problem of these members first. */
+  void awaitFirstProblem(ProblemCode code, Member... affected) {
+    String[] names = Stream.of(affected).map(Member::name).toArray(String[]::new);
+    await("all report %s first".formatted(code), now -> now.allReportFirst(code, names));
   }
 
   Member primary() {

@@ -70,6 +70,15 @@ public final class MemberFindings {
             .formatted(primary, member));
   }
 
+  /** Reports kept data that cannot be dumped, because PostgreSQL does not start with it. */
+  static Finding unreadableDataKept(MemberId member, String reason) {
+    return dataDiverged(member, reason)
+        .withRemedy(
+            ("PostgreSQL cannot read this data. Regent sets it aside and clones the primary when there is disk space for both."
+                    + " If this problem stays, free that space; or copy the data directory to another machine, and then run regent reinit %s")
+                .formatted(member));
+  }
+
   static Finding waitingForOtherSite(List<MemberId> silent) {
     String names = silent.stream().map(MemberId::name).collect(Collectors.joining(", "));
     return warning(
@@ -89,20 +98,22 @@ public final class MemberFindings {
         "if the whole cluster has moved, stop all members and run regent readdress on each; if only this member has moved, stop it and run regent readdress --this-member; otherwise correct the configuration");
   }
 
-  static Finding startFailed(String reason) {
+  /** PostgreSQL exits at its start with this error. */
+  public static Finding startFailed(String reason) {
     return warning(
         ProblemCode.POSTGRES_START_FAILED,
         "PostgreSQL does not start: " + reason,
         "Regent keeps the data and retries the start",
-        "read PostgreSQL's error in this member's log, and correct the setting, port or file that it names");
+        Remedies.forStart(reason));
   }
 
-  static Finding cloneFailed(String reason) {
+  /** The last clone has failed with this error. */
+  public static Finding cloneFailed(String reason) {
     return warning(
         ProblemCode.CLONE_FAILED,
         "cannot be cloned: " + reason,
         "this member cannot take over until a clone succeeds; Regent keeps retrying",
-        "check this member's free disk space and its connection to the primary's PostgreSQL port");
+        Remedies.forClone(reason));
   }
 
   static Finding initdbFailed(String reason) {
@@ -110,15 +121,18 @@ public final class MemberFindings {
         ProblemCode.INITDB_FAILED,
         "cannot create the cluster's database: " + reason,
         "the cluster cannot start until initdb succeeds; Regent keeps retrying",
-        "check the free space and the owner of this member's data directory, and the locale settings");
+        reason.contains("locale")
+            ? "install the locale on this member, or choose another one"
+            : Remedies.forStart(reason));
   }
 
-  static Finding notStreaming(String reason) {
+  /** A running standby gets no WAL; the reason is the last error about that. */
+  public static Finding notStreaming(String reason) {
     return warning(
         ProblemCode.STANDBY_NOT_STREAMING,
         "receives no WAL from the primary: " + reason,
         "this standby cannot take over",
-        "check that this member reaches the primary's PostgreSQL port, and that both have the same passwords and certificate authority");
+        Remedies.forStream(reason));
   }
 
   private static Finding warning(ProblemCode code, String problem, String meaning, String remedy) {

@@ -129,7 +129,15 @@ public final class StatusBuilder {
                     .filter(it -> !facts.witnesses().hears(facts.clusterState().orElseThrow(), now))
                     .map(it -> MemberFindings.primaryDataOutdated(it)))
         .or(() -> restoredPrimaryLost(facts, me))
-        .or(() -> attempts.kept().map(reason -> MemberFindings.dataDiverged(me, reason)))
+        .or(
+            () ->
+                attempts
+                    .kept()
+                    .map(
+                        reason ->
+                            attempts.failedStarts() > 0
+                                ? MemberFindings.unreadableDataKept(me, reason)
+                                : MemberFindings.dataDiverged(me, reason)))
         .or(
             () ->
                 Optional.of(SiteRestartPolicy.awaited(rules, state, now))

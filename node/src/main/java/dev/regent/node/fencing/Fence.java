@@ -92,6 +92,13 @@ public interface Fence {
   }
 
   /**
+   * Replaces the port of {@link #portTo} in an error, because no firewall needs to open that one.
+   */
+  default String withRealPort(String error, int port) {
+    return error.replaceAll("(?<=port |:)%d\\b".formatted(portTo(port)), Integer.toString(port));
+  }
+
+  /**
    * Checks that the fence is still in force. If the fence was removed, this method installs it
    * again with client access blocked, and the result is false.
    */

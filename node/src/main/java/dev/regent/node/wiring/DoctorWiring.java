@@ -36,6 +36,7 @@ import dev.regent.node.observation.doctor.check.InstalledSoftware;
 import dev.regent.node.observation.doctor.check.LargePackets;
 import dev.regent.node.observation.doctor.check.OperatorCertificate;
 import dev.regent.node.observation.doctor.check.PasswordFiles;
+import dev.regent.node.observation.doctor.check.PendingRestart;
 import dev.regent.node.observation.doctor.check.Ports;
 import dev.regent.node.observation.doctor.check.PreloadedLibraries;
 import dev.regent.node.observation.doctor.check.RemoteSettings;
@@ -188,6 +189,7 @@ record DoctorWiring(
           checks.add(new RemoteSettings(this::remoteSettings, members));
           Stream.of(
                   new UnsafeCommits(postgres::caveats),
+                  new PendingRestart(postgres::ask),
                   new ExpiringPasswords(postgres::ask),
                   new IdleSlots(postgres::walUsage),
                   new SlotConsumers(postgres::walUsage),

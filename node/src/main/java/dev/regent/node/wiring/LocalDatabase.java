@@ -17,6 +17,7 @@ import dev.regent.node.fencing.VirtualAddress;
 import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.jobs.Poller;
 import dev.regent.node.network.gossip.CurrentMembers;
+import dev.regent.node.observation.doctor.check.PendingRestart;
 import dev.regent.node.observation.status.DatabaseStatus;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.actors.CaveatProbe;
@@ -63,6 +64,8 @@ record LocalDatabase(
   private static final Duration DISK_SPACE_PERIOD = Duration.ofSeconds(2);
 
   private static final Duration CAVEATS_PERIOD = Duration.ofMinutes(1);
+
+  private static final Duration PENDING_RESTART_PERIOD = Duration.ofSeconds(5);
 
   /**
    * How often a standby advances its replication slots. Between two runs, the slots retain WAL that
@@ -245,7 +248,13 @@ record LocalDatabase(
                     .map(member -> upstream(member, currentMembers))
                     .findFirst());
     ActorRef<ServerActuator.Command> server =
-        context.spawn(ServerActuator.create(postgres, upstreams, events), "server");
+        context.spawn(
+            ServerActuator.create(
+                postgres,
+                upstreams,
+                error -> fence.withRealPort(error, settings.me().postgresPort()),
+                events),
+            "server");
     Optional<VirtualAddress> address =
         settings.fence().virtualAddress().map(it -> new VirtualAddress(it, settings.me().host()));
     address.ifPresent(VirtualAddress::removeLeftover);
@@ -287,6 +296,12 @@ record LocalDatabase(
     ActorRef<Poller.Command> caveatProbe =
         context.spawn(
             CaveatProbe.create(status::findCaveats, CAVEATS_PERIOD, status::setCaveats), "caveats");
+    context.spawn(
+        CaveatProbe.create(
+            new PendingRestart(postgres.diagnostics()::ask)::ask,
+            PENDING_RESTART_PERIOD,
+            status::setPendingRestart),
+        "pending-restart");
     events.tell(new Event.DirectoryFound(found));
     return new Actuators() {
       @Override

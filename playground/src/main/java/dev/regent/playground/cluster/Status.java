@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param witnesses the voters
  * @param paused whether automatic failover is paused
  * @param members the members that answer, by name
+ * @param firstProblems the code and the members of the first problem that each of them reports
  */
 public record Status(
     long epoch,
@@ -31,11 +32,12 @@ public record Status(
     Set<String> inSync,
     Set<String> witnesses,
     boolean paused,
-    Map<String, MemberRow> members) {
+    Map<String, MemberRow> members,
+    Map<String, String> firstProblems) {
 
   /** The status when no member responds. */
   static final Status NOTHING =
-      new Status(0, 0, Optional.empty(), Set.of(), Set.of(), false, Map.of());
+      new Status(0, 0, Optional.empty(), Set.of(), Set.of(), false, Map.of(), Map.of());
 
   /** Queries these members concurrently. Those that do not answer are missing in the result. */
   public static Status ask(MemberClient<ClusterStatus> client, Stream<String> addresses) {
@@ -55,13 +57,21 @@ public record Status(
         recorded.map(RecordedState::inSyncMembers).map(Set::copyOf).orElse(Set.of()),
         recorded.map(RecordedState::witnesses).map(Set::copyOf).orElse(Set.of()),
         told.isPaused(),
-        told.member(told.answeredBy()).map(row -> Map.of(told.answeredBy(), row)).orElse(Map.of()));
+        told.member(told.answeredBy()).map(row -> Map.of(told.answeredBy(), row)).orElse(Map.of()),
+        Map.of(
+            told.answeredBy(),
+            told.findings().stream()
+                .findFirst()
+                .map(it -> problem(it.code(), it.members()))
+                .orElse("none")));
   }
 
   Status and(Status other) {
     Status newer = other.isNewerThan(this) ? other : this;
     Map<String, MemberRow> rows = new TreeMap<>(members);
     rows.putAll(other.members);
+    Map<String, String> problems = new TreeMap<>(firstProblems);
+    problems.putAll(other.firstProblems);
     return new Status(
         newer.epoch,
         newer.revision,
@@ -69,11 +79,21 @@ public record Status(
         newer.inSync,
         newer.witnesses,
         newer.paused,
-        rows);
+        rows,
+        problems);
   }
 
   private boolean isNewerThan(Status other) {
     return epoch > other.epoch || (epoch == other.epoch && revision > other.revision);
+  }
+
+  /** Whether every member that answers reports this problem of these members first. */
+  public boolean allReportFirst(ProblemCode code, String... affected) {
+    return Set.copyOf(firstProblems.values()).equals(Set.of(problem(code, List.of(affected))));
+  }
+
+  private static String problem(ProblemCode code, List<String> affected) {
+    return code + " " + affected.stream().sorted().toList();
   }
 
   /** Whether clients can write on this member. */

@@ -58,6 +58,9 @@ public final class SwitchoverCommand extends ResultCommand {
    */
   private static final Duration FIRST_POLL_DELAY = Duration.ofMillis(600);
 
+  private static final Duration MAX_ANSWER_SPREAD = Duration.ofMillis(250);
+  private static final int PROMPT_STATUS_ATTEMPTS = 5;
+
   @Option(
       names = "--to",
       paramLabel = "NAME",
@@ -189,7 +192,7 @@ public final class SwitchoverCommand extends ResultCommand {
                   "the switchover was cancelled: see the log of %s for the reason"
                       .formatted(before.primary())));
     }
-    int result = printResult(told.get(), before);
+    int result = printResult(node, told.get(), before);
     boolean changedSite =
         told.get().member(before.primary()).filter(told.get()::isRemote).isPresent();
     return result == ExitStatus.OK && changedSite ? awaitVoters(node) : result;
@@ -219,9 +222,13 @@ public final class SwitchoverCommand extends ResultCommand {
             .isPresent();
   }
 
-  private int printResult(ClusterStatus status, PrimaryTerm before) throws InterruptedException {
+  private int printResult(NodeClient node, ClusterStatus status, PrimaryTerm before)
+      throws InterruptedException {
     PrimaryTerm after = promotion(status);
-    Optional<Long> outage = outage(status, before.primary(), after.primary());
+    Optional<Long> outage =
+        promptStatus(node)
+            .filter(now -> promotion(now).equals(after))
+            .flatMap(now -> outage(now, before.primary(), after.primary()));
     printJson(new Output(before.primary(), after.primary(), after.epoch(), outage));
     String blocked =
         outage
@@ -238,6 +245,21 @@ public final class SwitchoverCommand extends ResultCommand {
     }
     boolean asRequested = to == null || to.equals(after.primary());
     return asRequested ? ExitStatus.OK : fail("a member other than %s took over".formatted(to));
+  }
+
+  /**
+   * Returns a status whose members all answered at nearly the same moment. A slow status may
+   * contain answers that are seconds apart, which would falsify the outage by as much.
+   */
+  private static Optional<ClusterStatus> promptStatus(NodeClient node) throws InterruptedException {
+    for (int attempt = 0; attempt < PROMPT_STATUS_ATTEMPTS; attempt++) {
+      long begin = System.nanoTime();
+      Optional<ClusterStatus> status = node.status();
+      if (System.nanoTime() - begin < MAX_ANSWER_SPREAD.toNanos()) {
+        return status;
+      }
+    }
+    return Optional.empty();
   }
 
   /**

@@ -114,6 +114,9 @@ public final class ExplainCommand implements Callable<Integer> {
     if (!similar.isEmpty()) {
       err.println("Did you mean %s?".formatted(String.join(" or ", similar)));
     }
+    if (wanted.matches("\\d[0-9A-Z]{4}")) {
+      err.println("For other errors of PostgreSQL, see docs/runbook.md.");
+    }
     err.println("Run regent explain to list all codes.");
     err.flush();
     return ExitStatus.USAGE;

@@ -24,6 +24,9 @@ public final class LastLines {
 
   private final Deque<String> lines = new ArrayDeque<>();
 
+  /** The report of a killed process. The errors that follow it are only its consequences. */
+  private String killed = "";
+
   /** Extracts the reason for a program's failure from its output. */
   public static String reason(String log) {
     LastLines all = new LastLines();
@@ -36,10 +39,18 @@ public final class LastLines {
       lines.removeFirst();
     }
     lines.addLast(LogLine.withoutTime(line));
+    if (line.contains("was terminated by signal")) {
+      killed = LogLine.parse(line).flatMap(LogLine::killedProcess).orElse(killed);
+    } else if (line.contains("database system is ready to accept")) {
+      killed = "";
+    }
   }
 
   /** The errors with their hints; all lines if there are no errors. */
   public synchronized String reason() {
+    if (!killed.isEmpty()) {
+      return killed;
+    }
     List<String> reasons = new ArrayList<>();
     boolean isReason = false;
     for (String line : lines) {

@@ -66,6 +66,10 @@ public record LogLine(String writer, String severity, String message) {
   private static final String UPSTREAM_ENDED = "replication terminated by primary server";
   private static final String OLD_CERTIFICATE = "SSL configuration was not reloaded";
 
+  /** Signal 6 follows a PANIC, whose own message is the better explanation. */
+  private static final Pattern KILLED =
+      Pattern.compile("[\\w ]+ \\(PID \\d+\\) was terminated by signal (?!6\\b)(\\d+).*");
+
   private static final Pattern TIME =
       Pattern.compile("^\\d{4}-\\d\\d-\\d\\d [\\d:.]+ \\S+ (?=\\[)");
 
@@ -96,6 +100,18 @@ public record LogLine(String writer, String severity, String message) {
   public Optional<ProcessFailure> failure() {
     boolean ends = severity.equals("FATAL") || severity.equals("PANIC");
     return ends && isOfServer() ? Optional.of(ProcessFailure.of(message)) : Optional.empty();
+  }
+
+  /** The postmaster's report that a signal has ended one of its processes, if this is one. */
+  Optional<String> killedProcess() {
+    Matcher killed = KILLED.matcher(message);
+    if (!severity.equals("LOG") || !isOfServer() || !killed.matches()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        killed.group(1).equals("9")
+            ? message + " (probably by the OOM killer: see the kernel's log)"
+            : message);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.regent.node.database.sql;
 
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Position;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -151,7 +152,11 @@ public final class Session implements AutoCloseable {
   public static String reason(SQLException failure) {
     ServerErrorMessage said =
         failure instanceof PSQLException ours ? ours.getServerErrorMessage() : null;
-    return String.valueOf(said == null ? failure.getMessage() : said.getMessage());
+    String reason = String.valueOf(said == null ? failure.getMessage() : said.getMessage());
+    // The driver's own message for a network error omits the kernel's.
+    return reason.equals("The connection attempt failed.") && failure.getCause() != null
+        ? "The connection attempt failed: " + Failures.describeRootCause(failure)
+        : reason;
   }
 
   /** Sets the timeout for each answer. */

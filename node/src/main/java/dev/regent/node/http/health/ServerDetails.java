@@ -1,6 +1,7 @@
 package dev.regent.node.http.health;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.regent.node.observation.doctor.check.PendingRestart;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,20 +18,15 @@ final class ServerDetails {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /**
-   * PostgreSQL also sets {@code pending_restart} for settings that a restart would not change:
-   * those on the command line, and those that were added and removed again. They are left out.
-   */
   private static final String QUERY =
       """
-      select exists(select from pg_settings where pending_restart and source <> 'command line' and (
-            exists(select from pg_file_settings file where lower(file.name) = lower(pg_settings.name))
-            or source = 'configuration file' and setting is distinct from boot_val)),
+      select exists(%s),
           pg_is_in_recovery(),
           case when pg_is_in_recovery() then coalesce(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
             else pg_current_wal_lsn() end - '0/0',
           coalesce(pg_last_wal_replay_lsn(), '0/0') - '0/0',
-          case when pg_is_in_recovery() then pg_is_wal_replay_paused() else false end""";
+          case when pg_is_in_recovery() then pg_is_wal_replay_paused() else false end"""
+          .formatted(PendingRestart.NAMES);
 
   private final Function<String, CompletionStage<List<List<String>>>> postgres;
   private CompletableFuture<Optional<Values>> last =

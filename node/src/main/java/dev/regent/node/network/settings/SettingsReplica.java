@@ -77,7 +77,7 @@ public final class SettingsReplica {
             .filter(old -> old.version() > change.replaces() && !old.value().equals(change.value()))
             .isPresent();
     String sentence =
-        "cluster setting %s is now %s, changed through %s"
+        "cluster setting %s is stored as %s, changed through %s"
                 .formatted(change.key(), shown(change), change.member().name())
             + before
                 .map(

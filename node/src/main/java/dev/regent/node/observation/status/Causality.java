@@ -13,6 +13,7 @@ import static dev.regent.protocol.status.ProblemCode.DATA_DIRECTORY_NOT_REPLACEA
 import static dev.regent.protocol.status.ProblemCode.DATA_DIVERGED;
 import static dev.regent.protocol.status.ProblemCode.DISK_ALMOST_FULL;
 import static dev.regent.protocol.status.ProblemCode.ELECTION_IN_PROGRESS;
+import static dev.regent.protocol.status.ProblemCode.FAILOVER_AWAITS_COMMAND;
 import static dev.regent.protocol.status.ProblemCode.LARGE_PACKETS_LOST;
 import static dev.regent.protocol.status.ProblemCode.LINK_BROKEN;
 import static dev.regent.protocol.status.ProblemCode.LOGIN_FAILED;
@@ -100,7 +101,7 @@ record Causality(ClusterStatus status) {
               SILENT,
               Scope.PRIMARY,
               Set.of(PRIMARY_UNREACHABLE, ELECTION_IN_PROGRESS, STANDBY_NOT_STREAMING)),
-          new Row(SILENT, Scope.PRIMARY, Set.of(NO_ELIGIBLE_CANDIDATE)),
+          new Row(SILENT, Scope.PRIMARY, Set.of(NO_ELIGIBLE_CANDIDATE, FAILOVER_AWAITS_COMMAND)),
           new Row(SILENT, Scope.STANDBY, Set.of(NO_ELIGIBLE_CANDIDATE)),
           new Row(SILENT, Scope.STANDBY, NO_STANDBY),
           new Row(SILENT, Scope.SITE, NO_MAJORITY),

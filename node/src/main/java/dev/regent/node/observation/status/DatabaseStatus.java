@@ -10,7 +10,6 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.status.FindingBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,6 +25,7 @@ public final class DatabaseStatus {
   private final Fence fence;
   private final String version;
   private volatile List<Finding> caveats = List.of();
+  private volatile List<Finding> pendingRestart = List.of();
   private volatile WalUsage wal = WalUsage.NONE;
 
   /** Creates the description. The version is that of the binaries when the node started. */
@@ -39,6 +39,11 @@ public final class DatabaseStatus {
   /** Sets the problems that weaken Regent's guarantees or would make a restore incomplete. */
   public void setCaveats(List<Finding> next) {
     caveats = next;
+  }
+
+  /** Sets the finding about parameters that wait for a restart; empty if there are none. */
+  public void setPendingRestart(List<Finding> next) {
+    pendingRestart = next;
   }
 
   /** Adds the state of the fence and of PostgreSQL to the status. */
@@ -63,22 +68,13 @@ public final class DatabaseStatus {
         .synchronousCommit(postgres.replication().synchronousCommit())
         .lastBackup(lastBackup().map(Instant::toString).orElse(""))
         .slots(postgres.diagnostics().logicalSlots())
-        .findings(status.findings().stream().map(this::withRealPort).toList())
         .build()
         .withFindings(loginProblem(status).stream().toList())
         .withFindings(postgres.diagnostics().settingsProblem().stream().toList())
         .withFindings(postgres.diagnostics().standbyProblems())
         .withFindings(postgres.directory().cloneProblem().stream().toList())
+        .withFindings(pendingRestart)
         .withFindings(caveats);
-  }
-
-  /** A connection error names the port of {@link Fence#portTo}, which no firewall needs to open. */
-  private Finding withRealPort(Finding finding) {
-    int port = settings.me().postgresPort();
-    String dialed = "(?<=port |:)%d\\b".formatted(fence.portTo(port));
-    return FindingBuilder.from(finding)
-        .problem(finding.problem().replaceAll(dialed, Integer.toString(port)))
-        .build();
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.regent.node.runtime.Failures;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Turns the result of an operation into an event for the coordinator. */
@@ -21,12 +22,22 @@ public final class OperationResults {
       Event.Operation operation,
       CompletionStage<T> stage,
       Function<T, Event> event) {
+    to(coordinator, operation, stage, event, UnaryOperator.identity());
+  }
+
+  /** Does the same, and passes the reason for a failure through {@code wording}. */
+  static <T> void to(
+      ActorRef<Event> coordinator,
+      Event.Operation operation,
+      CompletionStage<T> stage,
+      Function<T, Event> event,
+      UnaryOperator<String> wording) {
     stage.whenComplete(
         (value, failure) -> {
           if (failure == null) {
             coordinator.tell(event.apply(value));
           } else if (!(cause(failure) instanceof SupersededException)) {
-            coordinator.tell(new Event.Failed(operation, reason(failure)));
+            coordinator.tell(new Event.Failed(operation, wording.apply(reason(failure))));
           }
         });
   }

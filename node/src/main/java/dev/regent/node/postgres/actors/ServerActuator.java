@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -42,31 +43,42 @@ public final class ServerActuator {
   /** A requested stop is complete. */
   private record Ended() implements Command {}
 
+  /** Creates the actor. {@code realPorts} replaces the fence's substitute port in an error. */
   public static Behavior<Command> create(
-      Postgres postgres, Function<MemberId, Upstream> upstreams, ActorRef<Event> coordinator) {
+      Postgres postgres,
+      Function<MemberId, Upstream> upstreams,
+      UnaryOperator<String> realPorts,
+      ActorRef<Event> coordinator) {
     return Behaviors.setup(
         context -> {
           ActorRef<Command> self = context.getSelf();
           postgres.server().onExit(() -> self.tell(new Exited()));
           postgres
               .replication()
-              .onComplaint(said -> coordinator.tell(new Event.ProcessFailed(said)));
+              .onComplaint(
+                  said ->
+                      coordinator.tell(
+                          new Event.ProcessFailed(
+                              said.withSentence(realPorts.apply(said.sentence())))));
           postgres.replication().onWalFound(end -> coordinator.tell(new Event.WalFound(end)));
-          return new ServerActuator(postgres, upstreams, coordinator, self)
+          return new ServerActuator(postgres, upstreams, realPorts, coordinator, self)
               .in(new Stage(0, false, false));
         });
   }
 
   private final Postgres postgres;
   private final Function<MemberId, Upstream> upstreams;
+  private final UnaryOperator<String> realPorts;
   private final ActorRef<Event> coordinator;
   private final ActorRef<Command> self;
 
   private ServerActuator(
       Postgres postgres,
       Function<MemberId, Upstream> upstreams,
+      UnaryOperator<String> realPorts,
       ActorRef<Event> coordinator,
       ActorRef<Command> self) {
+    this.realPorts = realPorts;
     this.postgres = postgres;
     this.upstreams = upstreams;
     this.coordinator = coordinator;
@@ -212,7 +224,7 @@ public final class ServerActuator {
   }
 
   private <T> void report(Operation operation, CompletionStage<T> stage, Function<T, Event> event) {
-    OperationResults.to(coordinator, operation, stage, event);
+    OperationResults.to(coordinator, operation, stage, event, realPorts);
   }
 
   /**

@@ -37,11 +37,16 @@ public final class WalUsageQuery {
           and (pg_is_in_recovery() and wal_status = 'lost' and to_jsonb(slot)->>'synced' = 'true') is not true
         order by slot_name""";
 
+  /**
+   * A promotion queues all local segments again, with markers that are not empty. The archive
+   * usually has those segments, so they count as waiting only after some minutes.
+   */
   private static final String ARCHIVE =
       """
       select coalesce(extract(epoch from last_archived_time), 0)::float8 as last, archived_count, failed_count,
           coalesce(last_failed_time > coalesce(last_archived_time, '-infinity'), false) as failing,
-          (select count(*) from pg_ls_archive_statusdir() where name ~ '^[0-9A-F]{24}[.]ready$') as waiting,
+          (select count(*) from pg_ls_archive_statusdir() where name ~ '^[0-9A-F]{24}[.]ready$'
+            and (size = 0 or modification < now() - interval '5 minutes')) as waiting,
           coalesce(%s, 0) as backup
         from pg_stat_archiver where current_setting('archive_mode') = 'always'
           or current_setting('archive_mode') = 'on' and not pg_is_in_recovery()"""

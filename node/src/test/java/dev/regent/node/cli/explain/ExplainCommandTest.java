@@ -24,7 +24,8 @@ import picocli.CommandLine;
 class ExplainCommandTest {
   private static final Path PAGES = Path.of("../docs/troubleshooting");
   private static final List<String> CODES =
-      Arrays.stream(ProblemCode.values()).map(Enum::name).toList();
+      Stream.concat(Arrays.stream(ProblemCode.values()).map(Enum::name), Stream.of("25006"))
+          .toList();
 
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();

@@ -13,6 +13,20 @@ class LastLinesTest {
   }
 
   @Test
+  void aKilledProcessIsTheReasonUntilTheServerHasRecovered() {
+    String killed =
+        "[7] postmaster LOG:  server process (PID 88) was terminated by signal 9: Killed";
+    String later = "[9] startup FATAL:  could not open file";
+
+    assertThat(reasonOf(killed, "[8] FATAL:  the database system is in recovery mode"))
+        .isEqualTo(
+            "server process (PID 88) was terminated by signal 9: Killed (probably by the OOM killer: see the kernel's log)");
+    assertThat(reasonOf(killed, "[7] LOG:  database system is ready to accept connections", later))
+        .isEqualTo(later);
+    assertThat(reasonOf(killed.replace("postmaster", "client backend"), later)).isEqualTo(later);
+  }
+
+  @Test
   void theReasonConsistsOfTheErrorsAndTheirHints() {
     assertThat(
             reasonOf(

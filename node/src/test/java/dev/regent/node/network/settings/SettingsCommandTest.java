@@ -144,7 +144,7 @@ class SettingsCommandTest {
     spread(TWO).tick();
 
     assertOnEveryDisk(Optional.empty());
-    assertThat(history.getLast().sentence()).contains("is now unset", "it was \"1MB\"");
+    assertThat(history.getLast().sentence()).contains("is stored as unset", "it was \"1MB\"");
   }
 
   @Test

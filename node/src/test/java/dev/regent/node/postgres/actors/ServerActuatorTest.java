@@ -39,7 +39,10 @@ class ServerActuatorTest {
   private final ActorRef<ServerActuator.Command> orders =
       kit.spawn(
           ServerActuator.create(
-              slowly(), member -> new Upstream(member, "127.0.0.1", 5432), coordinator.ref()));
+              slowly(),
+              member -> new Upstream(member, "127.0.0.1", 5432),
+              error -> error,
+              coordinator.ref()));
 
   @AfterEach
   void shutDown() {

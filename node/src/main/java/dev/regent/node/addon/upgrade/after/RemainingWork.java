@@ -55,6 +55,16 @@ public final class RemainingWork {
       select format('%I in the database %I', name, current_database())
         from pg_available_extensions where installed_version <> default_version""";
 
+  /**
+   * PostGIS records the version of PostgreSQL for which its functions were created, such as '170'.
+   * The query reads that function's source, so that it runs no code from the database.
+   */
+  private static final String OUTDATED_POSTGIS =
+      """
+      select distinct quote_ident(current_database()) from pg_proc
+        where proname = '_postgis_scripts_pgsql_version'
+          and substring(prosrc from '[0-9]{3}')::int / 10 <> current_setting('server_version_num')::int / 10000""";
+
   private static final String SEARCH_INDEXES =
       """
       select format('%I.%s', current_database(), oid::regclass)
@@ -136,6 +146,12 @@ public final class RemainingWork {
           "these extensions were not updated after the upgrade: ",
           databases.ask(OUTDATED_EXTENSIONS).stream().filter(hasFailed).toList(),
           "run ALTER EXTENSION name UPDATE in those databases");
+      add(
+          findings,
+          ProblemCode.UPGRADE_NEEDS_EXTENSION_UPDATE,
+          "the functions of PostGIS are still those for the old version in these databases: ",
+          databases.ask(OUTDATED_POSTGIS),
+          "run SELECT postgis_extensions_upgrade() in each of them");
     }
     if (changesSearch(Integer.parseInt(lines.get(0)), Integer.parseInt(lines.get(1)))) {
       add(

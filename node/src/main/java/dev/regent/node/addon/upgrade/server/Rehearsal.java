@@ -82,12 +82,7 @@ final class Rehearsal {
     try {
       upgrade.run(List.of());
     } catch (PostgresException e) {
-      return List.of(
-          UpgradeFindings.obstacle(
-              ProblemCode.UPGRADE_SCHEMA_INCOMPATIBLE,
-              String.valueOf(e.getMessage()),
-              "fix this problem, then check again: pg_upgrade reports only the first"
-                  + " problem that it finds"));
+      return List.of(UpgradeFindings.ofPgUpgrade(String.valueOf(e.getMessage())));
     }
     downtime = Optional.of(RESTART.plusNanos(System.nanoTime() - begin));
     return List.of();

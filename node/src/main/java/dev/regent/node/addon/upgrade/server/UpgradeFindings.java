@@ -12,4 +12,19 @@ public final class UpgradeFindings {
   public static Finding obstacle(ProblemCode code, String problem, String remedy) {
     return Finding.of(code, Tone.BAD, problem, "", remedy);
   }
+
+  /** Creates the finding for an error of {@code pg_upgrade}, which only one member has run. */
+  static Finding ofPgUpgrade(String error) {
+    return error.contains("could not load library") || error.contains("loadable libraries")
+        ? obstacle(
+            ProblemCode.UPGRADE_PACKAGES_MISSING,
+            error,
+            "install that library's package for the new version on every data member; only this"
+                + " member has tried to load it")
+        : obstacle(
+            ProblemCode.UPGRADE_SCHEMA_INCOMPATIBLE,
+            error,
+            "fix this problem, then check again: pg_upgrade reports only the first problem that it"
+                + " finds");
+  }
 }

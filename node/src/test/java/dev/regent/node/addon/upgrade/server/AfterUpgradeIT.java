@@ -87,6 +87,30 @@ class AfterUpgradeIT {
     }
   }
 
+  /** The function has the name and the body that PostGIS gives it. */
+  @Test
+  void reportsPostgisUntilItsFunctionsAreThoseForThisVersion() throws Exception {
+    String function =
+        "create or replace function _postgis_scripts_pgsql_version() returns text language sql"
+            + " as $$SELECT '%d0'::text AS version$$";
+    try (TestMember one = TestMember.ofVersion(17, "one", folder).asFirstPrimary()) {
+      one.app(function.formatted(16));
+      Path data = one.settings.dataDirectory();
+      RemainingWork.begin(data, one.postgres.context().versions().commands(), 16, 17);
+      RemainingWork remaining = new RemainingWork(one.postgres.context());
+
+      assertThat(remaining.recheck())
+          .singleElement()
+          .satisfies(
+              finding -> {
+                assertThat(finding.problem()).contains("PostGIS").endsWith(": app");
+                assertThat(finding.remedy()).contains("postgis_extensions_upgrade()");
+              });
+      one.app(function.formatted(17));
+      assertThat(remaining.recheck()).isEmpty();
+    }
+  }
+
   /** Regent's sessions disable event triggers from version 17 on, so this test uses 16. */
   @Test
   void anExtensionUpdateMayTakeLongerThanTheSessionsTimeout() throws Exception {

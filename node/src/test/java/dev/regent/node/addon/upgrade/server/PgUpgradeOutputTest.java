@@ -2,6 +2,7 @@ package dev.regent.node.addon.upgrade.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,8 @@ class PgUpgradeOutputTest {
                 + " references loadable libraries that are missing from the new installation.  A list of"
                 + " problem libraries is in the file: could not load library \"$libdir/postgis-3\"; In"
                 + " database: app");
+    assertThat(UpgradeFindings.ofPgUpgrade(reason).code())
+        .isEqualTo(ProblemCode.UPGRADE_PACKAGES_MISSING);
   }
 
   @Test

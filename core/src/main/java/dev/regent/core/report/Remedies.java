@@ -1,0 +1,142 @@
+package dev.regent.core.report;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Names the one cause that an error of PostgreSQL, its driver or the kernel shows, and its remedy.
+ * The first row that matches applies. The advice decides nothing.
+ */
+final class Remedies {
+  private record Row(Pattern error, String remedy) {}
+
+  /** The kernel's errors, which may come from the primary if they are about replication. */
+  private static final List<Row> MACHINE =
+      List.of(
+          row(
+              "No space left on device|quota exceeded",
+              "the disk is full: enlarge it, or delete files that do not belong to PostgreSQL"),
+          row(
+              "Input/output error",
+              "the disk or file system is failing: read the kernel's log with dmesg, and repair or replace the disk"),
+          row(
+              "Read-only file system",
+              "the file system is read-only: look for a disk error with dmesg, and mount it for writing"),
+          row(
+              "Cannot allocate memory|out of memory|signal 9",
+              "the machine or container lacks memory: add memory, or lower shared_buffers"),
+          row("Too many open files", "the limit on open files is too low: raise it for the node"),
+          row(
+              "Permission denied|wrong ownership|Operation not permitted",
+              "the user that runs PostgreSQL may not use that path: correct its owner and mode"));
+
+  private static final List<Row> CONNECTION =
+      List.of(
+          row(
+              "password authentication failed",
+              "the primary has another password for that role: copy the role's file in postgres.secrets from the primary to this member"),
+          row(
+              "pg_hba\\.conf",
+              "the primary does not admit the address in the error: make this member connect from the address in the member list"),
+          row(
+              "certificate (verify failed|has expired|expired)|unknown ca|bad certificate|PKIX|does not match host name",
+              "a certificate was rejected: run regent doctor to find an expired one, and compare authority.crt on both members"),
+          row(
+              "could not translate host name|UnknownHost|Name or service not known",
+              "the primary's host name does not resolve: correct this machine's DNS or /etc/hosts"),
+          row(
+              "Connection (to \\S+ )?refused",
+              "nothing accepts the connection: the primary's PostgreSQL is down, or a firewall rejects its port"),
+          row(
+              "No route to host|Network is unreachable",
+              "there is no route to the primary: check that its machine is on, and this member's routes"),
+          row(
+              "Read timed out|due to timeout",
+              "the primary stopped answering on an open connection: it hangs, or packets are lost; regent doctor tests the path"),
+          row(
+              "timed out|timeout expired",
+              "the primary does not reply: its machine is down, or a firewall drops the packets to its PostgreSQL port or the replies"),
+          row(
+              "exceeds \"?max_wal_senders",
+              "the primary has no free WAL sender: stop other replication clients, or raise max_wal_senders"),
+          row(
+              "too many clients|remaining connection slots",
+              "the primary has no free connection: end unused sessions there"),
+          row(
+              "the database system is ",
+              "the primary is starting or stopping; this member connects when it is ready"),
+          row(
+              "could not open shared memory segment",
+              "the primary's files in /dev/shm were deleted, so it rejects all logins until its PostgreSQL restarts"),
+          row(
+              "replication slot \\S+ (does not exist|is active)",
+              "the primary has not prepared this member's slot yet; if this lasts for a minute, read the primary's log"));
+
+  private static final List<Row> STREAM =
+      List.of(
+          row(
+              "has already been removed",
+              "the primary no longer has the WAL that this standby needs, so Regent restores it from the archive or clones the standby"),
+          row(
+              "incorrect resource manager data checksum|incorrect prev-link|invalid magic number",
+              "a WAL record is damaged: check the disks of the primary and of this member, and take a new backup"),
+          row(
+              "server's history|is ahead of the WAL flush|is behind recovery timeline",
+              "this standby has WAL that the primary lacks; Regent rewinds it or reports DATA_DIVERGED"));
+
+  private static final List<Row> START =
+      List.of(
+          row(
+              "Address already in use",
+              "another process uses PostgreSQL's port: find it with ss -ltnp on this member, and stop it"),
+          row(
+              "Cannot assign requested address",
+              "this machine does not have an address in listen_addresses: correct that setting"),
+          row(
+              "has invalid permissions",
+              "others can write to the data directory: run chmod 700 on it"),
+          row(
+              "could not (load library|access file \\S+ No such file)",
+              "the library is missing: install its package on this member, or remove it from shared_preload_libraries"),
+          row(
+              "could not set the cipher list",
+              "ssl_ciphers has no usable cipher: remove it with regent config unset ssl_ciphers, or from application.conf"),
+          row(
+              "could not load (server certificate|private key|root certificate)|private key file",
+              "PostgreSQL cannot use that certificate or key: correct the file, its owner and its mode"),
+          row(
+              "invalid value for parameter|unrecognized configuration parameter|contains errors",
+              "PostgreSQL rejects that setting: remove it with regent config unset, or from the file that the error names"),
+          row(
+              "could not locate .*checkpoint record|WAL is missing|WAL ends before|invalid page|relation mapping file|incorrect checksum in control file",
+              "this member's files are damaged: check its disk. Regent clones a standby again while another member is the primary"));
+
+  private Remedies() {}
+
+  static String forStream(String error) {
+    return find(error, "PostgreSQL's log on this member and on the primary", STREAM, CONNECTION);
+  }
+
+  static String forClone(String error) {
+    return find(error, "the logs of this member and of the primary", CONNECTION, List.of());
+  }
+
+  /** Also applies to {@code initdb}, which starts a server too. */
+  static String forStart(String error) {
+    return find(error, "PostgreSQL's log on this member", START, List.of());
+  }
+
+  private static String find(String error, String logs, List<Row> first, List<Row> second) {
+    return Stream.of(first, second, MACHINE)
+        .flatMap(List::stream)
+        .filter(row -> row.error().matcher(error).find())
+        .map(Row::remedy)
+        .findFirst()
+        .orElse("the error does not show the cause: read the lines before it in " + logs);
+  }
+
+  private static Row row(String error, String remedy) {
+    return new Row(Pattern.compile(error), remedy);
+  }
+}

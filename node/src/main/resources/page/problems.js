@@ -1,0 +1,44 @@
+import {make} from './dom.js';
+
+const list = document.getElementById('problems');
+const clock = new Intl.DateTimeFormat(undefined, {timeStyle: 'long'});
+
+/** The start time of each problem, computed once so that the text does not flicker. */
+let begun = new Map();
+let shown = '';
+
+const key = finding => `${finding.members} ${finding.problem}`;
+
+function headline(finding) {
+  const where = finding.members.length ? `${finding.members.join(', ')}: ` : '';
+  const since = begun.has(key(finding)) ? `, since ${begun.get(key(finding))}` : '';
+  return make('p', {},
+      make('strong', {textContent: `${where}${finding.problem}`}),
+      `${since}${finding.meaning ? `; ${finding.meaning}` : ''}${finding.code ? ` [${finding.code}]` : ''}`);
+}
+
+/** The remedy of the root cause applies to a consequence, unless that has a command of its own. */
+function item(finding) {
+  const element = make('li', {className: finding.tone}, headline(finding));
+  if (finding.remedy && (!finding.causedBy || finding.command)) {
+    element.append(make('p', {className: 'remedy', textContent: finding.remedy}));
+  }
+  if (finding.command) element.append(make('p', {className: 'command'}, make('code', {textContent: finding.command})));
+  return element;
+}
+
+/** Lists the problems in the order of the status: each root cause, with its consequences below it. */
+export function report(findings) {
+  const now = JSON.stringify(findings.map(finding => ({...finding, forMillis: null})));
+  if (now === shown) return; // Redrawing would disturb a selection.
+  shown = now;
+  begun = new Map(findings.filter(finding => finding.forMillis !== null).map(finding =>
+    [key(finding), begun.get(key(finding)) ?? clock.format(new Date(Date.now() - finding.forMillis))]));
+  const roots = [];
+  for (const finding of findings) {
+    if (finding.causedBy && roots.length) roots.at(-1).lastChild.append(item(finding));
+    else roots.push(item(finding));
+    if (!finding.causedBy) roots.at(-1).append(make('ul', {ariaLabel: 'Consequences'}));
+  }
+  list.replaceChildren(...roots);
+}

@@ -1,0 +1,331 @@
+package dev.regent.node.cli.view;
+
+import static dev.regent.core.report.MemberFindings.cloneFailed;
+import static dev.regent.core.report.MemberFindings.notStreaming;
+import static dev.regent.core.report.MemberFindings.startFailed;
+import static dev.regent.core.report.MemberFindings.witnessWriteFailed;
+import static dev.regent.node.addresses.PathProbe.Port.OPEN;
+import static dev.regent.node.addresses.PathProbe.Port.REFUSED;
+import static dev.regent.node.addresses.PathProbe.Port.UNREACHABLE;
+import static dev.regent.node.observation.status.Statuses.A;
+import static dev.regent.node.observation.status.Statuses.P;
+import static dev.regent.node.observation.status.Statuses.S;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.addresses.PathProbe.Port;
+import dev.regent.node.observation.status.Incident;
+import dev.regent.node.observation.status.RootCauses;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.ClusterStatus.SummaryLine;
+import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.status.ProblemCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** For each fault, every running member reports the same root cause first, with its own advice. */
+class FaultsTest {
+  private static final String CONNECTING =
+      "could not connect to the primary server: connection to server at \"10.0.7.1\", port 5432 failed: ";
+
+  record Fault(String name, Incident incident, String first, String advice) {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  static List<Fault> faults() {
+    List<Fault> all = new ArrayList<>(ofMachines());
+    all.addAll(ofReplication());
+    all.addAll(ofStarts());
+    all.addAll(ofBackups());
+    return all;
+  }
+
+  private static List<Fault> ofMachines() {
+    return List.of(
+        new Fault(
+            "the standby's node is stopped",
+            withoutStandby().down(S, REFUSED),
+            "MEMBER_UNREACHABLE s",
+            "its node is stopped"),
+        new Fault(
+            "the standby's machine is off",
+            withoutStandby().down(S, UNREACHABLE),
+            "MEMBER_UNREACHABLE s",
+            "machine does not reply"),
+        new Fault(
+            "the standby's node hangs",
+            withoutStandby().down(S, OPEN),
+            "MEMBER_UNREACHABLE s",
+            "is running but hangs"),
+        new Fault(
+            "the arbiter is stopped",
+            new Incident().down(A, REFUSED),
+            "MEMBER_UNREACHABLE a",
+            "its node is stopped"),
+        new Fault(
+            "the primary is off, and no standby was in sync",
+            withoutStandby().down(P, UNREACHABLE),
+            "MEMBER_UNREACHABLE p",
+            "machine does not reply"),
+        new Fault(
+            "the link between the primary and the standby is cut",
+            withoutStandby()
+                .cut(P, S, UNREACHABLE)
+                .reports(S, notStreaming(CONNECTING + "Connection timed out")),
+            "LINK_BROKEN p s",
+            "between these two members"),
+        new Fault(
+            "the link between the primary and the arbiter is cut",
+            new Incident().cut(P, A, UNREACHABLE),
+            "LINK_BROKEN p a",
+            "between these two members"),
+        new Fault(
+            "the arbiter's disk fails",
+            new Incident()
+                .reports(
+                    A,
+                    witnessWriteFailed(
+                        "cannot write /var/lib/regent/witness/record: Input/output error")),
+            "WITNESS_WRITE_FAILED a",
+            "check the disk"));
+  }
+
+  private static List<Fault> ofReplication() {
+    return List.of(
+        stream(
+            "the replication passwords differ",
+            CONNECTING + "FATAL:  password authentication failed for user \"replicator\"",
+            "another password"),
+        stream(
+            "the standby has a new address",
+            CONNECTING
+                + "FATAL:  pg_hba.conf rejects replication connection for host \"10.0.7.21\"",
+            "does not admit the address"),
+        stream(
+            "a firewall drops replication",
+            CONNECTING + "Connection timed out",
+            "a firewall drops"),
+        stream(
+            "a firewall rejects replication",
+            "Connection to 10.0.7.1:5432 refused. Check that",
+            "a firewall rejects"),
+        stream(
+            "the path loses large packets",
+            "terminating walreceiver due to timeout",
+            "packets are lost"),
+        stream(
+            "the certificate authorities differ",
+            CONNECTING + "SSL error: certificate verify failed",
+            "authority.crt"),
+        stream(
+            "the primary's shared memory was deleted",
+            CONNECTING
+                + "FATAL:  could not open shared memory segment \"/PostgreSQL.1\": No such file or directory",
+            "/dev/shm"),
+        stream(
+            "all WAL senders are in use",
+            "number of requested standby connections exceeds \"max_wal_senders\" (currently 20)",
+            "no free WAL sender"),
+        stream(
+            "a WAL record is damaged",
+            "incorrect resource manager data checksum in record at 0/3E00A70",
+            "WAL record is damaged"),
+        stream(
+            "the error shows no cause",
+            "terminating walreceiver process due to administrator command",
+            "does not show the cause"),
+        new Fault(
+            "the clone does not fit",
+            withoutStandby()
+                .in(S, "none", PhaseCode.NO_DATA, "no data yet")
+                .reports(S, cloneFailed("base/16384/2619: No space left on device")),
+            "CLONE_FAILED s",
+            "the disk is full"));
+  }
+
+  private static List<Fault> ofStarts() {
+    return List.of(
+        start(
+            "another server uses the port",
+            "could not bind IPv4 address \"0.0.0.0\": Address already in use",
+            "another process"),
+        start(
+            "the data directory is group-writable",
+            "data directory \"/var/lib/regent/data\" has invalid permissions",
+            "chmod 700"),
+        start(
+            "a tablespace is mounted read-only",
+            "could not set permissions on directory \"/srv/ts\": Read-only file system",
+            "mount it for writing"),
+        start(
+            "a preloaded library was removed",
+            "could not access file \"pg_cron\": No such file or directory",
+            "install its package"),
+        start(
+            "a power cut damaged the WAL",
+            "could not locate a valid checkpoint record",
+            "files are damaged"),
+        new Fault(
+            "no member starts with the cipher list",
+            withoutStandby()
+                .down(S, REFUSED)
+                .in(P, "none", PhaseCode.POSTGRES_DOWN, "PostgreSQL is down and will be restarted")
+                .reports(
+                    P, startFailed("could not set the cipher list (no valid ciphers available)")),
+            "POSTGRES_START_FAILED p",
+            "regent config unset ssl_ciphers"));
+  }
+
+  private static List<Fault> ofBackups() {
+    return List.of(
+        new Fault(
+            "the repository is not mounted",
+            new Incident()
+                .withBackups()
+                .reports(
+                    P,
+                    Finding.warning(
+                        ProblemCode.ARCHIVING_FAILED,
+                        "archiving fails: WAL accumulates until the disk is full",
+                        "see the log"))
+                .reports(
+                    P,
+                    Finding.warning(
+                        ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE,
+                        "the repository is unavailable",
+                        "mount it")),
+            "BACKUP_REPOSITORY_UNAVAILABLE p",
+            "mount it"));
+  }
+
+  private static Incident withoutStandby() {
+    return new Incident().withoutStandby();
+  }
+
+  private static Fault stream(String name, String error, String advice) {
+    return new Fault(
+        name, withoutStandby().reports(S, notStreaming(error)), "STANDBY_NOT_STREAMING s", advice);
+  }
+
+  private static Fault start(String name, String error, String advice) {
+    Incident incident =
+        withoutStandby()
+            .in(S, "none", PhaseCode.POSTGRES_DOWN, "PostgreSQL is down and will be restarted")
+            .reports(S, startFailed(error));
+    return new Fault(name, incident, "POSTGRES_START_FAILED s", advice);
+  }
+
+  @ParameterizedTest
+  @MethodSource("faults")
+  void everyMemberReportsTheRootCauseFirst(Fault fault) {
+    for (ClusterStatus view : fault.incident().views()) {
+      String text = new StatusTable(view, false).render();
+      Finding first = view.findings().getFirst();
+
+      assertThat(first.code() + " " + String.join(" ", first.members()))
+          .as(text)
+          .isEqualTo(fault.first());
+      assertThat(first.remedy()).as(text).contains(fault.advice());
+      assertThat(view.findings()).as(text).allMatch(it -> it.tone().compareTo(first.tone()) <= 0);
+      assertThat(view.findings())
+          .as(text)
+          .filteredOn(it -> it.members().isEmpty())
+          .allMatch(it -> it.causedBy().isPresent());
+      assertThat(text).doesNotContain("--accept-data-loss", "regent reinit");
+      assertThat(view.members())
+          .filteredOn(row -> row.showsLife())
+          .allSatisfy(
+              row -> assertThat(text).doesNotContainPattern("start " + row.member() + "\\b"));
+    }
+  }
+
+  @Test
+  void aStandbyThatIsCutOffFromThePrimaryReportsNoOutage() {
+    ClusterStatus view = withoutStandby().cut(P, S, UNREACHABLE).seenBy(S);
+
+    assertThat(view.summary()).extracting(SummaryLine::tone).containsOnly(Tone.UNKNOWN);
+    assertThat(view.summary().getLast().text())
+        .startsWith("p does not answer s, but other members reach it");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"OPEN, false", "REFUSED, false", "UNREACHABLE, true"})
+  void aForcedPromotionIsOfferedOnlyIfNoMachineReplies(Port port, boolean isOffered) {
+    ClusterStatus view =
+        new Incident()
+            .down(P, UNREACHABLE)
+            .down(A, port)
+            .in(S, "standby", PhaseCode.WAITING_FOR_PRIMARY, "has no primary to follow")
+            .seenBy(S);
+
+    assertThat(view.findings())
+        .extracting(Finding::code)
+        .containsExactly(
+            ProblemCode.MEMBER_UNREACHABLE, ProblemCode.MEMBER_UNREACHABLE, ProblemCode.NO_QUORUM);
+    assertThat(
+            new StatusTable(view, false)
+                .render()
+                .lines()
+                .map(String::strip)
+                .anyMatch("regent promote --accept-data-loss s"::equals))
+        .isEqualTo(isOffered);
+  }
+
+  @Test
+  void aPortIsTheCauseOnlyIfItsMemberIsRunning() {
+    assertThat(withBlockedPort(withoutStandby().cut(P, S, UNREACHABLE)))
+        .isEqualTo(ProblemCode.PORT_UNREACHABLE);
+    assertThat(withBlockedPort(withoutStandby().down(S, REFUSED)))
+        .isEqualTo(ProblemCode.MEMBER_UNREACHABLE);
+  }
+
+  /** Returns the only root cause that the doctor reports if p cannot connect to s. */
+  private static ProblemCode withBlockedPort(Incident incident) {
+    ClusterStatus view = incident.seenBy(A);
+    List<Finding> findings = new ArrayList<>(view.findings());
+    findings.add(
+        Finding.warning(ProblemCode.PORT_UNREACHABLE, "cannot connect to s", "open the port")
+            .withDetails(Map.of("member", "s"))
+            .on(List.of("p")));
+    List<Finding> ordered = RootCauses.first(findings, view);
+
+    assertThat(ordered)
+        .hasSameSizeAs(findings)
+        .filteredOn(it -> it.causedBy().isEmpty())
+        .hasSize(1);
+    return ordered.getFirst().code();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "BACKUP_VERIFICATION_FAILED, the last restore test failed",
+    "ARCHIVING_FAILED, archiving fails"
+  })
+  void theVerdictOnBackupsShowsTheirProblem(ProblemCode code, String headline) {
+    Incident incident = new Incident().withBackups();
+    assertThat(incident.seenBy(A).backupSummary().map(SummaryLine::tone)).contains(Tone.GOOD);
+
+    ClusterStatus view =
+        incident.reports(P, Finding.warning(code, headline + ": details", "fix it")).seenBy(A);
+
+    assertThat(view.backupSummary())
+        .contains(
+            new SummaryLine(
+                "Backups",
+                headline + "; restorable back to 2026-12-20 15:04:05+00",
+                Tone.WARNING,
+                Optional.of(code)));
+    assertThat(new StatusTable(view, false).render())
+        .contains("Backups:      " + headline, "Problems:     " + code);
+  }
+}
