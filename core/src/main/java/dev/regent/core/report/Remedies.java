@@ -43,7 +43,7 @@ final class Remedies {
               "certificate (verify failed|has expired|expired)|unknown ca|bad certificate|PKIX|does not match host name",
               "a certificate was rejected: run regent doctor to find an expired one, and compare authority.crt on both members"),
           row(
-              "could not translate host name|UnknownHost|Name or service not known",
+              "could not translate host name|cannot resolve|Name or service not known",
               "the primary's host name does not resolve: correct this machine's DNS or /etc/hosts"),
           row(
               "Connection (to \\S+ )?refused",
