@@ -224,7 +224,14 @@ final class HandoverPolicy {
       boolean full =
           context.facts().data().shortage().isPresent()
               && !context.rules().commits().asynchronous();
-      if (hindrance.isPresent() && !context.facts().stopping() && !full) {
+      boolean urgent =
+          full
+              || context
+                  .facts()
+                  .health()
+                  .fault()
+                  .overridesHindrance(context.rules().commits().asynchronous());
+      if (hindrance.isPresent() && !context.facts().stopping() && !urgent) {
         return cancelSwitchover(phase, hindrance.get(), context);
       }
       hindrance.ifPresent(reason -> context.warn("handing over despite a problem: %s", reason));

@@ -230,7 +230,10 @@ final class HistoryPolicy {
     ClusterState state = facts.clusterState().orElseThrow();
     Facts.Data data = facts.data();
     boolean unread = facts.copy().isEmpty() || data.position().equals(Position.NONE);
-    boolean damaged = unread || data.rejoinAttempts().failedStarts() > 0;
+    boolean damaged =
+        unread
+            || data.rejoinAttempts().failedStarts() > 0
+            || facts.health().fault().found().isPresent();
     Optional<Mismatch> mismatch = facts.copy().flatMap(it -> mismatch(facts, state, me));
     // Only the history of the directory's own database system shows where its surplus WAL begins.
     Optional<ClusterState> own =

@@ -81,6 +81,10 @@ final class PrimaryPolicy {
           phase.clusterState().epoch());
       return DemotionPolicy.demote(DemotionReason.REPLACED, phase.clusterState(), context);
     }
+    Optional<Phase> repair = ServerFaultPolicy.primary(phase, event, context);
+    if (repair.isPresent()) {
+      return repair.get();
+    }
     phase = ServingPolicy.resend(phase, context);
     if (context.facts().stopping() && phase.update().isEmpty() && phase.renewal().isEmpty()) {
       VoterPolicy.Change change =

@@ -176,7 +176,12 @@ final class ServingPolicy {
             || phase.renewal().isPresent()
             || replication.pending().isPresent()
             // Nothing is known about the standbys while PostgreSQL does not answer.
-            || context.facts().health().since().isPresent();
+            || context.facts().health().since().isPresent()
+            || context
+                .facts()
+                .health()
+                .fault()
+                .holdsInSyncSet(context.rules().timing().unresponsive(), context.now());
     if (busy) {
       return phase;
     }

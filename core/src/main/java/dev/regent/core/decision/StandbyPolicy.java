@@ -98,7 +98,15 @@ public final class StandbyPolicy {
     if (out) {
       context.warn("this member was removed from the cluster: stopping");
     }
-    return ends || phase.leaving().isPresent() ? leave(phase, context) : next(phase, context);
+    boolean needed = isNeeded(phase, event, context);
+    if (ends
+        || phase.leaving().isPresent()
+        || (!needed && ServerFaultPolicy.needsRestart(phase, context))) {
+      return leave(phase, context);
+    }
+    Optional<Phase> repair =
+        needed ? Optional.empty() : ServerFaultPolicy.replace(phase, event, context);
+    return repair.isPresent() ? repair.get() : next(phase, context);
   }
 
   /** Whether this standby may have to take over, so that it must not restart now. */
@@ -115,7 +123,9 @@ public final class StandbyPolicy {
   private static Standby failed(
       Standby phase, Event.Operation operation, String reason, DecisionContext context) {
     if (operation == Event.Operation.START && context.facts().copy().isEmpty()) {
-      context.warn("PostgreSQL does not start, because its data directory has disappeared");
+      context.warn(
+          "PostgreSQL does not start, because %s",
+          context.facts().damage().orElse("its data directory has disappeared"));
       return phase.withServerState(ServerState.ABSENT, context.now());
     }
     if (operation == Event.Operation.START) {
@@ -325,8 +335,9 @@ public final class StandbyPolicy {
       // PostgreSQL is not running, so there is nothing to stop. The method next() starts it again.
       return next(staying, context);
     }
+    boolean repairs = context.facts().health().fault().found().isPresent();
     return context
-        .log("restarting PostgreSQL, at an operator's request")
+        .log("restarting PostgreSQL%s", repairs ? "" : ", at an operator's request")
         .emit(new Effect.AdmitReaders(false), new Effect.Stop())
         .to(staying.withServerState(ServerState.STOPPING, context.now()));
   }

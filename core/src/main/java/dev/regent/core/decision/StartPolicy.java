@@ -85,7 +85,8 @@ final class StartPolicy {
       // S2: a member does nothing until its witness has a record. In a new cluster, an unusable
       // data directory keeps every witness from creating one, so this member exits with the
       // reason.
-      Optional<String> refusal = facts.data().directory().flatMap(Directory::foreignReason);
+      Optional<String> refusal =
+          facts.data().directory().flatMap(Directory::foreignReason).or(facts::damage);
       return refusal.isPresent() && isUnknownToAll(phase, context.rules())
           ? context.emit(new Effect.Exit(EXIT_REFUSED, refusal.get())).to(phase)
           : phase;
@@ -111,7 +112,10 @@ final class StartPolicy {
       Moment candidateAt = context.now().plus(context.rules().lease()).plus(startDelay);
       if (!directory.isPresent()) {
         return context
-            .log("no data here yet: %s", nextStep(clusterState.get(), context))
+            .log(
+                "%s: %s",
+                directory.damage().orElse("no data here yet"),
+                nextStep(clusterState.get(), context))
             .to(Standby.begin(ServerState.ABSENT, context.now(), candidateAt));
       }
       return context
@@ -143,6 +147,7 @@ final class StartPolicy {
     Rules rules = context.rules();
     return isFounder(rules)
         && !directory.isPresent()
+        && directory.damage().isEmpty()
         && phase.known().keySet().containsAll(rules.others())
         && phase.known().values().stream()
             .allMatch(
@@ -197,12 +202,32 @@ final class StartPolicy {
                     .formatted(member, here));
   }
 
+  /** Whether a damaged directory is known not to belong to this cluster (S13). */
+  private static boolean isForeign(Starting phase, Directory directory, DecisionContext context) {
+    return context
+        .facts()
+        .clusterState()
+        .map(
+            known ->
+                known.systemId().isEmpty()
+                    || directory.systemId().filter(id -> !known.hasHad(id)).isPresent())
+        .orElseGet(() -> isUnknownToAll(phase, context.rules()));
+  }
+
   private static Optional<String> refusal(
       Starting phase, Directory directory, DecisionContext context) {
     if (directory.foreignReason().isPresent()) {
       return directory.foreignReason();
     }
     Optional<ClusterState> clusterState = context.facts().clusterState();
+    if (directory.damage().isPresent()) {
+      return directory
+          .damage()
+          .filter(damage -> isForeign(phase, directory, context))
+          .map(
+              "%s, and the directory does not belong to a cluster that the members know. Nothing was touched"
+                  ::formatted);
+    }
     if (clusterState.isEmpty() && isFounder(context.rules()) && !directory.isPresent()) {
       return memberWithOtherConfiguration(phase, context.rules())
           .map(

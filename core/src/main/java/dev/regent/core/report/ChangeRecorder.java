@@ -18,6 +18,7 @@ import dev.regent.core.decision.state.Phase.Rejoining;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.Phase.Upgrading;
 import dev.regent.core.decision.state.Rules;
+import dev.regent.core.decision.state.ServerFault;
 import dev.regent.core.decision.state.State;
 import dev.regent.core.report.Takeover.Stage;
 import dev.regent.protocol.messages.Answer;
@@ -358,6 +359,13 @@ public final class ChangeRecorder {
   private void health(State before, State after) {
     if (after.facts().health().exited() && !before.facts().health().exited()) {
       add(Change.Kind.DATABASE, "PostgreSQL exited", Map.of("state", "exited"));
+    }
+    ServerFault fault = after.facts().health().fault();
+    if (fault.found().isPresent() && before.facts().health().fault().found().isEmpty()) {
+      add(
+          Change.Kind.DATABASE,
+          "PostgreSQL is damaged: " + fault.reason(),
+          Map.of("state", "damaged", "reason", fault.reason()));
     }
     if (isUnresponsive(after) && !isUnresponsive(before)) {
       String reason = after.facts().health().reason();

@@ -107,6 +107,22 @@ public final class MemberFindings {
         Remedies.forStart(reason));
   }
 
+  static Finding damagedDirectory(String reason) {
+    return warning(
+        ProblemCode.POSTGRES_DAMAGED,
+        reason,
+        "PostgreSQL cannot start here; Regent sets the directory aside and clones the primary",
+        "check this member's disk. If no other member can become the primary, restore that file and restart this node, or run regent promote --accept-data-loss on another member");
+  }
+
+  static Finding damagedServer(String reason) {
+    return warning(
+        ProblemCode.POSTGRES_DAMAGED,
+        "PostgreSQL is damaged: " + reason,
+        "Regent switches over to an undamaged standby, then restarts this server and, if necessary, clones it",
+        "check this member's disk. If the problem remains, no other member has an intact copy: rebuild a damaged index with REINDEX, or run regent restore");
+  }
+
   /** The last clone has failed with this error. */
   public static Finding cloneFailed(String reason) {
     return warning(

@@ -55,7 +55,7 @@ public record Observation(
     Facts.Data data = facts.data();
     return new Observation(
         StatusBuilder.of(rules, state, now),
-        isUp(state.phase()) && facts.health().since().isEmpty(),
+        isUp(state.phase()) && facts.health().since().isEmpty() && !StatusBuilder.hasFault(state),
         data.readers(),
         data.receiving(),
         facts.isNamed(),

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Builds a member's own status from the state of its coordinator. */
 public final class StatusBuilder {
@@ -97,7 +98,11 @@ public final class StatusBuilder {
             facts.failover().manual(),
             Waits.of(rules, state, now),
             Waits.replay(state, now));
-    return status.withFindings(finding(rules, state, now).stream().toList());
+    // Other members decide by this finding, so a more urgent one must not hide it.
+    Optional<Finding> fault =
+        facts.health().fault().found().map(it -> MemberFindings.damagedServer(it.reason()));
+    return status.withFindings(
+        Stream.concat(finding(rules, state, now).stream(), fault.stream()).toList());
   }
 
   /** Marks a primary as degraded while PostgreSQL rejects new logins. */
@@ -119,6 +124,7 @@ public final class StatusBuilder {
         .data()
         .shortage()
         .map(MemberFindings::diskAlmostFull)
+        .or(() -> facts.damage().map(MemberFindings::damagedDirectory))
         .or(() -> PrimaryCopy.problem(facts, me).map(MemberFindings::primaryDataMissing))
         .or(
             () ->
@@ -384,6 +390,11 @@ public final class StatusBuilder {
           .health()
           .since()
           .map(since -> "PostgreSQL does not answer: " + facts.health().reason())
+          .or(
+              () ->
+                  Optional.of(facts.health().fault())
+                      .filter(fault -> fault.preventsReadiness(true))
+                      .map(fault -> "new sessions fail: " + fault.reason()))
           .or(() -> facts.data().shortage().map(full -> "writes may fail: " + full))
           .map(reason -> new Description(PhaseCode.DEGRADED, DEGRADED + reason))
           .orElse(new Description(PhaseCode.ACCEPTING_CLIENTS, "accepts clients"));
@@ -422,6 +433,9 @@ public final class StatusBuilder {
    */
   private static boolean isReady(Rules rules, State state, Moment now) {
     Facts facts = state.facts();
+    if (hasFault(state)) {
+      return false;
+    }
     return switch (state.phase()) {
       case Phase.Arbiter p -> true;
       case Primary p -> admitsClients(state, now);
@@ -454,5 +468,10 @@ public final class StatusBuilder {
                     standbys.lsn().bytesAfter(each.getValue().confirmed()),
                     0))
         .toList();
+  }
+
+  /** Whether clients should stay away from this member, because its server is damaged. */
+  static boolean hasFault(State state) {
+    return state.facts().health().fault().preventsReadiness(state.phase() instanceof Phase.Serving);
   }
 }

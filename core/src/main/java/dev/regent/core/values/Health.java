@@ -19,4 +19,22 @@ public sealed interface Health {
    * The postmaster is suspended, for example by SIGSTOP, and does not resume without intervention.
    */
   record Stopped(String reason) implements Health {}
+
+  /**
+   * PostgreSQL runs, and answers new sessions with an error that points to damage on this machine.
+   * Load, locks and rejected passwords never have this result.
+   *
+   * @param ofData whether a new data directory may remove the fault
+   */
+  record Faulty(String reason, Extent extent, boolean ofData) implements Health {}
+
+  /** The part of a server that a fault makes unusable. */
+  enum Extent {
+    /** No database accepts new sessions. */
+    SERVER,
+    /** One database accepts no new sessions. */
+    DATABASE,
+    /** Clients can log in, and one file is damaged. */
+    FILE
+  }
 }

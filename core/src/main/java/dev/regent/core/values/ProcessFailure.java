@@ -2,6 +2,7 @@ package dev.regent.core.values;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The last message of a PostgreSQL background process that failed.
@@ -35,12 +36,38 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
           "could not locate required checkpoint record",
           "could not find redo location",
           "invalid redo in checkpoint record",
+          "WAL is missing",
+          "required WAL directory",
+          "could not read from WAL segment",
           // The base backup is incomplete.
           "WAL ends before",
           // The data pages do not match the WAL.
           "WAL contains references to invalid pages",
           "invalid page in block",
-          "relation mapping file");
+          "could not read block",
+          "relation mapping file",
+          // Another file that recovery reads is damaged.
+          "could not access status of transaction",
+          "in history file",
+          "invalid data in file",
+          "replication checkpoint has wrong",
+          "replication slot checkpoint has wrong",
+          "replication slot file",
+          "two-phase state file");
+
+  /** Matches a failure to use one of PostgreSQL's own files in the data directory. */
+  private static final Pattern FILE_ERROR =
+      Pattern.compile("could not [a-z ]+\"(\\./)?(base|global|pg_(?!tblspc)[a-z]+)[/\"]");
+
+  /** Matches the operating system's errors for a lack of resources. */
+  private static final Pattern SHORTAGE =
+      Pattern.compile(
+          "No space left|quota exceeded|Too many open files|Cannot allocate memory|out of (shared )?memory|Read-only file system");
+
+  /**
+   * The failure of a connection quotes the primary, whose files say nothing about this member's.
+   */
+  private static final String OF_PRIMARY = "could not connect to the primary";
 
   /** Whether the primary has removed the WAL that this server needs next. */
   public boolean isWalRemoved() {
@@ -66,6 +93,18 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
    */
   public static ProcessFailure of(String sentence) {
     String own = sentence.substring(0, (sentence + '"').indexOf('"'));
-    return new ProcessFailure(sentence, DATA_ERRORS.stream().anyMatch(own::contains), false);
+    boolean blamesData =
+        DATA_ERRORS.stream().anyMatch(own::contains) || FILE_ERROR.matcher(sentence).lookingAt();
+    return new ProcessFailure(
+        sentence, blamesData && !sentence.contains(OF_PRIMARY) && !isShortage(sentence), false);
+  }
+
+  /** Classifies a PANIC of WAL replay, which means that the WAL does not fit the data files. */
+  public static ProcessFailure ofReplay(String sentence) {
+    return new ProcessFailure(sentence, !isShortage(sentence), false);
+  }
+
+  private static boolean isShortage(String sentence) {
+    return SHORTAGE.matcher(sentence).find();
   }
 }

@@ -31,12 +31,18 @@ public final class Pem {
   /** Reads all certificates in a file. Throws if there is none. */
   public static List<X509Certificate> certificates(Path file)
       throws IOException, GeneralSecurityException {
-    List<X509Certificate> certificates =
-        CertificateFactory.getInstance("X.509")
-            .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(file)))
-            .stream()
-            .map(X509Certificate.class::cast)
-            .toList();
+    List<X509Certificate> certificates;
+    try {
+      certificates =
+          CertificateFactory.getInstance("X.509")
+              .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(file)))
+              .stream()
+              .map(X509Certificate.class::cast)
+              .toList();
+    } catch (CertificateException e) {
+      // The message omits the cause, because reports show only the root cause, which names no file.
+      throw new CertificateException(file + " is damaged: " + e.getMessage());
+    }
     if (certificates.isEmpty()) {
       throw new CertificateException(file + " does not contain a certificate");
     }

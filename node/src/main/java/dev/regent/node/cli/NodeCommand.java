@@ -1,9 +1,17 @@
 package dev.regent.node.cli;
 
 import com.typesafe.config.Config;
+import dev.regent.node.core.witness.RecordFile;
+import dev.regent.node.disk.FileModes;
+import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
+import dev.regent.node.settings.cluster.ClusterSettingsFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
@@ -30,14 +38,38 @@ final class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Config config = configuration.get();
+    Config config;
+    try {
+      config = configuration.get();
+    } catch (SettingsException e) {
+      // Damaged cluster settings are the only error that the node can repair.
+      if (!repair(SettingsReader.readLeniently(configuration).settings())) {
+        throw e;
+      }
+      config = configuration.get();
+    }
     NodeSettings settings = SettingsReader.read(config);
-    System.setProperty(MEMBER_PROPERTY, settings.me().name().name());
+    if (repair(settings)) {
+      config = configuration.get();
+      settings = SettingsReader.read(config);
+    }
     // Do not create the logger earlier: its pattern includes the system property that was just set.
     SettingsReader.warnings(config)
         .forEach(
             warning ->
                 LoggerFactory.getLogger(NodeCommand.class).warn("configuration: {}", warning));
     return node.run(settings, WrittenSettings.of(config));
+  }
+
+  /**
+   * Repairs the witness directory, and returns whether it has changed. The other members restore
+   * the contents of a file that is set aside.
+   */
+  private static boolean repair(NodeSettings settings) throws IOException {
+    System.setProperty(MEMBER_PROPERTY, settings.me().name().name());
+    Path folder = settings.witnessDirectory();
+    boolean restored = Files.isDirectory(folder) && FileModes.restore(folder.toRealPath(), 1);
+    new RecordFile(new LocalDisk(), folder).setAsideIfDamaged();
+    return ClusterSettingsFile.in(folder).setAsideIfDamaged() || restored;
   }
 }

@@ -81,6 +81,17 @@ public final class Durable {
     }
   }
 
+  /** Renames a damaged file to the first free name of the form {@code NAME.damaged-N}. */
+  public static Path setAside(Path file) throws IOException {
+    for (int number = 1; ; number++) {
+      Path aside = file.resolveSibling(file.getFileName() + ".damaged-" + number);
+      if (!Files.exists(aside)) {
+        rename(file, aside);
+        return aside;
+      }
+    }
+  }
+
   /** Deletes a file if it exists. */
   public static void delete(Path file) throws IOException {
     if (LOCAL.delete(file)) {

@@ -10,6 +10,7 @@ import dev.regent.node.postgres.api.Diagnostics;
 import dev.regent.node.postgres.catalog.Caveats;
 import dev.regent.node.postgres.catalog.DamagedFiles;
 import dev.regent.node.postgres.catalog.MissingLocales;
+import dev.regent.node.postgres.health.LoginProbe;
 import dev.regent.node.postgres.health.Probes;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.replication.ArchiveCheck;
@@ -33,6 +34,7 @@ final class DiagnosticOperations implements Diagnostics {
   private final Connections sql;
   private final ServerProcess process;
   private final ReplicationOperations replication;
+  private final LoginProbe logins;
   private final DamagedFiles damagedFiles;
   private final Caveats caveats;
   private final ArchiveCheck archiveCheck;
@@ -55,6 +57,8 @@ final class DiagnosticOperations implements Diagnostics {
             sql.sessions(),
             files.data(),
             files.settings().probeDeadline());
+    logins =
+        new LoginProbe(sql.sessions(), files.folder(), sql.sockets().socket, process.postmaster());
     damagedFiles = new DamagedFiles(files.data());
     caveats = new Caveats(files.data(), files.configuration()::synchronousCommit, sql.questions());
     archiveCheck = new ArchiveCheck(sql.questions(), files.configuration()::archiveCommand);
@@ -67,7 +71,12 @@ final class DiagnosticOperations implements Diagnostics {
     return Calls.repeat(
         "checking PostgreSQL",
         files.settings().probeDeadline().multipliedBy(6).plusSeconds(1),
-        probes::probe);
+        () -> logins.refine(probes.probe()));
+  }
+
+  @Override
+  public CompletionStage<Optional<Health.Faulty>> probeLogin() {
+    return Calls.call("logging in", Timeouts.SHORT, logins::now);
   }
 
   @Override
@@ -108,7 +117,7 @@ final class DiagnosticOperations implements Diagnostics {
   public Optional<Finding> settingsProblem() {
     String reason = files.configuration().setAside();
     return reason.isEmpty()
-        ? Optional.empty()
+        ? process.postmaster().tlsReloadFailure().map(DiagnosticOperations::partialReload)
         : Optional.of(
             Finding.warning(
                 ProblemCode.SETTINGS_REJECTED,
@@ -116,6 +125,13 @@ final class DiagnosticOperations implements Diagnostics {
                     + " application.conf: "
                     + reason,
                 "correct regent.postgres in application.conf, then run regent reload"));
+  }
+
+  private static Finding partialReload(String reason) {
+    return Finding.warning(
+        ProblemCode.SETTINGS_REJECTED,
+        "PostgreSQL could not reload its TLS settings, and would not start with them: " + reason,
+        "correct the file or the setting, then run regent reload");
   }
 
   @Override

@@ -73,6 +73,7 @@ final class MaintenanceJobs {
         new ArrayList<>(
             List.of(
                 Job.of("reloading the TLS certificate", process.certificate()::keep),
+                Job.of("checking file modes and generated files", this::restoreFiles),
                 Job.of("checking postgresql.conf", this::overrideEdits),
                 session,
                 // The role is repaired early, because later jobs open new sessions with it.
@@ -104,6 +105,13 @@ final class MaintenanceJobs {
             () -> deleteReplacedInBackground(files.folder().side),
             session));
     return new Maintenance(jobs, JOB_DEADLINE, process::isRunning, LOG::warn, health);
+  }
+
+  private void restoreFiles() throws Exception {
+    files.folder().restoreModes();
+    if (files.configuration().restoreFiles(files.data())) {
+      process.postmaster().reload();
+    }
   }
 
   /** The operator may have reloaded the server after an edit, so the edit may be in effect. */

@@ -125,11 +125,23 @@ final class ServerOperations implements Server {
       requireWal();
       replication.unreplayedWal.beforeStart();
     }
-    Position position = startup.run(isCurrent);
+    Position position = runStartup(isCurrent);
     replication.query.reached(position);
     confirmed = confirmedWal.read();
     running = new Running(files.folder().binariesVersion(), running.starts() + 1);
     return position;
+  }
+
+  /** Reports a failure that the node itself has found in the data, as PostgreSQL would log it. */
+  private Position runStartup(BooleanSupplier isCurrent) throws Exception {
+    try {
+      return startup.run(isCurrent);
+    } catch (PostgresException e) {
+      Optional.of(ProcessFailure.of(String.valueOf(e.getMessage())))
+          .filter(ProcessFailure::ofData)
+          .ifPresent(replication::reportFailure);
+      throw e;
+    }
   }
 
   /** Discards everything that was cached about the previous run of the server. */

@@ -2,6 +2,7 @@ package dev.regent.node.postgres;
 
 import dev.regent.node.database.config.MainFile;
 import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.disk.FileModes;
 import dev.regent.node.postgres.process.ConnectionCheck;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.server.HbaClientAccess;
@@ -34,7 +35,14 @@ record ServerProcess(
   static ServerProcess of(Installation files, Connections sql) {
     DataFolder folder = files.folder();
     Postmaster postmaster = new Postmaster(files.data(), files.commands());
-    postmaster.beforeReload(new MainFile(files.data())::restorePrecedenceIfPresent);
+    postmaster.beforeReload(
+        () -> {
+          files.configuration().restoreFiles(files.data());
+          new MainFile(files.data()).restorePrecedenceIfPresent();
+        });
+    postmaster.onExit(() -> files.configuration().forgetFiles(files.data()));
+    postmaster.onLogLine(
+        line -> line.deniedFile().ifPresent(file -> FileModes.restorePath(files.data(), file)));
     ConnectionCheck connection = new ConnectionCheck(sql.sockets().socket, files.settings().port());
     Reload reload = new Reload(folder, postmaster, connection, sql.urgent(), files.commands());
     boolean startsOpen = files.settings().startsOpen();

@@ -7,6 +7,7 @@ import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.Reconfiguration;
 import dev.regent.node.settings.PostgresSettings;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Implements {@link Settings}. */
@@ -60,5 +61,11 @@ final class SettingsOperations implements Settings {
   @Override
   public CompletionStage<Void> relyOnMemory() {
     return Calls.run("setting synchronous_commit", Timeouts.SHORT, reconfiguration::relyOnMemory);
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> startObstacle() {
+    return Calls.call(
+        "testing a start of PostgreSQL", Timeouts.SHORT, reconfiguration::startObstacle);
   }
 }

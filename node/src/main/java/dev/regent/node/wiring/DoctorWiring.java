@@ -34,6 +34,7 @@ import dev.regent.node.observation.doctor.check.HostFeatures;
 import dev.regent.node.observation.doctor.check.HostNames;
 import dev.regent.node.observation.doctor.check.InstalledSoftware;
 import dev.regent.node.observation.doctor.check.LargePackets;
+import dev.regent.node.observation.doctor.check.NextStart;
 import dev.regent.node.observation.doctor.check.OperatorCertificate;
 import dev.regent.node.observation.doctor.check.PasswordFiles;
 import dev.regent.node.observation.doctor.check.PendingRestart;
@@ -175,6 +176,7 @@ record DoctorWiring(
     data.ifPresent(
         side -> {
           Diagnostics postgres = side.postgres().diagnostics();
+          checks.add(new NextStart(side.postgres().settings()::startObstacle));
           checks.add(new DataDirectoryPlacement(new Placement(directory())));
           checks.add(
               new DebianClusters(Path.of("/etc/postgresql"), settings.postgres().dataDirectory()));

@@ -11,6 +11,7 @@ import dev.regent.node.api.MemberExtension;
 import dev.regent.node.core.coordinator.Coordinator;
 import dev.regent.node.core.heartbeat.Heartbeat;
 import dev.regent.node.core.witness.DurableRecord;
+import dev.regent.node.core.witness.RecordFile;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.core.witness.WitnessIdentity;
 import dev.regent.node.http.CommandDispatcher;
@@ -388,7 +389,8 @@ final class Guardian {
         settings.hash(),
         settings.me().name(),
         settings.memberList().names(),
-        data.map(LocalDatabase::holdsData).orElse(false),
+        data.map(LocalDatabase::holdsData).orElse(false)
+            || RecordFile.wasSetAsideIn(record.folder()),
         data.flatMap(side -> side.found().toAdopt()),
         settings.timing().lease(),
         record);

@@ -176,7 +176,7 @@ record LocalDatabase(
   }
 
   boolean holdsData() {
-    return found.isPresent() || found.foreignReason().isPresent();
+    return found.isPresent() || found.foreignReason().isPresent() || found.damage().isPresent();
   }
 
   /**

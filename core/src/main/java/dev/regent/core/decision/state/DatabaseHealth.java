@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param exited whether it exited although this member had not told it to stop
  * @param killed whether this member's fence killed it
  * @param crashes its recent crashes
+ * @param fault a fault of a server that still answers
  */
 @RecordBuilder
 public record DatabaseHealth(
@@ -25,11 +26,20 @@ public record DatabaseHealth(
     String reason,
     boolean exited,
     boolean killed,
-    Crashes crashes)
+    Crashes crashes,
+    ServerFault fault)
     implements DatabaseHealthBuilder.With {
   public static final DatabaseHealth NONE =
       new DatabaseHealth(
-          Optional.empty(), Optional.empty(), Duration.ZERO, false, "", false, false, Crashes.NONE);
+          Optional.empty(),
+          Optional.empty(),
+          Duration.ZERO,
+          false,
+          "",
+          false,
+          false,
+          Crashes.NONE,
+          ServerFault.NONE);
 
   /**
    * The longest interval between two failed probes that counts toward the timeout. A longer
@@ -39,12 +49,15 @@ public record DatabaseHealth(
   private static final Duration LONGEST_GAP = Duration.ofSeconds(4);
 
   public DatabaseHealth probed(Health probed, Moment now) {
-    return switch (probed) {
-      case Health.Well well -> healthy();
-      case Health.Busy busy -> healthy(); // PostgreSQL answered with a reason, so it is alive.
-      case Health.Unresponsive(String why) -> unhealthy(why, false, now);
-      case Health.Stopped(String why) -> unhealthy(why, true, now);
-    };
+    DatabaseHealth next =
+        switch (probed) {
+          case Health.Well well -> healthy();
+          case Health.Busy busy -> healthy(); // PostgreSQL answered with a reason, so it is alive.
+          case Health.Faulty faulty -> healthy();
+          case Health.Unresponsive(String why) -> unhealthy(why, false, now);
+          case Health.Stopped(String why) -> unhealthy(why, true, now);
+        };
+    return next.withFault(fault.probed(probed, now));
   }
 
   private DatabaseHealth unhealthy(String why, boolean suspended, Moment now) {
@@ -76,7 +89,7 @@ public record DatabaseHealth(
 
   /** Clears the failed probes, because all processes of the probed server have exited. */
   public DatabaseHealth ended() {
-    return healthy();
+    return healthy().withFault(fault.restarted());
   }
 
   private DatabaseHealth healthy() {
@@ -89,10 +102,9 @@ public record DatabaseHealth(
         .build();
   }
 
-  /** Describes a newly started server; only the count of crashes is kept. */
+  /** Describes a newly started server; only the crashes and the fault are remembered. */
   public DatabaseHealth started() {
-    return new DatabaseHealth(
-        Optional.empty(), Optional.empty(), Duration.ZERO, false, "", false, false, crashes);
+    return NONE.withCrashes(crashes).withFault(fault.restarted());
   }
 
   /** Whether PostgreSQL exited unexpectedly: neither this member nor its fence stopped it. */

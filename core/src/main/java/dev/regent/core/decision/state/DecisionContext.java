@@ -135,6 +135,10 @@ public final class DecisionContext {
     facts = FactsBuilder.from(facts).forced(Optional.of(next)).build();
   }
 
+  public void recordFault(ServerFault fault) {
+    facts = facts.withHealth(facts.health().withFault(fault));
+  }
+
   public void recordElections(Elections next) {
     facts = facts.withElections(next);
   }

@@ -302,6 +302,8 @@ public sealed interface Event {
    * @param foreignReason the reason why Regent must not touch the directory; empty unless it
    *     belongs to another cluster
    * @param timelineStarts the LSN at which each timeline of its history began
+   * @param damage why a directory that Regent created cannot be read. It then counts as absent, and
+   *     a clone sets it aside
    */
   @RecordBuilder
   record Directory(
@@ -309,7 +311,8 @@ public sealed interface Event {
       Optional<String> systemId,
       Optional<BegunPromotion> promotion,
       Optional<String> foreignReason,
-      Map<Integer, Lsn> timelineStarts)
+      Map<Integer, Lsn> timelineStarts,
+      Optional<String> damage)
       implements DirectoryBuilder.With {
     /** There is no data directory. */
     public static final Directory ABSENT =
@@ -317,6 +320,16 @@ public sealed interface Event {
 
     public Directory {
       timelineStarts = Map.copyOf(timelineStarts);
+    }
+
+    /** Describes a data directory that is not damaged. */
+    public Directory(
+        Optional<Copy> copy,
+        Optional<String> systemId,
+        Optional<BegunPromotion> promotion,
+        Optional<String> alien,
+        Map<Integer, Lsn> timelineStarts) {
+      this(copy, systemId, promotion, alien, timelineStarts, Optional.empty());
     }
 
     /** Describes a data directory whose timeline history is unknown. */
@@ -345,7 +358,9 @@ public sealed interface Event {
 
     /** The system identifier of an existing database that is to be adopted. */
     public Optional<String> toAdopt() {
-      return copy.isEmpty() && foreignReason.isEmpty() ? systemId : Optional.empty();
+      return copy.isEmpty() && foreignReason.isEmpty() && damage.isEmpty()
+          ? systemId
+          : Optional.empty();
     }
   }
 }

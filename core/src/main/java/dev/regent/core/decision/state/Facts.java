@@ -324,6 +324,11 @@ public record Facts(
     return data.directory().flatMap(Directory::copy);
   }
 
+  /** Why the data directory cannot be read; empty if it can, or if there is none. */
+  public Optional<String> damage() {
+    return data.directory().flatMap(Directory::damage);
+  }
+
   /** Whether the primary of that epoch has resigned. */
   public boolean hasResigned(Epoch epoch) {
     return resignation(epoch).isPresent();

@@ -111,7 +111,11 @@ public final class RestartCommand extends ResultCommand {
     try {
       names =
           new RollingRestart(
-                  node, Duration.ofSeconds(timeout), warmUp, json ? line -> {} : this::print)
+                  node,
+                  new RestartCheck(settings),
+                  Duration.ofSeconds(timeout),
+                  warmUp,
+                  json ? line -> {} : this::print)
               .run(due);
     } catch (RollingRestart.Failure e) {
       return notDone(String.valueOf(e.getMessage()));

@@ -28,7 +28,12 @@ import java.util.function.Consumer;
  *
  * @param timeout how long to wait for each member
  */
-record RollingRestart(NodeClient node, Duration timeout, WarmUp warmUp, Consumer<String> progress) {
+record RollingRestart(
+    NodeClient node,
+    RestartCheck check,
+    Duration timeout,
+    WarmUp warmUp,
+    Consumer<String> progress) {
   /** How long a command is sent again while it is rejected for a temporary reason. */
   static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
@@ -117,6 +122,10 @@ record RollingRestart(NodeClient node, Duration timeout, WarmUp warmUp, Consumer
                 status -> status.member(member).filter(MemberRow::reachable).isPresent())
             .orElseThrow(() -> new Failure(member + " does not answer"));
     MemberRow row = before.member(member).orElseThrow();
+    Optional<String> obstacle = check.obstacle(row, before);
+    if (obstacle.isPresent()) {
+      throw new Failure("%s was not restarted, because %s".formatted(member, obstacle.get()));
+    }
     if (row.isPrimary()) {
       warmUp.await(node, before, successor.map(MemberId::name), progress);
     }

@@ -7,9 +7,11 @@ import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.FindingText;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -68,7 +71,8 @@ public class DoctorCommand extends ConfiguredCommand {
     NodeSettings settings = settingsIgnoringErrors();
     Map<String, String> members = MemberAddresses.ofMembers(settings);
     DoctorClient doctor = new DoctorClient(MemberHttp.of(settings));
-    List<Finding> findings = doctor.examine(members);
+    List<Finding> findings = new ArrayList<>(doctor.examine(members));
+    findings.addAll(ofStoppedNode(settings, findings));
     if (report != null) {
       ReportArchive archive = new ReportArchive(MemberHttp.ofOperator(settings));
       archive.add("findings.json", json(findings, doctor.hints()));
@@ -111,6 +115,21 @@ public class DoctorCommand extends ConfiguredCommand {
 
   private static String json(List<Finding> findings, List<Finding> hints) {
     return PlainJson.mapper().valueToTree(new Output(findings, hints)).toPrettyString();
+  }
+
+  /**
+   * Checks the certificates for a local node that does not answer, because it needs them to start.
+   */
+  private static List<Finding> ofStoppedNode(NodeSettings settings, List<Finding> findings) {
+    List<String> me = List.of(settings.me().name().name());
+    boolean isDown =
+        findings.stream()
+            .anyMatch(
+                it -> it.code() == ProblemCode.MEMBER_UNREACHABLE && it.members().containsAll(me));
+    return isDown && settings.tls().enabled() && Files.isWritable(settings.witnessDirectory())
+        ? new ExpiringCertificate(settings.tls().folder())
+            .findings().stream().map(it -> it.on(me)).toList()
+        : List.of();
   }
 
   protected final int print(List<Finding> findings, String examined) {

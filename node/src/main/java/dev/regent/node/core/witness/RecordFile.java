@@ -7,9 +7,11 @@ import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file that holds the witness record. Any record that was read or written survives a power
@@ -31,8 +33,7 @@ public final class RecordFile {
    * Reads the record. Returns empty only if there is none.
    *
    * @throws IllegalStateException if the record is damaged, has an unknown format or is not
-   *     accessible. The member then does not start. Such a record is never replaced automatically,
-   *     because it may contain a promise. Only an operator may decide to discard it
+   *     accessible. The member then does not start
    */
   public Optional<RecordFormat.Content> read() {
     try {
@@ -48,6 +49,23 @@ public final class RecordFile {
     } catch (IOException e) {
       throw new IllegalStateException(
           "cannot read the witness's record " + file + ": " + reason(e), e);
+    }
+  }
+
+  /**
+   * Sets the record aside if its checksum is wrong. It may have contained a promise, but so may a
+   * deleted record, and the witness votes again only when it has rebuilt its record from all other
+   * members (S2). A record of another format has a valid checksum, and stays.
+   */
+  public void setAsideIfDamaged() throws IOException {
+    if (Files.isRegularFile(file)
+        && Files.isReadable(file)
+        && Checksum.remove(disk.read(file)).isEmpty()) {
+      LoggerFactory.getLogger(RecordFile.class)
+          .warn(
+              "the witness's record is damaged, and was moved to {}. This member votes again once it has"
+                  + " rebuilt the record from all other members. Check its disk",
+              Durable.setAside(file));
     }
   }
 
@@ -96,5 +114,10 @@ public final class RecordFile {
     return failure instanceof AccessDeniedException denied
         ? PermissionHint.explain(denied)
         : Failures.describe(failure);
+  }
+
+  /** Whether a damaged record was set aside, which proves that this member's cluster is not new. */
+  public static boolean wasSetAsideIn(Path folder) {
+    return Files.exists(folder.resolve("record.json.damaged-1"));
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.database.config;
 
+import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.disk.Durable;
@@ -10,6 +11,7 @@ import dev.regent.node.settings.syntax.ParameterValues;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,6 +52,7 @@ public final class Configuration {
 
   private final MemberId me;
 
+  private final WrittenFiles written = new WrittenFiles();
   private volatile PostgresSettings settings;
 
   /** Why the server does not use the configured settings; empty if it does. */
@@ -187,6 +190,29 @@ public final class Configuration {
     return Files.exists(directory.resolve(MainFile.STATIC));
   }
 
+  /** Whether this member has generated the directory's configuration files. */
+  public static boolean isOf(MemberId me, Path directory) {
+    try {
+      return FormerConfiguration.read(directory.resolve(MainFile.STATIC))
+          .contains(RuntimeSettings.line("cluster_name", me.name()));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Writes the generated files of a running server again if they are damaged, and returns whether
+   * that was necessary.
+   */
+  public boolean restoreFiles(Path directory) throws IOException {
+    return Files.exists(directory.resolve(ControlFile.PATH)) && written.restore(directory);
+  }
+
+  /** Forgets the generated files while no server runs, because the directory may be replaced. */
+  public void forgetFiles(Path directory) {
+    written.forget(directory);
+  }
+
   /**
    * Writes all configuration files except {@code regent.runtime.conf}, which holds the settings
    * that change at run time.
@@ -251,16 +277,18 @@ public final class Configuration {
     if (PostgresSettings.isAsynchronous(now.synchronousCommit())) {
       new AsynchronousMark(directory).set();
     }
-    Durable.write(
+    written.write(
         directory.resolve(MainFile.STATIC),
-        ServerSettings.render(me, now, majorVersion, place(directory, limitsToKeep(limits), former))
-            + (withoutHotStandby ? RuntimeSettings.line("hot_standby", "off") : "")
-            + (now.own().containsKey(ServerSettings.SOCKETS)
-                ? ""
-                : RuntimeSettings.line(ServerSettings.SOCKETS, socketDirectories))
-            + RuntimeSettings.line(FROM_MEMORY, fromMemory ? "on" : "off")
-            + RuntimeSettings.line(READING, reading));
-    FormerConfiguration.write(
+        FormerConfiguration.bytes(
+            ServerSettings.render(
+                    me, now, majorVersion, place(directory, limitsToKeep(limits), former))
+                + (withoutHotStandby ? RuntimeSettings.line("hot_standby", "off") : "")
+                + (now.own().containsKey(ServerSettings.SOCKETS)
+                    ? ""
+                    : RuntimeSettings.line(ServerSettings.SOCKETS, socketDirectories))
+                + RuntimeSettings.line(FROM_MEMORY, fromMemory ? "on" : "off")
+                + RuntimeSettings.line(READING, reading)));
+    written.write(
         directory.resolve(FormerConfiguration.USERS),
         HostAuthentication.renderIdent(
             System.getProperty("user.name", "postgres"),
@@ -360,7 +388,7 @@ public final class Configuration {
   public RuntimeSettings runtime(Path directory) throws IOException {
     Path file = directory.resolve(MainFile.RUNTIME);
     return Files.exists(file)
-        ? RuntimeSettings.parse(Files.readString(file))
+        ? RuntimeSettings.parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
         : RuntimeSettings.EMPTY;
   }
 
@@ -384,7 +412,10 @@ public final class Configuration {
     if (!newest.getAsBoolean()) {
       throw new SupersededException("the change of PostgreSQL's settings");
     }
-    Durable.write(directory.resolve(MainFile.RUNTIME), change.of(runtime(directory)).render());
+    restoreFiles(directory); // The change must not be based on a damaged file.
+    written.write(
+        directory.resolve(MainFile.RUNTIME),
+        FormerConfiguration.bytes(change.of(runtime(directory)).render()));
   }
 
   /**
@@ -396,6 +427,7 @@ public final class Configuration {
    */
   public synchronized RuntimeSettings endStreaming(Path directory, BooleanSupplier ordered)
       throws IOException {
+    restoreFiles(directory);
     RuntimeSettings before = runtime(directory);
     if (before.streams() || !before.replayDelay().isEmpty()) {
       changeRuntime(directory, ordered, RuntimeSettings::detached);
@@ -441,7 +473,7 @@ public final class Configuration {
   }
 
   private void writeHostAuthentication(Path directory, boolean clients) throws IOException {
-    FormerConfiguration.write(
+    written.write(
         directory.resolve(FormerConfiguration.HOSTS), hostAuthentication(directory, clients));
   }
 

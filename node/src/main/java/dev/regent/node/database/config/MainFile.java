@@ -26,6 +26,9 @@ public final class MainFile {
   /** Marks a {@code postgresql.auto.conf} whose settings Regent itself has written. */
   public static final String OWN_SETTINGS = "# Regent has set these values temporarily.\n";
 
+  /** Only a damaged file has this character, and PostgreSQL rejects the whole file for it. */
+  private static final String ZERO = "\0";
+
   private static final Pattern NAME = Pattern.compile("(?m)^\\h*([A-Za-z_][\\w.]*)");
 
   private final Path main;
@@ -46,16 +49,20 @@ public final class MainFile {
     // A start, a reload and the periodic check may run at the same time.
     synchronized (MainFile.class) {
       String overrides = FormerConfiguration.readIfPresent(auto);
-      boolean hasAutoSettings = NAME.matcher(overrides).find() && !overrides.contains(OWN_SETTINGS);
+      boolean hasAutoSettings =
+          overrides.contains(ZERO)
+              || (NAME.matcher(overrides).find() && !overrides.contains(OWN_SETTINGS));
       if (hasAutoSettings) {
         // The file is written in place, because the name of its temporary file may be taken by the
         // directory that blocks ALTER SYSTEM.
         Files.writeString(auto, EMPTY_AUTO);
       }
       String text = FormerConfiguration.readIfPresent(main);
-      boolean isEdited = !text.endsWith(INCLUDES);
+      boolean isEdited = !text.endsWith(INCLUDES) || text.contains(ZERO);
       if (isEdited) {
-        FormerConfiguration.write(main, text.replace(INCLUDES, MARK) + "\n" + INCLUDES);
+        String intact =
+            text.contains(ZERO) ? text.replaceAll("(?m)^[^\\n\\x00]*+\\x00.*", "") : text;
+        FormerConfiguration.write(main, intact.replace(INCLUDES, MARK) + "\n" + INCLUDES);
       }
       return hasAutoSettings || isEdited;
     }

@@ -18,6 +18,10 @@ import java.util.stream.Stream;
  * a server. The values are cached, so the files must not change meanwhile.
  */
 public final class OfflineSettings {
+  /** The settings that name libraries which each new session loads. */
+  public static final List<String> SESSION_LIBRARIES =
+      List.of("session_preload_libraries", "local_preload_libraries");
+
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** Matches log messages, which are mixed with the output. */
@@ -133,16 +137,34 @@ public final class OfflineSettings {
   }
 
   /**
-   * Checks that PostgreSQL can load the certificate and its key. The other SSL files are left out,
-   * because their paths may be relative to the real data directory.
+   * Returns the settings that name TLS files by a relative path, with absolute paths in their
+   * place.
    *
-   * @throws PostgresException with PostgreSQL's error message
+   * @param data the directory to which the paths are relative
    */
-  public void requireCertificate() throws IOException, InterruptedException {
-    // Reading shared_memory_size tests the certificate, because PostgreSQL initializes SSL before
-    // it computes that value.
-    ask(
-        "shared_memory_size",
-        List.of("ssl_ca_file=", "ssl_crl_file=", "ssl_crl_dir=", "ssl_dh_params_file="));
+  public Map<String, String> tlsFilesIn(Path data) throws IOException, InterruptedException {
+    Map<String, String> files = new HashMap<>();
+    for (String name :
+        List.of("cert_file", "key_file", "ca_file", "crl_file", "crl_dir", "dh_params_file")) {
+      // Only the first two have a default.
+      boolean mayBeSet =
+          name.equals("cert_file") || name.equals("key_file") || isMentioned("ssl_" + name);
+      String path = mayBeSet ? value("ssl_" + name) : "";
+      if (!path.isEmpty()) {
+        files.put("ssl_" + name, data.resolve(path).toString());
+      }
+    }
+    return files;
+  }
+
+  /** Returns the libraries that each new session loads, by setting; empty if there are none. */
+  public Map<String, String> sessionLibraries() throws IOException, InterruptedException {
+    Map<String, String> libraries = new HashMap<>();
+    for (String name : SESSION_LIBRARIES) {
+      if (isMentioned(name) && !value(name).isBlank()) {
+        libraries.put(name, value(name));
+      }
+    }
+    return libraries;
   }
 }

@@ -65,8 +65,10 @@ public record ControlFile(
         case 1905 -> new Layout(144, 236, 308);
         default ->
             throw new PostgresException(
-                "pg_control has format version %d, but Regent supports only PostgreSQL %s"
-                    .formatted(version, KnownVersions.RANGE));
+                version == 0
+                    ? PATH + " is damaged: it begins with zeros"
+                    : "pg_control has format version %d, but Regent supports only PostgreSQL %s"
+                        .formatted(version, KnownVersions.RANGE));
       };
     }
   }

@@ -4,6 +4,7 @@ import dev.regent.node.disk.Durable;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -127,7 +128,7 @@ public final class CopyFile {
 
   private List<String> lines() throws IOException {
     return Files.isRegularFile(file)
-        ? Files.readString(file).lines().map(String::strip).toList()
+        ? Files.readString(file, StandardCharsets.ISO_8859_1).lines().map(String::strip).toList()
         : List.of();
   }
 }

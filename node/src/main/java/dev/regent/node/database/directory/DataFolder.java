@@ -4,6 +4,7 @@ import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.programs.InstalledVersions;
 import dev.regent.node.database.programs.ServerVersion;
 import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.disk.FileModes;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.Copy;
@@ -27,7 +28,7 @@ public final class DataFolder {
   /** The workspace in which new data directories are created and replaced ones are kept. */
   public final SideFolder side;
 
-  private final MemberId me;
+  public final MemberId me;
   private final InstalledVersions versions;
   private final Commands commands;
 
@@ -87,6 +88,25 @@ public final class DataFolder {
     if (copy.isPresent()) {
       WalFolder.makeLinkAbsolute(side.data);
       WalFolder.leaveRootOfDisk(side.data, copy.get());
+    }
+  }
+
+  /**
+   * Restores the modes that PostgreSQL requires, for the data directory and two levels below it.
+   * The files of databases are too many to check, so they are restored when PostgreSQL fails to
+   * open them.
+   */
+  public void restoreModes() throws IOException {
+    if (!Files.isDirectory(data)) {
+      return;
+    }
+    Path real = data.toRealPath();
+    if (!Files.isExecutable(real)) {
+      FileModes.restore(real, 0); // Only then can the directory be identified.
+    }
+    if (Files.exists(real.resolve(CopyFile.NAME))) {
+      FileModes.restrict(real);
+      FileModes.restore(real, 2);
     }
   }
 

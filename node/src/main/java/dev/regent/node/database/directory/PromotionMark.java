@@ -5,6 +5,7 @@ import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
 import dev.regent.protocol.values.Epoch;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -28,7 +29,7 @@ public final class PromotionMark {
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
     }
-    Matcher line = LINE.matcher(Files.readString(file).strip());
+    Matcher line = LINE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1).strip());
     if (!line.matches()) {
       throw new PostgresException(file + " is damaged: it does not contain an epoch");
     }

@@ -342,8 +342,8 @@ public final class SideFolder {
   }
 
   /** Returns the major version of a copy, or 0 if the copy does not exist. */
-  private static int version(Path copy) throws IOException {
-    return VersionFile.existsIn(copy) ? VersionFile.major(copy) : 0;
+  private static int version(Path copy) {
+    return VersionFile.findMajor(copy).orElse(0);
   }
 
   /** Completes or undoes a replacement that a crash interrupted, and deletes unfinished work. */

@@ -1,6 +1,7 @@
 package dev.regent.node.database.programs;
 
 import dev.regent.core.values.ProcessFailure;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -62,6 +63,9 @@ public record LogLine(String writer, String severity, String message) {
           |invalid (record length|magic number|resource manager ID)|unexpected pageaddr\
           |record with incorrect prev-link""");
 
+  private static final Pattern DENIED =
+      Pattern.compile("\"([\\w./-]+)\"[a-z ]*: Permission denied");
+
   private static final String REPLICATION_COMMAND = "received replication command: ";
   private static final String UPSTREAM_ENDED = "replication terminated by primary server";
   private static final String OLD_CERTIFICATE = "SSL configuration was not reloaded";
@@ -92,14 +96,33 @@ public record LogLine(String writer, String severity, String message) {
         || (isOfServer() && RECOVERY_MESSAGE.matcher(message).lookingAt());
   }
 
-  private boolean isOfServer() {
+  /** Whether the line comes from one of the server's own processes, and not from a client's. */
+  public boolean isOfServer() {
     return !CLIENT.matcher(writer).find() && !SESSION_MESSAGE.matcher(message).lookingAt();
   }
 
   /** The failure of one of the server's own processes, if the line reports one. */
   public Optional<ProcessFailure> failure() {
     boolean ends = severity.equals("FATAL") || severity.equals("PANIC");
-    return ends && isOfServer() ? Optional.of(ProcessFailure.of(message)) : Optional.empty();
+    if (!ends || !isOfServer()) {
+      return Optional.empty();
+    }
+    boolean ofReplay = severity.equals("PANIC") && writer.endsWith("] startup ");
+    return Optional.of(ofReplay ? ProcessFailure.ofReplay(message) : ProcessFailure.of(message));
+  }
+
+  /** Whether a client's session has ended with an error that is not one of the usual rejections. */
+  public boolean endsSessionUnusually() {
+    return severity.equals("FATAL")
+        && !isOfRecovery()
+        && !SESSION_MESSAGE.matcher(message).lookingAt();
+  }
+
+  /** The file that the server had no permission to open. A client can forge such a line. */
+  public Optional<Path> deniedFile() {
+    return message.contains("Permission denied")
+        ? DENIED.matcher(message).results().findFirst().map(found -> Path.of(found.group(1)))
+        : Optional.empty();
   }
 
   /** The postmaster's report that a signal has ended one of its processes, if this is one. */

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -65,6 +68,23 @@ public final class ScratchServer implements AutoCloseable {
       return true;
     } catch (PostgresException e) {
       return !MISSING.matcher(ProgramFailedException.outputOf(e)).find();
+    }
+  }
+
+  /**
+   * Starts a session with these settings. Returns PostgreSQL's error, or empty if there is none.
+   */
+  public Optional<String> logIn(Map<String, String> settings)
+      throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(List.of("postgres", "--single", "-D", folder.toString(), "-F"));
+    settings.forEach((name, value) -> command.addAll(List.of("-c", name + "=" + value)));
+    command.add(DATABASE);
+    try {
+      server.commands().run(TIMEOUT, command);
+      return Optional.empty();
+    } catch (ProgramFailedException e) {
+      return Optional.of(LastLines.reason(ProgramFailedException.outputOf(e)));
     }
   }
 

@@ -21,6 +21,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -232,6 +233,22 @@ public final class Sessions {
     properties.setProperty(DATABASE, database);
     properties.setProperty("ApplicationName", MAINTENANCE_NAME);
     return local(supervisor, properties);
+  }
+
+  /** The database to which {@link #open(Duration)} connects. */
+  public String usualDatabase() {
+    return database;
+  }
+
+  /** Logs in with these values of settings that the node's other sessions override. */
+  public void logInWith(Map<String, String> values, Duration timeout) throws SQLException {
+    Properties properties = properties(timeout);
+    StringBuilder options = new StringBuilder(superusersOptions());
+    values.forEach(
+        (name, value) ->
+            options.append(" -c %s=%s".formatted(name, value.replaceAll("[\\s\\\\]", "\\\\$0"))));
+    properties.setProperty("options", options.toString());
+    asSupervisor(properties).close();
   }
 
   /** Opens a session with the local server that accepts replication commands. */

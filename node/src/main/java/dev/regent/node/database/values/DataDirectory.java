@@ -47,4 +47,11 @@ public sealed interface DataDirectory {
    * installed. Regent never changes it (S13).
    */
   record Alien(String reason) implements DataDirectory {}
+
+  /**
+   * A directory that Regent created, in which a file that identifies the data cannot be read.
+   *
+   * @param systemId the system identifier, if {@code pg_control} is intact
+   */
+  record Damaged(String reason, Optional<String> systemId) implements DataDirectory {}
 }

@@ -28,6 +28,7 @@ record NoPrimary(ClusterStatus status) {
                     .or(() -> withoutQuorum(state))
                     .or(this::upgrading)
                     .or(this::blocked)
+                    .or(this::damaged)
                     .or(() -> brieflySilent(state))
                     .or(() -> paused(state))
                     .or(() -> withoutCandidate(state))
@@ -138,6 +139,19 @@ record NoPrimary(ClusterStatus status) {
                     "%s is %s".formatted(row.member(), row.phase()),
                     "clients are blocked until that step ends; if it fails, the cluster continues with its old version and data",
                     ""));
+  }
+
+  private Optional<Finding> damaged() {
+    return status.members().stream()
+        .filter(row -> row.isPrimary() && row.phaseCode() == PhaseCode.DEGRADED)
+        .findFirst()
+        .map(
+            row ->
+                bad(
+                    ProblemCode.PRIMARY_DEGRADED,
+                    "%s is primary and %s".formatted(row.member(), row.phase()),
+                    "Regent switches over to an undamaged standby, or restarts PostgreSQL",
+                    "if this lasts, run regent explain " + ProblemCode.POSTGRES_DAMAGED));
   }
 
   private Optional<Finding> blocked() {

@@ -16,6 +16,8 @@ public final class FoundDirectory {
       case DataDirectory.Alien(String reason) ->
           new Event.Directory(
               Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(reason));
+      case DataDirectory.Damaged(String reason, Optional<String> systemId) ->
+          Event.Directory.ABSENT.withSystemId(systemId).withDamage(Optional.of(reason));
       case DataDirectory.Present present ->
           new Event.Directory(
               present.copy(),

@@ -117,6 +117,7 @@ public final class ServerActuator {
                     .map(slots -> slots.handle((done, failure) -> hindrance(failure)))
                     .orElse(CompletableFuture.completedStage(Optional.empty()))
                     .thenCompose(this::checkpoint)
+                    .thenCompose(this::probeIfHindered)
                     .thenAccept(hindrance -> coordinator.tell(new Event.Checkpointed(hindrance)));
                 yield Behaviors.same();
               }
@@ -208,6 +209,18 @@ public final class ServerActuator {
         .handle((done, failure) -> before.or(() -> hindrance(failure)));
   }
 
+  /** Reports a fault before the hindrance that it has caused, so that the handover can go on. */
+  private CompletionStage<Optional<String>> probeIfHindered(Optional<String> hindrance) {
+    if (hindrance.isEmpty()) {
+      return CompletableFuture.completedStage(hindrance);
+    }
+    return postgres
+        .diagnostics()
+        .probeLogin()
+        .thenAccept(fault -> fault.map(Event.Probed::new).ifPresent(coordinator::tell))
+        .handle((done, failure) -> hindrance);
+  }
+
   private static Optional<String> hindrance(@Nullable Throwable failure) {
     return Optional.ofNullable(failure).map(OperationResults::reason);
   }
@@ -228,8 +241,8 @@ public final class ServerActuator {
   }
 
   /**
-   * Handles a failed start. If the data directory has disappeared, this method tells the
-   * coordinator before it passes on the failure.
+   * Handles a failed start. If the data directory has disappeared or is damaged, this method tells
+   * the coordinator before it passes on the failure.
    */
   private CompletionStage<Position> startFailed(Throwable failure) {
     return postgres
@@ -237,8 +250,8 @@ public final class ServerActuator {
         .inspect()
         .handle(
             (found, another) -> {
-              if (found instanceof DataDirectory.Absent) {
-                coordinator.tell(new Event.DirectoryFound(Event.Directory.ABSENT));
+              if (found instanceof DataDirectory.Absent || found instanceof DataDirectory.Damaged) {
+                coordinator.tell(new Event.DirectoryFound(FoundDirectory.of(found)));
               }
               return CompletableFuture.<Position>failedStage(failure);
             })

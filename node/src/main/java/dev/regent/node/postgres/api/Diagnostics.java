@@ -17,6 +17,11 @@ public interface Diagnostics {
   CompletionStage<Health> probe();
 
   /**
+   * Logs in at once, and returns the fault that keeps new sessions from working, if there is one.
+   */
+  CompletionStage<Optional<Health.Faulty>> probeLogin();
+
+  /**
    * Finds data in the running primary that Regent's guarantees do not cover, such as unlogged
    * tables. Also reports other problems that need an operator, such as damaged pages or a missing
    * locale. May be called once a minute.

@@ -2,6 +2,7 @@ package dev.regent.node.postgres.api;
 
 import dev.regent.node.settings.PostgresSettings;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -30,4 +31,7 @@ public interface Settings {
    * every standby has completed {@code confirmFromMemory}. Until then, the level is {@code on}.
    */
   CompletionStage<Void> relyOnMemory();
+
+  /** Returns why the running server would not start again with its files and settings, if so. */
+  CompletionStage<Optional<String>> startObstacle();
 }

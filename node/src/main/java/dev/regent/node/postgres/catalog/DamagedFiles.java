@@ -53,6 +53,13 @@ public final class DamagedFiles {
     Durable.write(list, String.join("\n", files));
   }
 
+  /** Whether a file of this relation is in the list. */
+  public boolean includes(String relation) throws IOException {
+    return Files.exists(list)
+        && Files.readAllLines(list).stream()
+            .anyMatch(it -> it.equals(relation) || it.startsWith(relation + "."));
+  }
+
   /** Describes the damaged relations, except those that have been rewritten since the clone. */
   public List<Finding> recheck(Sessions sessions) throws SQLException, IOException {
     if (!Files.exists(list)) {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * written since the backup began are not checked: they may have been read while they were being
  * written, and WAL replay restores them.
  */
-final class PageChecksums {
+public final class PageChecksums {
   private static final int PAGE = 8192;
   private static final int CHECKSUM = 8;
   private static final int UPPER = 14;
@@ -71,6 +71,21 @@ final class PageChecksums {
       }
     }
     return true;
+  }
+
+  /** Whether PostgreSQL accepts this page when it reads the page from disk. */
+  public static boolean isValid(ByteBuffer bytes, int block, boolean hasChecksum) {
+    ByteBuffer page = bytes.duplicate().order(ByteOrder.nativeOrder());
+    int upper = Short.toUnsignedInt(page.getShort(UPPER));
+    if (upper == 0) {
+      return page.equals(ByteBuffer.allocate(PAGE));
+    }
+    int special = Short.toUnsignedInt(page.getShort(UPPER + 2));
+    return Short.toUnsignedInt(page.getShort(UPPER - 2)) <= upper
+        && upper <= special
+        && special <= PAGE
+        && (!hasChecksum
+            || Short.toUnsignedInt(page.getShort(CHECKSUM)) == checksum(page, 0, block));
   }
 
   private boolean fits(ByteBuffer pages, int at, int block) {

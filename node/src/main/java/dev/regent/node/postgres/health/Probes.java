@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -183,16 +184,22 @@ public final class Probes {
   }
 
   /**
-   * Classifies a rejected login. Any response proves that the server is alive, unless it reports an
-   * I/O error.
+   * Classifies a rejected login. Any response proves that the server is alive, but it may show
+   * damage.
    */
   private Health refused(PostgresException failure) {
     String reason = String.valueOf(failure.getMessage());
     String state = failure.getCause() instanceof SQLException sql ? sql.getSQLState() : null;
     boolean isConnectionFailure = state != null && state.startsWith("08") && !state.equals("08004");
-    boolean diskFails = state != null && state.startsWith("58");
+    Optional<Health.Faulty> fault =
+        failure.getCause() instanceof SQLException sql
+            ? SessionErrors.fault(sql)
+            : Optional.empty();
+    if (fault.isPresent()) {
+      return fault.get();
+    }
     boolean alive = isConnectionFailure && connection.begin(deadline) == Outcome.ANSWERED;
-    return (isConnectionFailure && !alive) || diskFails
+    return isConnectionFailure && !alive
         ? new Health.Unresponsive(reason)
         : new Health.Busy(reason);
   }

@@ -1,9 +1,11 @@
 package dev.regent.node.postgres.inspection;
 
+import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.config.FormerConfiguration;
 import dev.regent.node.database.directory.AdoptionMark;
 import dev.regent.node.database.directory.BackupLabel;
 import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.CopyFile;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.directory.PromotionMark;
 import dev.regent.node.database.directory.RestoreFolder;
@@ -13,11 +15,14 @@ import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.StoredFormat;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.wal.Replay;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Determines what the data directory contains, from PostgreSQL's files and Regent's marker files.
@@ -43,6 +48,10 @@ public final class Inspection {
                   + " run regent restore --cancel to start without the backup")
           : new DataDirectory.Absent();
     }
+    Optional<DataDirectory.Damaged> damaged = damage();
+    if (damaged.isPresent()) {
+      return damaged.get();
+    }
     int version;
     try {
       version = folder.checkVersion();
@@ -63,6 +72,45 @@ public final class Inspection {
           new Timelines(data).startLsns(control.timeline()));
     } catch (PostgresException | IllegalArgumentException e) {
       return new DataDirectory.Alien(data + " is not a readable data directory: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Checks the files that identify a directory that Regent created. Runs no program, and also works
+   * while the server runs. Returns empty for any other directory.
+   */
+  public Optional<DataDirectory.Damaged> damage() throws InterruptedException {
+    Optional<String> systemId = Optional.empty();
+    boolean hasCopyId = hasCopyId();
+    if (!hasCopyId && (!Configuration.isOf(folder.me, data) || new AdoptionMark(data).isSet())) {
+      return Optional.empty();
+    }
+    try {
+      ControlFile control = ControlFile.of(data);
+      systemId = Optional.of(control.systemId());
+      requireIntact(CopyFile.NAME, hasCopyId);
+      requireIntact(
+          VersionFile.NAME, VersionFile.findMajor(data).filter(it -> it >= 10).isPresent());
+      var unused = new PromotionMark(data).read();
+      var unusedToo = new Timelines(data).startLsns(control.timeline());
+      return Optional.empty();
+    } catch (IOException | PostgresException | IllegalArgumentException e) {
+      String reason = "the data directory cannot be used: " + Failures.describe(e);
+      return Optional.of(new DataDirectory.Damaged(reason, systemId));
+    }
+  }
+
+  private boolean hasCopyId() {
+    try {
+      return folder.copyFile().read().isPresent();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private void requireIntact(String file, boolean intact) {
+    if (!intact) {
+      throw new PostgresException(data.resolve(file) + " is missing or damaged");
     }
   }
 
@@ -99,7 +147,10 @@ public final class Inspection {
    * created the directory or began to adopt it, or if the directory is missing or empty.
    */
   public boolean isOwn() throws IOException {
-    return folder.isAbsent() || folder.copyFile().read().isPresent() || isBegun();
+    return folder.isAbsent()
+        || hasCopyId()
+        || isBegun()
+        || (Configuration.isOf(folder.me, data) && !new AdoptionMark(data).isSet());
   }
 
   /**
@@ -107,6 +158,7 @@ public final class Inspection {
    * Regent left files that this one cannot read.
    */
   public void refuseForeignServer() throws IOException {
+    folder.restoreModes();
     StoredFormat.verify(List.of(FormerConfiguration.ownFile(data)));
     StoredFormat.verify(ownFiles());
     if (!isOwn() && Processes.any(data)) {
@@ -132,6 +184,7 @@ public final class Inspection {
           throw new PostgresException(data + " is marked for adoption, and not adopted yet");
       case DataDirectory.Absent absent -> throw new PostgresException("no database in " + data);
       case DataDirectory.Alien alien -> throw new PostgresException(alien.reason());
+      case DataDirectory.Damaged damaged -> throw new PostgresException(damaged.reason());
     };
   }
 }

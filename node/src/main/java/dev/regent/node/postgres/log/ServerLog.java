@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,6 +44,7 @@ public final class ServerLog {
   private final CollectedLog collected;
   private final Consumer<LogLine> listener;
   private boolean isDetached;
+  private volatile Optional<String> tlsReloadFailure = Optional.empty();
 
   /** Prepares to read the log of a server that is about to start. */
   public ServerLog(Path data, Consumer<LogLine> listener) throws IOException {
@@ -68,6 +70,16 @@ public final class ServerLog {
     var unused = outputEnded.await(LAST_LINE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     collected.readNewLines();
     return lastLines.reason();
+  }
+
+  /** Forgets the result of the previous reload. */
+  public void beginReload() {
+    tlsReloadFailure = Optional.empty();
+  }
+
+  /** Why the server has kept its TLS settings at the last reload; empty if it has not. */
+  public Optional<String> tlsReloadFailure() {
+    return tlsReloadFailure;
   }
 
   private void pump(RunningProgram server, InputStream output) {
@@ -111,6 +123,7 @@ public final class ServerLog {
 
   private void report(LogLine line) {
     if (line.saysThatCertificateIsOld()) {
+      tlsReloadFailure = Optional.of(lastLines.beforeLast());
       LOG.warn("PostgreSQL keeps its previous certificate: {}", lastLines.beforeLast());
     }
     listener.accept(line);

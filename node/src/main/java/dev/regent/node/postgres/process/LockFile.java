@@ -27,12 +27,14 @@ record LockFile(List<String> lines) {
   }
 
   /**
-   * Deletes an empty lock file, which a killed server can leave behind and which would prevent the
-   * next start. Keeps it if a server is just starting.
+   * Deletes a lock file without a process id, which a killed server can leave behind and which
+   * would prevent the next start. Keeps it if a server is just starting.
    */
   static void deleteEmpty(Path data) throws IOException {
     Path file = data.resolve("postmaster.pid");
-    if (Files.exists(file) && Files.size(file) == 0 && !Processes.any(data)) {
+    boolean hasProcessId =
+        read(data).lines().stream().limit(1).anyMatch(it -> it.matches("-?[1-9]\\d*"));
+    if (Files.exists(file) && !hasProcessId && !Processes.any(data)) {
       Files.delete(file);
     }
   }

@@ -7,6 +7,7 @@ import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.programs.SignalShell;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.SupersededException;
+import dev.regent.node.postgres.log.DamagedRecord;
 import dev.regent.node.postgres.log.ServerLog;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.ProcessStat;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
@@ -50,6 +52,7 @@ public final class Postmaster {
   private final List<Runnable> exitListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<ProcessFailure>> complaintListeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> replicationListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<LogLine>> logListeners = new CopyOnWriteArrayList<>();
   private final Set<Long> announced = new HashSet<>();
   private volatile Calls.Action beforeReload = () -> {};
   private volatile @Nullable RunningProgram process;
@@ -82,6 +85,17 @@ public final class Postmaster {
 
   public void onReplicationLogLine(Runnable listener) {
     replicationListeners.add(listener);
+  }
+
+  /** Calls the listener for every message, on the thread that reads the log. */
+  public void onLogLine(Consumer<LogLine> listener) {
+    logListeners.add(listener);
+  }
+
+  /** Why the running server has kept its TLS settings at the last reload; empty if it has not. */
+  public Optional<String> tlsReloadFailure() {
+    ServerLog current = log;
+    return current == null || !runs() ? Optional.empty() : current.tlsReloadFailure();
   }
 
   /** Sets an action that prepares the configuration files for each reload. */
@@ -132,6 +146,7 @@ public final class Postmaster {
       // The reload must not be skipped, because it may be the one that blocks clients.
       LOG.warn("cannot check postgresql.conf for added lines: {}", Failures.describe(e));
     }
+    Optional.ofNullable(log).ifPresent(ServerLog::beginReload);
     signal("HUP", pid);
   }
 
@@ -249,7 +264,8 @@ public final class Postmaster {
     if (previous != null) {
       previous.detach();
     }
-    ServerLog next = new ServerLog(data, this::react);
+    DamagedRecord replay = new DamagedRecord();
+    ServerLog next = new ServerLog(data, line -> react(line, replay));
     LockFile.deleteEmpty(data);
     former = LockFile.read(data);
     hot = 0;
@@ -358,11 +374,13 @@ public final class Postmaster {
     return current == null ? "" : current.reasonForExit();
   }
 
-  private void react(LogLine line) {
+  private void react(LogLine line, DamagedRecord replay) {
+    logListeners.forEach(each -> tell(() -> each.accept(line)));
     if (line.isOfReplication()) {
       replicationListeners.forEach(Postmaster::tell);
     }
-    line.failure()
+    replay
+        .failure(line)
         .ifPresent(said -> complaintListeners.forEach(each -> tell(() -> each.accept(said))));
   }
 

@@ -80,14 +80,18 @@ public final class StreamCheck {
    * refuses; otherwise empty.
    */
   Optional<ProcessFailure> ask(Upstream primary, Position end) {
+    boolean loggedIn = false;
     try (Session session = sessions.replicator(primary, TIMEOUT)) {
+      loggedIn = true;
       int size = ControlFile.of(data).segmentSize();
       // A WAL receiver begins at the start of a segment.
       Lsn start = new Lsn(end.lsn().value() / size * size);
       session.stream(new Position(end.timeline(), start));
       return Optional.empty();
     } catch (SQLException e) {
-      return Optional.of(ProcessFailure.of(Session.reason(e)));
+      // A failed login may name a damaged file, but that is a file of the primary.
+      ProcessFailure refusal = ProcessFailure.of(Session.reason(e));
+      return Optional.of(loggedIn ? refusal : refusal.withOfData(false));
     } catch (IOException | PostgresException e) {
       LOG.debug("cannot ask {} why this standby receives no WAL", primary.member(), e);
       return Optional.empty();

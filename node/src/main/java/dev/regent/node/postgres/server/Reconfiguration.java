@@ -9,6 +9,7 @@ import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.api.PendingSetting;
@@ -21,7 +22,9 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -96,7 +99,10 @@ public final class Reconfiguration {
       List<PendingSetting> pending = use(next);
       requireReadable();
       configuration.setAside("");
-      if (postmaster.runs() && pending.stream().noneMatch(PendingSetting::restart)) {
+      boolean isComplete =
+          pending.stream().noneMatch(PendingSetting::restart)
+              && postmaster.tlsReloadFailure().isEmpty();
+      if (postmaster.runs() && isComplete) {
         // A later start may fall back to these settings, because the server accepts them.
         new LastStart(folder.data).remember(next);
       }
@@ -135,13 +141,54 @@ public final class Reconfiguration {
       ServerCertificate.read(certificate.get());
     }
     if (canTest && (certificate.isPresent() || !next.own().equals(before.own()))) {
-      Optional<String> objection = trial.objection(next);
+      // The running server can test the login itself, unless the next one loads other libraries.
+      boolean testsLogin =
+          postmaster.acceptsConnections()
+              && values(next, List.of("shared_preload_libraries"))
+                  .equals(values(before, List.of("shared_preload_libraries")));
+      Optional<String> objection = testsLogin ? trial.startObjection(next) : trial.objection(next);
       if (objection.isPresent()) {
         throw new PostgresException(
             "PostgreSQL would not start with these settings: " + objection.get());
       }
     }
+    requireLogin(before, next);
     return canTest;
+  }
+
+  /**
+   * Tests new session libraries on the running server. The trial assumes a restart, but these
+   * settings apply at once, before a new {@code shared_preload_libraries} does.
+   */
+  private void requireLogin(PostgresSettings before, PostgresSettings next) {
+    Map<String, String> libraries = values(next, OfflineSettings.SESSION_LIBRARIES);
+    if (before.own().entrySet().containsAll(libraries.entrySet())
+        || !postmaster.acceptsConnections()) {
+      return;
+    }
+    try {
+      sessions.logInWith(libraries, TIMEOUT);
+    } catch (SQLException e) {
+      throw new PostgresException(
+          "PostgreSQL accepts no login with this %s: %s"
+              .formatted(String.join(" and ", libraries.keySet()), Session.reason(e)),
+          e);
+    }
+  }
+
+  private static Map<String, String> values(PostgresSettings settings, List<String> names) {
+    Map<String, String> values = new HashMap<>(settings.own());
+    values.keySet().removeIf(name -> !names.contains(name.toLowerCase(Locale.ROOT)));
+    return values;
+  }
+
+  /** Returns why the running server would not start again; empty if it would, or if none runs. */
+  public Optional<String> startObstacle() throws IOException, InterruptedException {
+    if (!postmaster.runs()) {
+      return Optional.empty();
+    }
+    Optional<String> damage = new Inspection(folder).damage().map(DataDirectory.Damaged::reason);
+    return damage.isPresent() ? damage : trial.startObjection(configuration.settings());
   }
 
   /** Returns the configured settings that the running server does not use yet. */

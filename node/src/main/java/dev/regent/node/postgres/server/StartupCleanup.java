@@ -16,6 +16,7 @@ public record StartupCleanup(DataFolder folder, Postmaster postmaster) {
     if (postmaster.runs()) {
       return;
     }
+    folder.restoreModes();
     if (new Inspection(folder)
         .isOwn()) { // S13: a server in a directory that does not belong to Regent is not touched.
       postmaster.endOrphans();

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member's copy of the cluster settings, as JSON in the witness directory. The file does not
@@ -60,9 +61,26 @@ public record ClusterSettingsFile(Path path) {
       throw new SettingsException(String.valueOf(e.getMessage()));
     } catch (IOException | ConfigException | IllegalArgumentException e) {
       throw new SettingsException(
-          ("the cluster settings in %s are damaged or unreadable: delete that file and start the"
-                  + " node, which then receives the settings from the other members")
+          ("the cluster settings in %s are damaged or unreadable: restart the node, which sets that"
+                  + " file aside and receives the settings from the other members")
               .formatted(path));
+    }
+  }
+
+  /** Sets the file aside if it is damaged, and returns whether it was. A later format stays. */
+  public boolean setAsideIfDamaged() throws IOException {
+    try {
+      StoredFormat.verify(List.of(path));
+      var unused = Files.isReadable(path) ? read() : ClusterSettings.NONE;
+      return false;
+    } catch (IllegalStateException | UncheckedIOException e) {
+      return false;
+    } catch (SettingsException e) {
+      LoggerFactory.getLogger(ClusterSettingsFile.class)
+          .warn(
+              "the cluster settings are damaged, and were moved to {}. This member receives them again from the other members",
+              Durable.setAside(path));
+      return true;
     }
   }
 

@@ -13,6 +13,7 @@ import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -183,6 +184,38 @@ class ReconfigurationIT {
         assertThat(shown(session, "synchronous_commit")).isEqualTo("on");
         assertThat(one.postgres.replication().synchronousCommit()).isEqualTo("on");
       }
+    }
+  }
+
+  @Test
+  void settingsThatFailLateInAStartOrInEachLoginAreRejected() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      Map<Map<String, String>, String> errors =
+          Map.of(
+              Map.of("ssl_ciphers", "TLS_AES_256_GCM_SHA384"), "ssl_ciphers",
+              Map.of("ssl_min_protocol_version", "TLSv1.3", "ssl_max_protocol_version", "TLSv1.2"),
+                  "protocol version",
+              Map.of("ssl_ca_file", "missing.crt"), "missing.crt",
+              Map.of("unix_socket_directories", folder + "/missing"), "lock file",
+              Map.of("unix_socket_group", "no_such_group"), "Unix-domain sockets",
+              Map.of("logging_collector", "on", "log_directory", folder + "/no/such"),
+                  "log_directory",
+              Map.of("local_preload_libraries", "auto_explain"), "local_preload_libraries");
+      errors.forEach(
+          (own, error) ->
+              assertThatThrownBy(
+                      () ->
+                          one.ask(
+                              "validate", one.postgres.settings().validate(with(one, "on", own))))
+                  .hasMessageContaining(error));
+
+      Files.copy(
+          one.settings.tls().folder().resolve("authority.crt"),
+          one.settings.dataDirectory().resolve("root.crt"));
+      Map<String, String> valid =
+          Map.of("ssl_ca_file", "root.crt", "session_preload_libraries", "auto_explain, plpgsql");
+      assertThat(one.ask("validate", one.postgres.settings().validate(with(one, "on", valid))))
+          .isTrue();
     }
   }
 

@@ -86,7 +86,7 @@ class OverlayTest {
     Path file = ClusterSettingsFile.in(folder).path();
     Files.writeString(file, "{\"settings\": [");
     SettingsReader.Lenient lenient = SettingsReader.readLeniently(() -> Overlay.withStored(files));
-    assertThat(lenient.mistake().orElse("")).contains(file + " are damaged", "delete that file");
+    assertThat(lenient.mistake().orElse("")).contains(file + " are damaged", "restart the node");
     assertThat(lenient.settings().witnessDirectory()).isEqualTo(folder);
 
     Files.writeString(file, "regent-format 2 0.9\n");

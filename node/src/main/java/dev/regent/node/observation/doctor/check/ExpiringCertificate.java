@@ -1,12 +1,15 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.certificates.Credentials;
 import dev.regent.node.network.tls.CredentialsFolder;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
 import java.util.List;
 
@@ -20,6 +23,15 @@ public record ExpiringCertificate(Path folder) implements Check {
   @Override
   public List<Finding> findings() {
     try {
+      Path key = folder.resolve(Credentials.KEY);
+      if (Files.getPosixFilePermissions(key).contains(PosixFilePermission.OTHERS_READ)) {
+        return List.of(
+            Finding.warning(
+                ProblemCode.CERTIFICATE_INVALID,
+                "every user can read %s, and PostgreSQL does not start with such a key"
+                    .formatted(key),
+                "run chmod 600 %s, or replace the key with regent certificates".formatted(key)));
+      }
       return of(CredentialsFolder.open(folder));
     } catch (IOException | GeneralSecurityException e) {
       return List.of(
@@ -27,7 +39,7 @@ public record ExpiringCertificate(Path folder) implements Check {
               ProblemCode.CERTIFICATE_INVALID,
               "the certificates in %s cannot be used, so this node would not start again: %s"
                   .formatted(folder, Failures.describeRootCause(e)),
-              "copy this member's complete set of files there again, as regent certificates wrote it"));
+              "issue this member's files again with regent certificates, and copy the complete set there"));
     }
   }
 

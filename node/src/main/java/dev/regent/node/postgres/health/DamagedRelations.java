@@ -1,0 +1,187 @@
+package dev.regent.node.postgres.health;
+
+import dev.regent.core.values.Health;
+import dev.regent.node.database.programs.LogLine;
+import dev.regent.node.database.sql.Session;
+import dev.regent.node.postgres.catalog.DamagedFiles;
+import dev.regent.node.postgres.copy.PageChecksums;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Examines the files of the tables and indexes that the server's log calls damaged. A client can
+ * forge such a line, so only the file itself counts as proof. The relation is never queried,
+ * because planning a query may run its owner's functions.
+ */
+final class DamagedRelations {
+  private static final int PAGE = 8192;
+  private static final long PAGES_IN_A_FILE = (1L << 30) / PAGE;
+  private static final int MAX_SUSPECTS = 16;
+
+  /** The files of {@code pg_authid} and {@code pg_database}, unless they have been rewritten. */
+  private static final List<String> LOGIN_CATALOGS = List.of("global/1260", "global/1262");
+
+  private static final Pattern OF_FILE =
+      Pattern.compile(
+          """
+          (?:could not (?:open file|(?:read|write) blocks? (?<block>\\d{1,10})\\S* in file)\
+          |invalid page in block (?<invalid>\\d{1,10}) of relation) "?\
+          (?<file>(?:global|base/\\d+|pg_tblspc/(?<space>\\d{1,10})/\\w+/\\d+)/(?<node>\\d{1,10}))\\b""");
+
+  private static final Pattern OF_INDEX =
+      Pattern.compile(
+          "index \"(.{1,63})\" (?:contains (?:unexpected zero|corrupted) page|is not a )");
+
+  private static final String RELATIONS =
+      """
+      select pg_relation_filepath(oid), relkind, relpages, relname, current_setting('data_checksums')
+        from pg_class where relpersistence = 'p' and pg_relation_filepath(oid) is not null and\s""";
+
+  /**
+   * A relation that a log line names, either by its file or, for an index, by its name.
+   *
+   * @param space the OID of the tablespace, or 0 for the database's default
+   */
+  private record Suspect(String file, long space, long node, long block, String index) {}
+
+  private final Path data;
+  private final Set<Suspect> noted = ConcurrentHashMap.newKeySet();
+  private volatile List<Suspect> examined = List.of();
+
+  DamagedRelations(Path data) {
+    this.data = data;
+  }
+
+  /** Remembers the relation that the line calls damaged, and returns whether there is one. */
+  boolean note(LogLine line) {
+    Optional<Suspect> suspect =
+        line.severity().equals("ERROR") ? suspect(line.message()) : Optional.empty();
+    suspect.filter(it -> noted.size() < MAX_SUSPECTS).ifPresent(noted::add);
+    return suspect.isPresent();
+  }
+
+  private static Optional<Suspect> suspect(String message) {
+    Matcher index = OF_INDEX.matcher(message);
+    if (index.lookingAt()) {
+      return Optional.of(new Suspect("", 0, 0, 0, index.group(1)));
+    }
+    Matcher found = OF_FILE.matcher(message);
+    if (!found.lookingAt()) {
+      return Optional.empty();
+    }
+    String file = found.group("file");
+    long space = file.startsWith("global") ? 1664 : number(found.group("space"));
+    long block = Math.max(number(found.group("block")), number(found.group("invalid")));
+    long node = number(found.group("node"));
+    return Optional.of(new Suspect(file, space, node, block, ""))
+        .filter(it -> (node | space) >> 32 == 0);
+  }
+
+  private static long number(@Nullable String digits) {
+    return digits == null ? 0 : Long.parseLong(digits);
+  }
+
+  /** Takes the relations noted so far, to look for them in every database. */
+  void beginRound() {
+    List<Suspect> taken = List.copyOf(noted);
+    noted.removeAll(taken);
+    examined =
+        Stream.concat(taken.stream(), examined.stream()).distinct().limit(MAX_SUSPECTS).toList();
+  }
+
+  void endRound() {
+    examined = List.of();
+  }
+
+  /** Returns the first suspect in the session's database whose file is damaged. */
+  Optional<Health.Faulty> check(Session session) throws SQLException, IOException {
+    for (Suspect suspect : examined) {
+      for (List<String> row : find(suspect, session)) {
+        String file = row.getFirst();
+        boolean isSuspect = suspect.file().isEmpty() || suspect.file().equals(file);
+        // The source of the clone has the same damage, so another clone would not repair it.
+        if (isSuspect && !new DamagedFiles(data).includes(file)) {
+          Optional<String> damage = damage(row, suspect.block());
+          if (damage.isPresent()) {
+            String reason = "the file %s of %s %s".formatted(file, row.get(3), damage.get());
+            return Optional.of(new Health.Faulty(reason, Health.Extent.FILE, true));
+          }
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static List<List<String>> find(Suspect suspect, Session session) throws SQLException {
+    return suspect.file().isEmpty()
+        ? session.ask(
+            RELATIONS + "relkind = 'i' and relname = ?::name",
+            Session.Reader::texts,
+            suspect.index())
+        : session.ask(
+            RELATIONS
+                + "oid = pg_filenode_relation(%d, %d)".formatted(suspect.space(), suspect.node()),
+            Session.Reader::texts);
+  }
+
+  private Optional<String> damage(List<String> row, long block) throws IOException {
+    String file = row.getFirst();
+    if (Files.notExists(data.resolve(file))) {
+      return Optional.of("is missing");
+    }
+    if (Set.of("i", "S").contains(row.get(1)) && isBlank(file)) {
+      return Optional.of("is empty or zeroed");
+    }
+    Optional<ByteBuffer> page = page(file, block);
+    if (page.isEmpty()) {
+      return Optional.of("is truncated").filter(it -> block < Long.parseLong(row.get(2)));
+    }
+    return PageChecksums.isValid(page.get(), (int) block, row.get(4).equals("on"))
+        ? Optional.empty()
+        : Optional.of("has an invalid page in block " + block);
+  }
+
+  /**
+   * Returns a catalog of roles or databases that has lost its rows. PostgreSQL then reports only
+   * that the role or the database does not exist.
+   */
+  Optional<String> emptyLoginCatalog() throws IOException {
+    for (String file : LOGIN_CATALOGS) {
+      // PostgreSQL truncates the old file of a rewritten catalog, so only zeros are proof.
+      if (page(file, 0).isPresent() && isBlank(file)) {
+        return Optional.of(file);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean isBlank(String file) throws IOException {
+    return page(file, 0).map(ByteBuffer.allocate(PAGE)::equals).orElse(true);
+  }
+
+  /** Reads a block of a relation; empty if its files end before it. */
+  private Optional<ByteBuffer> page(String file, long block) throws IOException {
+    long segment = block / PAGES_IN_A_FILE;
+    ByteBuffer page = ByteBuffer.allocate(PAGE);
+    try (FileChannel channel =
+        FileChannel.open(data.resolve(segment == 0 ? file : file + "." + segment))) {
+      boolean isWhole = channel.read(page, block % PAGES_IN_A_FILE * PAGE) == PAGE;
+      return isWhole ? Optional.of(page.flip()) : Optional.empty();
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+}

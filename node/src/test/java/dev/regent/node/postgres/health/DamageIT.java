@@ -1,0 +1,189 @@
+package dev.regent.node.postgres.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.core.values.Health;
+import dev.regent.core.values.Health.Extent;
+import dev.regent.node.certificates.Credentials;
+import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.postgres.TestMember;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.testing.Area;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The probe finds damage that only new sessions meet, and the node repairs modes and its own files.
+ */
+@NeedsPostgres
+@Area("server")
+class DamageIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  @TempDir Path folder;
+
+  private static Health probe(TestMember member) {
+    return member.postgres.diagnostics().probe().toCompletableFuture().join();
+  }
+
+  private static Health.Faulty awaitFault(TestMember member) throws Exception {
+    return Deadline.after(TIMEOUT)
+        .poll(
+            POLL_INTERVAL,
+            () ->
+                Optional.of(probe(member))
+                    .filter(Health.Faulty.class::isInstance)
+                    .map(Health.Faulty.class::cast))
+        .orElseThrow();
+  }
+
+  private static void awaitWell(TestMember member) throws Exception {
+    assertThat(
+            Deadline.after(TIMEOUT)
+                .await(POLL_INTERVAL, () -> probe(member) instanceof Health.Well))
+        .isTrue();
+  }
+
+  private static Path file(TestMember member, String name) {
+    return member.settings.dataDirectory().resolve(name);
+  }
+
+  private static void restart(TestMember member) {
+    member.ask("stop", member.postgres.server().stop());
+    member.ask("start", member.postgres.server().start());
+  }
+
+  @Test
+  void anEmptyRelationMapIsAFaultOfItsDatabaseOrOfTheServer() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      awaitWell(one);
+      String app = one.superuserText("select oid from pg_database where datname = 'app'");
+      for (String place : List.of("base/" + app, "global")) {
+        Path map = file(one, place + "/pg_filenode.map");
+        byte[] intact = Files.readAllBytes(map);
+        Files.write(map, new byte[0]);
+        assertThatThrownBy(one::app).isInstanceOf(SQLException.class);
+
+        Health.Faulty fault = awaitFault(one);
+        assertThat(fault.reason()).contains(place + "/pg_filenode.map");
+        assertThat(fault.extent())
+            .isEqualTo(place.equals("global") ? Extent.SERVER : Extent.DATABASE);
+        Files.write(map, intact);
+        awaitWell(one);
+      }
+    }
+  }
+
+  @Test
+  void aDamagedTableIsAFaultButAForgedErrorIsNot() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.app("create table intact as select 1");
+      one.createDamagedTable(100, 8192 + 4000);
+      String intact = one.appText("select pg_relation_filepath('intact')");
+      restart(one);
+      for (String forged :
+          List.of(
+              "could not open file \"%s\"",
+              "invalid page in block 0 of relation %s", "could not read block 9 in file \"%s\"")) {
+        assertThatThrownBy(
+                () -> one.app("do $$ begin raise '%s'; end $$".formatted(forged.formatted(intact))))
+            .hasMessageContaining(intact);
+      }
+      assertThatThrownBy(() -> one.app("select count(*) from damaged"))
+          .hasMessageContaining("invalid page");
+
+      assertThat(awaitFault(one).reason()).endsWith("of damaged has an invalid page in block 1");
+    }
+  }
+
+  @Test
+  void modesAreRestoredBeforeAStartAndWhenPostgresCannotOpenAFile() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.app("create table t as select 1");
+      Path table = file(one, one.appText("select pg_relation_filepath('t')"));
+      one.ask("stop", one.postgres.server().stop());
+      Files.setPosixFilePermissions(file(one, ""), PosixFilePermissions.fromString("rwxrwx---"));
+      Files.setPosixFilePermissions(file(one, ControlFile.PATH), Set.of());
+      Files.setPosixFilePermissions(table, Set.of());
+      Files.write(file(one, "postmaster.pid"), new byte[90]);
+      Files.write(file(one, "postgresql.auto.conf"), new byte[90]);
+      one.ask("start", one.postgres.server().start());
+
+      assertThatThrownBy(() -> one.appText("table t")).hasMessageContaining("Permission denied");
+      assertThat(Deadline.after(TIMEOUT).await(POLL_INTERVAL, () -> Files.isWritable(table)))
+          .isTrue();
+      assertThat(one.appText("table t")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void s7ALostRuntimeFileDoesNotClearTheSynchronousStandbys() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      InSyncSet set = new InSyncSet(List.of(new Copy(new MemberId("two"), "0123456789abcdef")), 1);
+      one.ask("set", one.postgres.replication().setSyncStandbys(set));
+      Files.write(file(one, "regent.runtime.conf"), new byte[0]);
+      Files.delete(file(one, "regent.conf"));
+
+      one.ask("block", one.postgres.server().admit(false));
+
+      assertThat(one.superuserText("show synchronous_standby_names")).contains("0123456789abcdef");
+    }
+  }
+
+  @Test
+  void aDirectoryWithADamagedIdentityIsNeitherForeignNorRestartable() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      assertThat(one.ask("test", one.postgres.settings().startObstacle())).isEmpty();
+      for (String name :
+          List.of(ControlFile.PATH, "PG_VERSION", "regent.copy", "regent.promoting")) {
+        byte[] intact = Files.readAllBytes(file(one, name));
+        Files.write(file(one, name), new byte[intact.length]);
+
+        assertThat(one.ask("test", one.postgres.settings().startObstacle()).orElseThrow())
+            .contains(name);
+        assertThat(one.ask("inspect", one.postgres.directory().inspect()))
+            .isInstanceOf(DataDirectory.Damaged.class);
+        Files.write(file(one, name), intact);
+      }
+    }
+  }
+
+  @Test
+  void aReloadThatKeptTheOldTlsSettingsIsAProblemAndNoFallback() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      String fallback = Files.readString(file(one, "regent.started"));
+      Files.writeString(one.settings.tls().folder().resolve(Credentials.KEY), "");
+      PostgresSettings.Clients clients =
+          new PostgresSettings.Clients(List.of("10.0.0.0/8"), List.of());
+
+      one.ask(
+          "configure",
+          one.postgres
+              .settings()
+              .configure(PostgresSettingsBuilder.from(one.settings).clients(clients).build()));
+
+      assertThat(one.postgres.diagnostics().settingsProblem().orElseThrow().problem())
+          .contains(Credentials.KEY);
+      assertThat(file(one, "regent.started")).hasContent(fallback);
+      assertThat(one.ask("test", one.postgres.settings().startObstacle()).orElseThrow())
+          .contains(Credentials.KEY);
+    }
+  }
+}

@@ -1,0 +1,330 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.playground.DamageTargets.Group;
+import dev.regent.playground.cluster.Cluster;
+import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Status;
+import dev.regent.playground.machine.Pause;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** A cluster with one small table, on which one damage after the other is tried. */
+final class DamageTrial implements AutoCloseable {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+
+  /** A repair that takes longer counts as missing. The slowest waits for three timeouts of 10 s. */
+  private static final Duration REPAIR_TIMEOUT =
+      Duration.ofSeconds(Long.getLong("damage.seconds", 120));
+
+  /** A standby that lacks rows for this long, although it is in sync, has lost them. */
+  private static final Duration LAG_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final int FIRST_ROWS = 1000;
+
+  /** Matches PostgreSQL's errors, except those that any stop, start or failover causes. */
+  private static final Pattern SERVER_ERROR =
+      Pattern.compile(
+          """
+          (?m)^.*((ERROR|FATAL|PANIC):  (?!the database system is|terminating |could not connect to the\
+          |could not (receive|send) (data|end-of)|replication slot "|pg_hba.conf rejects|no pg_hba.conf\
+          |connection to client lost|canceling |postmaster exited|cannot execute |recovery is in progress\
+          |password authentication failed for user "regent_any)|terminated by signal (?!9)).*""");
+
+  private static final Pattern NODE_REPAIR =
+      Pattern.compile(
+          "damaged|changed the mode|does not start|cloning|killing PostgreSQL, because");
+
+  private static final Pattern COMMAND =
+      Pattern.compile("regent (reinit [\\w-]+|switchover|certificates)");
+
+  /** The state of the member while its file is damaged. */
+  enum Moment {
+    RUNNING,
+    STOPPED,
+    KILLED,
+    POWER_CUT
+  }
+
+  enum Outcome {
+    /** Nothing was reported, and the cluster works with every row. */
+    UNNOTICED,
+    /**
+     * Nothing was reported, and the damaged server returns too few rows, as PostgreSQL alone would.
+     */
+    UNNOTICED_WITH_MISSING_ROWS,
+    /** The node has repaired the damage before PostgreSQL met it. */
+    REPAIRED_EARLY,
+    /** PostgreSQL has noticed the damage, and the cluster is redundant again with every row. */
+    REPAIRED,
+    /** The doctor has named the file, and a command that repaired the cluster. */
+    ADVISED,
+    NEITHER
+  }
+
+  /** The result of a damage, and whether the cluster is certain to be intact again. */
+  record Result(Outcome outcome, String description, boolean isReusable) {}
+
+  private enum Health {
+    INTACT,
+    ROWS_MISSING,
+    BROKEN
+  }
+
+  private final TestCluster trial;
+  private final Cluster cluster;
+  private final String database;
+  private final Set<Integer> acknowledged = new HashSet<>();
+  private int lastRow = FIRST_ROWS;
+  private String lastFailure = "";
+
+  DamageTrial(OnPlayground wanted) throws SQLException, IOException, InterruptedException {
+    trial = TestCluster.open(wanted);
+    cluster = trial.cluster();
+    trial.redundant();
+    // This creates the file of the cluster settings.
+    new Operator(cluster, "arbiter").types("config", "set", "work_mem", "5MB");
+    try (Client client = Client.of(trial.primary(), cluster.passwordFile())) {
+      client.run("create table numbers (number int primary key, note text default 'acknowledged')");
+      client.run(
+          "insert into numbers select generate_series(1, %d); analyze numbers"
+              .formatted(FIRST_ROWS));
+      database = client.text("select 'base/' || oid from pg_database where datname = 'app'");
+    }
+    IntStream.rangeClosed(1, FIRST_ROWS).forEach(acknowledged::add);
+    assertThat(awaitIntact()).as(lastFailure).isEqualTo(Health.INTACT);
+  }
+
+  Result run(Random random) throws IOException, InterruptedException {
+    Moment moment = Moment.values()[List.of(0, 0, 0, 1, 2, 2, 3, 3).get(random.nextInt(8))];
+    boolean primary = random.nextBoolean();
+    Member victim = primary ? trial.primary() : trial.standby();
+    String copy = copyOf(victim);
+    switch (moment) {
+      case RUNNING -> {}
+      case STOPPED -> victim.stop();
+      case KILLED -> victim.kill();
+      case POWER_CUT -> cluster.members().parallelStream().forEach(Member::kill);
+    }
+    int serverLog = read(victim.postgresLog()).length();
+    int nodeLog = read(victim.log()).length();
+    DamageTargets targets = new DamageTargets(cluster, victim, database);
+    Path file = targets.draw(random);
+    FileDamage damage = FileDamage.inflict(file, targets.home(), random);
+    cluster.start();
+
+    Health health = awaitIntact();
+    Optional<String> error =
+        SERVER_ERROR
+            .matcher(after(victim.postgresLog(), serverLog))
+            .results()
+            .map(MatchResult::group)
+            .findFirst();
+    Outcome outcome =
+        switch (health) {
+          case INTACT ->
+              error.isPresent()
+                  ? Outcome.REPAIRED
+                  : NODE_REPAIR.matcher(after(victim.log(), nodeLog)).find()
+                      ? Outcome.REPAIRED_EARLY
+                      : Outcome.UNNOTICED;
+          case ROWS_MISSING ->
+              error.isPresent() ? Outcome.NEITHER : Outcome.UNNOTICED_WITH_MISSING_ROWS;
+          case BROKEN -> followsAdvice(victim, damage.path) ? Outcome.ADVISED : Outcome.NEITHER;
+        };
+    boolean cloned = !copyOf(victim).equals(copy);
+    String description =
+        "%s %s, %s%s%s%s"
+            .formatted(
+                moment,
+                primary ? "primary" : "standby",
+                damage,
+                cloned ? ", cloned" : "",
+                error.map(line -> " | " + line).orElse(""),
+                health == Health.INTACT ? "" : " | " + lastFailure);
+    boolean isReusable =
+        (health == Health.INTACT || outcome == Outcome.ADVISED)
+            && cleanUp(damage, targets.group(file), cloned, victim);
+    return new Result(outcome, description.replace(cluster.folder() + "/", ""), isReusable);
+  }
+
+  /** Removes what is left of a damage, so that the next one is the only one. */
+  private boolean cleanUp(FileDamage damage, Group group, boolean cloned, Member victim)
+      throws IOException {
+    Path home = cluster.folder().resolve(victim.name());
+    if (Files.exists(home.resolve("data.kept"))) {
+      try (Stream<Path> tree = Files.walk(home.resolve("data.kept"))) {
+        tree.sorted(Comparator.reverseOrder()).forEach(each -> each.toFile().delete());
+      }
+    }
+    if (cloned && damage.path.startsWith(home.resolve("data"))) {
+      return true;
+    }
+    if (group == Group.SOCKET_AND_MEMORY) {
+      return restart(victim);
+    }
+    // A file with such a name is written page by page, so a part of its damage may remain.
+    return damage.undo() || group == Group.WAL || !damage.path.toString().matches(".*/[0-9A-F]+");
+  }
+
+  private boolean restart(Member member) {
+    member.stop();
+    member.start();
+    return awaitIntact() == Health.INTACT;
+  }
+
+  private String copyOf(Member member) {
+    return read(cluster.folder().resolve(member.name()).resolve("data/regent.copy"))
+        .lines()
+        .findFirst()
+        .orElse("");
+  }
+
+  /**
+   * Runs the first command in the doctor's finding about this file, and returns whether it helped.
+   */
+  private boolean followsAdvice(Member victim, Path file) throws IOException, InterruptedException {
+    Operator operator = new Operator(cluster, victim.name());
+    Operator.Outcome doctor = operator.types("doctor", "--json");
+    lastFailure += " | " + (doctor.out() + doctor.err()).replaceAll("\\s+", " ");
+    for (JsonNode finding : doctor.json().path("findings")) {
+      Matcher command = COMMAND.matcher(finding.path("remedy").asText());
+      if (finding.path("problem").asText().contains(file.toFile().getName()) && command.find()) {
+        List<String> words = new ArrayList<>(List.of(command.group(1).split(" ", -1)));
+        if (words.contains(
+            "certificates")) { // Only the operator knows where the authority's key is.
+          words.add("--folder=" + cluster.folder().resolve("certificates"));
+          words.add("--member=%s=127.0.0.1".formatted(victim.name()));
+        }
+        operator.types(words.toArray(String[]::new));
+        cluster.start();
+        return awaitIntact() == Health.INTACT;
+      }
+    }
+    return false;
+  }
+
+  /** Uses both servers until they work and have every row, or until that is no longer expected. */
+  private Health awaitIntact() {
+    long end = System.nanoTime() + REPAIR_TIMEOUT.toNanos();
+    long lagEnd = Long.MAX_VALUE;
+    while (System.nanoTime() < end && cluster.members().stream().allMatch(Member::runs)) {
+      try {
+        Status status = cluster.status();
+        lastFailure = "the cluster is not redundant";
+        Optional<Member> primary = status.primary().filter(status::serves).map(cluster::member);
+        Optional<Member> standby =
+            status.inSync().stream().filter(status::canTakeOver).map(cluster::member).findFirst();
+        if (primary.isPresent() && standby.isPresent() && status.members().size() == 3) {
+          if (!hasAllRows(primary.get())) {
+            return Health.ROWS_MISSING;
+          }
+          write(primary.get());
+          if (!hasAllRows(standby.get())) {
+            lagEnd = Math.min(lagEnd, System.nanoTime() + LAG_TIMEOUT.toNanos());
+            if (System.nanoTime() > lagEnd) {
+              return Health.ROWS_MISSING;
+            }
+          } else {
+            checkpoint(primary.get(), standby.get());
+            if (isHealthy(cluster.status(), status)) {
+              return Health.INTACT;
+            }
+          }
+        }
+      } catch (SQLException e) {
+        lastFailure = String.valueOf(e.getMessage());
+      }
+      Pause.of(POLL_INTERVAL);
+    }
+    return Health.BROKEN;
+  }
+
+  private static boolean isHealthy(Status now, Status before) {
+    return now.epoch() == before.epoch()
+        && now.served()
+        && now.inSync().stream().anyMatch(now::canTakeOver)
+        && now.members().values().stream()
+            .flatMap(row -> row.findings().stream())
+            .noneMatch(finding -> finding.code().preventsPromotion());
+  }
+
+  /** Reads the table directly and through its index. */
+  private boolean hasAllRows(Member member) throws SQLException {
+    try (Client client = Client.of(member, cluster.passwordFile())) {
+      for (String off : List.of("enable_indexscan", "enable_seqscan")) {
+        client.run("reset all; set enable_bitmapscan = off; set %s = off".formatted(off));
+        String all =
+            client.text(
+                "select coalesce(string_agg(number::text, ','), '0') from numbers where number > 0 and note <> ''");
+        if (!Stream.of(all.split(","))
+            .map(Integer::valueOf)
+            .collect(Collectors.toSet())
+            .containsAll(acknowledged)) {
+          lastFailure = member.name() + " lacks rows";
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
+  private void write(Member primary) throws SQLException {
+    try (Client client = Client.of(primary, cluster.passwordFile())) {
+      client.run("insert into numbers values (%d)".formatted(++lastRow));
+      acknowledged.add(lastRow);
+    }
+  }
+
+  /** Makes both servers write their files. A commit follows, which only the next damage can hit. */
+  private void checkpoint(Member primary, Member standby) throws SQLException {
+    for (Member member : List.of(primary, standby)) {
+      try (Client client = Client.superuser(member, "postgres", cluster.passwordFile())) {
+        client.run("checkpoint");
+      }
+      write(primary);
+    }
+  }
+
+  /** Returns the part of a log after this many characters, or all of it if it has been rotated. */
+  private static String after(Path log, int length) {
+    String text = read(log);
+    return text.substring(length <= text.length() ? length : 0);
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.readString(file, StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
+  void keepEvidence() {
+    trial.keepEvidence();
+  }
+
+  @Override
+  public void close() {
+    trial.close();
+  }
+}

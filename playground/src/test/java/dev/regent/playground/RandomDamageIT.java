@@ -1,0 +1,79 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.playground.DamageTrial.Outcome;
+import dev.regent.testing.Area;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Damages one file of one member at a time. Whenever PostgreSQL notices the damage, the cluster
+ * must become redundant again with every acknowledged row, or the doctor must name the file and a
+ * command that works. {@code damage.seed} and a damage's number determine what is damaged, but not
+ * the timing.
+ */
+@OnPlayground
+@Area("damage")
+final class RandomDamageIT {
+  private static final Logger LOG = LoggerFactory.getLogger(RandomDamageIT.class);
+  private static final long SEED = Long.getLong("damage.seed", 1);
+  private static final int FIRST = Integer.getInteger("damage.first", 1);
+  private static final int COUNT = Integer.getInteger("damage.count", 300);
+
+  /** The share of repairs is checked only in a run that is long enough to show it. */
+  private static final int SIGNIFICANT = 100;
+
+  @Test
+  void theClusterRepairsADamagedMemberOrTheDoctorSaysHow() throws Exception {
+    OnPlayground wanted = RandomDamageIT.class.getAnnotation(OnPlayground.class);
+    Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
+    List<String> failures = new ArrayList<>();
+    int number = FIRST;
+    while (number < FIRST + COUNT) {
+      DamageTrial trial = new DamageTrial(wanted);
+      DamageTrial.Result result;
+      try {
+        do {
+          long begun = System.nanoTime();
+          result = trial.run(new Random(new SplittableRandom(SEED << 32 | number).nextLong()));
+          counts.merge(result.outcome(), 1, Integer::sum);
+          LOG.info(
+              "damage {}: {} in {} s: {}",
+              number,
+              result.outcome(),
+              (System.nanoTime() - begun) / 1_000_000_000,
+              result.description());
+          number++;
+        } while (result.isReusable() && number < FIRST + COUNT);
+      } catch (Exception | AssertionError e) {
+        trial.keepEvidence();
+        throw e;
+      }
+      if (result.outcome() == Outcome.NEITHER) {
+        failures.add(
+            "-Ddamage.seed=%d -Ddamage.first=%d -Ddamage.count=1: %s"
+                .formatted(SEED, number - 1, result.description()));
+        trial.keepEvidence();
+      } else {
+        trial.close();
+      }
+    }
+    System.out.printf("%d damages with seed %d: %s%n", COUNT, SEED, counts);
+
+    assertThat(failures).isEmpty();
+    int repaired =
+        counts.getOrDefault(Outcome.REPAIRED, 0) + counts.getOrDefault(Outcome.REPAIRED_EARLY, 0);
+    int noticed = repaired + counts.getOrDefault(Outcome.ADVISED, 0);
+    assertThat(noticed < SIGNIFICANT || repaired >= 0.95 * noticed)
+        .as("95 %% are repaired: %s", counts)
+        .isTrue();
+  }
+}
