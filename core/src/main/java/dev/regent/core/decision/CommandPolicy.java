@@ -13,6 +13,7 @@ import dev.regent.core.decision.state.Phase.HandingOver;
 import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
+import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
@@ -37,7 +38,9 @@ final class CommandPolicy {
       case OperatorCommand.SwitchOver command ->
           switchOver(phase, command, event.replyId(), context);
       case OperatorCommand.Failover command ->
-          ManualFailoverPolicy.onCommand(phase, command, event.replyId(), context);
+          context.facts().paused()
+              ? rejectWhilePaused(phase, event.replyId(), context)
+              : ManualFailoverPolicy.onCommand(phase, command, event.replyId(), context);
       case OperatorCommand.Pause pause -> pause(phase, true, event.replyId(), context);
       case OperatorCommand.Resume(boolean force) -> resume(phase, force, event.replyId(), context);
       case OperatorCommand.ForcePromotion command ->
@@ -154,10 +157,13 @@ final class CommandPolicy {
           .decline(replyId, "no standby is in sync, so none can take over", passing)
           .to(phase);
     }
-    Optional<String> objection = SuccessorPolicy.objection(target.get(), primary, context);
+    Optional<SuccessorPolicy.Objection> objection =
+        SuccessorPolicy.objection(target.get(), primary, context);
     if (objection.isPresent()) {
       boolean passing = SuccessorPolicy.mayBeTemporary(target.get(), primary, context);
-      return context.decline(replyId, objection.get(), passing).to(phase);
+      Answer.Declined declined =
+          new Answer.Declined(objection.get().reason(), passing, objection.get().shortfall());
+      return context.emit(new Effect.Reply(replyId, declined)).to(phase);
     }
     String sentence =
         "%s is handing over to %s; epoch %s ends"
@@ -444,7 +450,7 @@ final class CommandPolicy {
         .or(() -> SuccessorPolicy.health(context));
   }
 
-  static Phase rejectWhilePaused(Phase phase, long replyId, DecisionContext context) {
+  private static Phase rejectWhilePaused(Phase phase, long replyId, DecisionContext context) {
     return context
         .decline(replyId, "the cluster is paused: run regent resume first", false)
         .to(phase);

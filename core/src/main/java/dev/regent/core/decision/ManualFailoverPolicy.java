@@ -86,9 +86,6 @@ final class ManualFailoverPolicy {
 
   static Phase onCommand(
       Phase phase, OperatorCommand.Failover command, long replyId, DecisionContext context) {
-    if (context.facts().paused()) {
-      return CommandPolicy.rejectWhilePaused(phase, replyId, context);
-    }
     Optional<String> objection =
         context
             .facts()

@@ -56,7 +56,8 @@ final class UpgradePolicy {
     Optional<String> objection =
         target.isEmpty()
             ? Optional.of("no standby is in sync, so a failed upgrade could not be rolled back")
-            : SuccessorPolicy.objection(target.get(), phase, context);
+            : SuccessorPolicy.objection(target.get(), phase, context)
+                .map(SuccessorPolicy.Objection::reason);
     if (objection.isPresent()) {
       boolean passing =
           target.filter(it -> SuccessorPolicy.mayBeTemporary(it, phase, context)).isPresent();

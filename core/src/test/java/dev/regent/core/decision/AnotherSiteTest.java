@@ -32,6 +32,7 @@ import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import dev.regent.protocol.values.Resignation;
+import dev.regent.protocol.values.Shortfall;
 import dev.regent.protocol.values.Voters;
 import java.time.Duration;
 import java.util.List;
@@ -161,7 +162,8 @@ class AnotherSiteTest {
                 7,
                 new Answer.Declined(
                     "pg-third has yet to replay 100659200 bytes: clients would wait for it",
-                    true)));
+                    true,
+                    Shortfall.REPLAY)));
   }
 
   @Test

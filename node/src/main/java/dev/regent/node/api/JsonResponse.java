@@ -1,7 +1,9 @@
 package dev.regent.node.api;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.text.PlainJson;
+import dev.regent.protocol.values.Shortfall;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.StatusCode;
@@ -34,10 +36,14 @@ public final class JsonResponse {
    * @param passing whether the reason is temporary, so that a retry may succeed
    */
   public static Route declined(StatusCode code, String reason, boolean passing) {
-    return of(code, new Declined(false, reason, passing));
+    return declined(code, new Answer.Declined(reason, passing));
   }
 
-  record Declined(boolean accepted, String reason, boolean passing) {}
+  public static Route declined(StatusCode code, Answer.Declined answer) {
+    return of(code, new Declined(false, answer.reason(), answer.passing(), answer.shortfall()));
+  }
+
+  record Declined(boolean accepted, String reason, boolean passing, Shortfall shortfall) {}
 
   record Unavailable(String error) {}
 }

@@ -39,8 +39,8 @@ public record OperatorRoutes(CommandRouter router, CommandAudit orders) {
             switch (answer.isSuccess() ? answer.get() : unknown(answer.failed().get())) {
               case Answer.Accepted(String sentence) ->
                   JsonResponse.of(StatusCodes.OK, new Accepted(true, sentence));
-              case Answer.Declined(String reason, boolean passing) ->
-                  JsonResponse.declined(StatusCodes.CONFLICT, reason, passing);
+              case Answer.Declined declined ->
+                  JsonResponse.declined(StatusCodes.CONFLICT, declined);
               case Answer.SettingsRead read ->
                   JsonResponse.of(
                       StatusCodes.OK,

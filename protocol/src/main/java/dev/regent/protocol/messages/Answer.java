@@ -2,12 +2,14 @@ package dev.regent.protocol.messages;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.Resignation;
+import dev.regent.protocol.values.Shortfall;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
@@ -224,7 +226,15 @@ public sealed interface Answer {
    *
    * @param passing whether the reason is temporary, so that a retry may succeed
    */
-  record Declined(String reason, boolean passing) implements ToOperator {}
+  record Declined(String reason, boolean passing, Shortfall shortfall) implements ToOperator {
+    public Declined {
+      shortfall = shortfall == null ? LegacyText.shortfall(reason) : shortfall;
+    }
+
+    public Declined(String reason, boolean passing) {
+      this(reason, passing, Shortfall.NONE);
+    }
+  }
 
   /**
    * The member reloaded its configuration.

@@ -3,6 +3,7 @@ package dev.regent.protocol.status;
 import static java.util.Map.entry;
 
 import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.values.Shortfall;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,13 +116,11 @@ public final class LegacyText {
     return commits.equals(COMMITS_UNKNOWN) ? Tone.UNKNOWN : Tone.BAD;
   }
 
-  /** Whether a switchover was rejected because this standby has WAL left to replay. */
-  public static boolean namesBacklog(String rejection, String standby) {
-    return rejection.contains(standby + " has yet to replay");
-  }
-
-  /** Whether a switchover was rejected because this standby does not stream from the primary. */
-  public static boolean namesMissingStream(String rejection, String standby) {
-    return rejection.contains(standby + " does not stream from");
+  /** Returns the shortfall of a rejection from Regent 0.4.0 or earlier, which sends none. */
+  public static Shortfall shortfall(String rejection) {
+    if (rejection.contains(" has yet to replay ")) {
+      return Shortfall.REPLAY;
+    }
+    return rejection.contains(" does not stream from ") ? Shortfall.STREAM : Shortfall.NONE;
   }
 }

@@ -5,9 +5,9 @@ import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.Standbys;
 import dev.regent.protocol.values.Copy;
-import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
+import dev.regent.protocol.values.Shortfall;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -17,6 +17,13 @@ import java.util.Optional;
  */
 public final class SuccessorPolicy {
   private SuccessorPolicy() {}
+
+  /** Why a member cannot take over. */
+  public record Objection(String reason, Shortfall shortfall) {
+    static Objection of(String reason) {
+      return new Objection(reason, Shortfall.NONE);
+    }
+  }
 
   /**
    * Returns the member that should be the only voter if just two members are left and this primary
@@ -57,7 +64,7 @@ public final class SuccessorPolicy {
   /** Why an accepted switchover would lose commits or stall now; empty if it would not. */
   public static Optional<String> hindrance(
       MemberId target, Primary primary, DecisionContext context) {
-    return health(context).or(() -> objection(target, primary, context));
+    return health(context).or(() -> objection(target, primary, context).map(Objection::reason));
   }
 
   /**
@@ -73,7 +80,26 @@ public final class SuccessorPolicy {
   }
 
   /** Why the member cannot take over without a loss or a delay; empty if it can. */
-  public static Optional<String> objection(
+  public static Optional<Objection> objection(
+      MemberId target, Primary primary, DecisionContext context) {
+    Standbys standbys = primary.replication().standbys();
+    Optional<Copy> copy = copyOf(target, primary, context);
+    // regent switchover ends a standby's replay delay if it has a shortfall. The shortfalls
+    // therefore come after the reasons that ending the delay would not remove.
+    Optional<String> other = unfitness(target, primary, context);
+    if (other.isPresent()) {
+      return other.map(Objection::of);
+    }
+    if (copy.isEmpty()) {
+      String reason = "%s does not stream from %s".formatted(target, context.me());
+      return Optional.of(new Objection(reason, Shortfall.STREAM));
+    }
+    return lag(target, standbys.lsn().bytesAfter(standbys.confirmed(copy.get())), context)
+        .map(Objection::of)
+        .or(() -> backlog(target, standbys.unreplayed(copy.get()), context));
+  }
+
+  private static Optional<String> unfitness(
       MemberId target, Primary primary, DecisionContext context) {
     if (target.equals(context.me())) {
       return Optional.of("%s is already the primary".formatted(target));
@@ -83,7 +109,7 @@ public final class SuccessorPolicy {
           "%s is not a data member; those are %s".formatted(target, context.rules().data()));
     }
     if (context.rules().isRemote(target)) {
-      return objectionInAnotherSite(target, primary, context);
+      return objectionInAnotherSite(target, context);
     }
     if (!context.rules().promotable().contains(target)) {
       return Optional.of("%s is configured with nofailover or nosync".formatted(target));
@@ -93,15 +119,12 @@ public final class SuccessorPolicy {
       return Optional.of(
           "%s is not in sync: commits that it lacks would be lost".formatted(target));
     }
-    Standbys standbys = primary.replication().standbys();
-    Lsn confirmed = standbys.confirmed(copy.get());
-    long lag = standbys.lsn().bytesAfter(confirmed);
-    return standbys
+    return primary
+        .replication()
+        .standbys()
         .fault(copy.get(), context.rules())
         .map(fault -> "%s is not ready: %s".formatted(target, fault))
-        .or(() -> lost(target, context))
-        .or(() -> lag(target, lag, context))
-        .or(() -> backlog(target, standbys.unreplayed(copy.get()), context));
+        .or(() -> lost(target, context));
   }
 
   /**
@@ -135,10 +158,11 @@ public final class SuccessorPolicy {
    * Why a member in another site cannot take over; empty if it can. It does not have to be in sync,
    * because it takes over only after it has received all WAL up to the primary's shutdown (S14).
    */
-  private static Optional<String> objectionInAnotherSite(
-      MemberId target, Primary primary, DecisionContext context) {
-    return permanentObjectionInAnotherSite(target, context)
-        .or(() -> temporaryObjectionInAnotherSite(target, primary, context));
+  private static Optional<String> objectionInAnotherSite(MemberId target, DecisionContext context) {
+    Optional<String> permanent = permanentObjectionInAnotherSite(target, context);
+    return permanent.isPresent() || context.facts().heard().answering().contains(target)
+        ? permanent
+        : Optional.of("%s does not answer, so it cannot be elected".formatted(target));
   }
 
   /** Whether a member in another site can take over as soon as it has caught up. */
@@ -167,26 +191,12 @@ public final class SuccessorPolicy {
         : Optional.empty();
   }
 
-  private static Optional<String> temporaryObjectionInAnotherSite(
-      MemberId target, Primary primary, DecisionContext context) {
-    Standbys standbys = primary.replication().standbys();
-    Optional<Copy> copy = standbys.streaming(target);
-    if (!context.facts().heard().answering().contains(target)) {
-      return Optional.of("%s does not answer, so it cannot be elected".formatted(target));
-    }
-    // regent switchover ends a standby's replay delay when it sees "does not stream" or "has yet to
-    // replay". These two reasons therefore come after those that ending the delay would not fix.
-    if (copy.isEmpty()) {
-      return Optional.of("%s does not stream from %s".formatted(target, context.me()));
-    }
-    return lag(target, standbys.lsn().bytesAfter(standbys.confirmed(copy.get())), context)
-        .or(() -> backlog(target, standbys.unreplayed(copy.get()), context));
-  }
-
-  private static Optional<String> backlog(MemberId target, long bytes, DecisionContext context) {
+  private static Optional<Objection> backlog(MemberId target, long bytes, DecisionContext context) {
     return bytes > context.rules().commits().maximumLag()
         ? Optional.of(
-            "%s has yet to replay %d bytes: clients would wait for it".formatted(target, bytes))
+            new Objection(
+                "%s has yet to replay %d bytes: clients would wait for it".formatted(target, bytes),
+                Shortfall.REPLAY))
         : Optional.empty();
   }
 

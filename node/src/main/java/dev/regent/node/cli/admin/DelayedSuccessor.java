@@ -4,7 +4,6 @@ import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.messages.OperatorCommand;
-import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
@@ -45,8 +44,8 @@ final class DelayedSuccessor {
   Outcome request(OperatorCommand switchover, Consumer<String> progress)
       throws InterruptedException {
     Outcome first =
-        client.sendWithRetries(switchover, TIMEOUT, reason -> !isFixedByCatchUp(reason));
-    if (first instanceof Outcome.Declined declined && !isFixedByCatchUp(declined.reason())) {
+        client.sendWithRetries(switchover, TIMEOUT, declined -> !isFixedByCatchUp(declined));
+    if (first instanceof Outcome.Declined declined && !isFixedByCatchUp(declined)) {
       return first;
     }
     Outcome catchUp = client.sendWithRetries(new OperatorCommand.CatchUp(name), TIMEOUT);
@@ -67,10 +66,12 @@ final class DelayedSuccessor {
   }
 
   /** Whether catching up removes this reason for a rejection. */
-  private boolean isFixedByCatchUp(String reason) {
-    return LegacyText.namesBacklog(reason, standby.member())
-        || (standby.upstream().isPresent()
-            && LegacyText.namesMissingStream(reason, standby.member()));
+  private boolean isFixedByCatchUp(Outcome.Declined declined) {
+    return switch (declined.shortfall()) {
+      case NONE -> false;
+      case REPLAY -> true;
+      case STREAM -> standby.upstream().isPresent();
+    };
   }
 
   /**

@@ -14,7 +14,9 @@ import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.text.PlainJson;
+import dev.regent.protocol.values.Shortfall;
 import java.io.IOException;
 import java.net.HttpRetryException;
 import java.net.SocketTimeoutException;
@@ -104,18 +106,18 @@ public final class NodeClient {
    */
   public Outcome sendWithRetries(OperatorCommand command, Duration timeout)
       throws InterruptedException {
-    return sendWithRetries(command, timeout, reason -> true);
+    return sendWithRetries(command, timeout, declined -> true);
   }
 
   /** Sends a command, and repeats it only for the temporary reasons that pass the given test. */
   public Outcome sendWithRetries(
-      OperatorCommand command, Duration timeout, Predicate<String> isWorthRetrying)
+      OperatorCommand command, Duration timeout, Predicate<Declined> isWorthRetrying)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeout);
     Outcome outcome = sendOnce(command);
-    while (outcome instanceof Declined(String reason, Kind kind)
-        && kind == Kind.TEMPORARY
-        && isWorthRetrying.test(reason)
+    while (outcome instanceof Declined declined
+        && declined.kind() == Kind.TEMPORARY
+        && isWorthRetrying.test(declined)
         && deadline.waitToRetry(RETRY_DELAY)) {
       outcome = sendOnce(command);
     }
@@ -200,11 +202,16 @@ public final class NodeClient {
 
   private static Outcome parse(String text) throws JsonProcessingException {
     JsonNode answer = PlainJson.mapper().readTree(text);
-    return answer.path("accepted").asBoolean()
-        ? new Outcome.Accepted(answer.path("sentence").asText(), answer)
-        : new Declined(
-            answer.path("reason").asText("the member gave no reason"),
-            answer.path("passing").asBoolean() ? Kind.TEMPORARY : Kind.FINAL);
+    if (answer.path("accepted").asBoolean()) {
+      return new Outcome.Accepted(answer.path("sentence").asText(), answer);
+    }
+    String reason = answer.path("reason").asText("the member gave no reason");
+    return new Declined(
+        reason,
+        answer.path("passing").asBoolean() ? Kind.TEMPORARY : Kind.FINAL,
+        answer.has("shortfall")
+            ? PlainJson.mapper().treeToValue(answer.get("shortfall"), Shortfall.class)
+            : LegacyText.shortfall(reason));
   }
 
   private static Outcome rejected(String reason) {

@@ -1,6 +1,7 @@
 package dev.regent.node.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.protocol.values.Shortfall;
 
 /** A node's answer to a command. */
 public sealed interface Outcome {
@@ -12,7 +13,11 @@ public sealed interface Outcome {
   record Accepted(String sentence, JsonNode document) implements Outcome {}
 
   /** The command was not accepted, or that is unknown. */
-  record Declined(String reason, Kind kind) implements Outcome {
+  record Declined(String reason, Kind kind, Shortfall shortfall) implements Outcome {
+    Declined(String reason, Kind kind) {
+      this(reason, kind, Shortfall.NONE);
+    }
+
     /** What a client can conclude from the answer. */
     public enum Kind {
       /** A retry is pointless. */

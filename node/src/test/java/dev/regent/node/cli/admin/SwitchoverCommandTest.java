@@ -82,6 +82,12 @@ class SwitchoverCommandTest {
   }
 
   @Test
+  void theShortfallOfARejectionCountsInsteadOfItsText() throws Exception {
+    rejected("s is behind\", \"shortfall\": \"REPLAY", "--to", "s");
+    assertThat(commands).anyMatch(command -> command.contains("catch-up"));
+  }
+
+  @Test
   void aStandbyWithoutADelayIsPreferredInASite() throws Exception {
     rejected(PAUSED, "--site", "b");
     assertThat(commands).singleElement().asString().contains("\"t\"");

@@ -65,7 +65,7 @@ final class UpgradeClient {
               new MemberId(row.member()), to, rehearsing.equals(Optional.of(row.member())));
       switch (new NodeClient(settings).sendWithRetries(command, ORDER_TIMEOUT)) {
         case Outcome.Accepted accepted -> asked.add(row.member());
-        case Outcome.Declined(String reason, var kind) ->
+        case Outcome.Declined(String reason, var kind, var shortfall) ->
             add(
                 ProblemCode.UPGRADE_CHECK_FAILED,
                 row.member(),

@@ -223,7 +223,7 @@ public final class UpgradeCommand extends ResultCommand {
     Outcome outcome =
         new NodeClient(settings)
             .sendWithRetries(new OperatorCommand.UndoUpgrade(acceptDataLoss), ORDER_TIMEOUT);
-    if (outcome instanceof Outcome.Declined(String reason, var kind)) {
+    if (outcome instanceof Outcome.Declined(String reason, var kind, var shortfall)) {
       return notDone(
           reason
               + (acceptDataLoss || formerData(before).isEmpty()
