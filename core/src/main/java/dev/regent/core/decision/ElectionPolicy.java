@@ -85,7 +85,10 @@ final class ElectionPolicy {
     }
     // The mode may have changed during the round, or a vote may have named a later primary.
     if (voteRound.isPastPreVote() && context.needsFailoverCommand()) {
-      return ManualFailoverPolicy.withhold(base, context);
+      ClusterState newest = context.facts().clusterState().orElseThrow();
+      return StandbyPolicy.mayBeCandidate(base, newest, context)
+          ? ManualFailoverPolicy.withhold(base, newest, context)
+          : base;
     }
     if (voteRound.isLostToRival(context)) {
       ElectionDelayPolicy.yieldToRival(context);

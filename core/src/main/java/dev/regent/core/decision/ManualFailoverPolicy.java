@@ -72,15 +72,12 @@ final class ManualFailoverPolicy {
   }
 
   /** Starts to wait for the command, because a majority would vote for this member. */
-  static Standby withhold(Standby phase, DecisionContext context) {
-    ClusterState known = context.facts().clusterState().orElseThrow();
-    if (context.needsFailoverCommand() && StandbyPolicy.mayBeCandidate(phase, known, context)) {
-      context
-          .warn(
-              "would replace primary %s now, but failover is manual: run regent failover, or wait for %1$s",
-              known.primary())
-          .recordFailover(context.facts().failover().withWithheld(Optional.of(known.epoch())));
-    }
+  static Standby withhold(Standby phase, ClusterState known, DecisionContext context) {
+    context
+        .warn(
+            "would replace primary %s now, but failover is manual: run regent failover, or wait for %1$s",
+            known.primary())
+        .recordFailover(context.facts().failover().withWithheld(Optional.of(known.epoch())));
     return phase;
   }
 

@@ -103,6 +103,9 @@ final class PromotionPolicy {
           when phase.step() == PromotionStep.SETTING_SYNC_STANDBYS
               && list.equals(Predecessor.standbys(phase.clusterState(), context)) ->
           promote(phase, context);
+      // A reload has changed the list in the meantime.
+      case Event.SyncStandbysSet e when phase.step() == PromotionStep.SETTING_SYNC_STANDBYS ->
+          setSyncStandbys(phase, context);
       case Event.ReaderAccessChanged e
           when phase.step() == PromotionStep.SETTING_SYNC_STANDBYS
               && areSyncStandbysSet(phase, context) ->

@@ -105,7 +105,10 @@ final class ServerFaultPolicy {
       context.ask(Set.of(primary.get()), new Request.Leave());
       return Optional.empty();
     }
-    if (phase.moving() || context.facts().snapshotCheck().busy()) {
+    // A clone would end the delay, and the rows from before a mistake may exist only here.
+    if (phase.moving()
+        || context.facts().snapshotCheck().busy()
+        || context.facts().data().remote().backlog()) {
       return Optional.empty();
     }
     context.recordFault(fault.withTried(Repair.CLONE));

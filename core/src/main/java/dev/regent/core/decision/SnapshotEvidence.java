@@ -66,13 +66,16 @@ final class SnapshotEvidence {
       return false;
     }
     PromotionRecord last = state.history().getLast();
-    if (!last.primary().equals(me)
-        || !state.primary().equals(me)
-        || !state.primaryCopy().equals(facts.copy())) {
+    // The last primary stays electable until its successor's promotion is recorded.
+    boolean predecessor = !state.primary().equals(me) && facts.isNamedIn(state);
+    boolean recorded = state.primary().equals(me) && state.primaryCopy().equals(facts.copy());
+    if (!last.primary().equals(me) || !(predecessor || recorded)) {
       return false;
     }
     Optional<Position> stoppedAt =
-        facts.resignation(state.epoch()).flatMap(Resignation::finalPosition);
+        facts
+            .resignation(predecessor ? last.epoch() : state.epoch())
+            .flatMap(Resignation::finalPosition);
     return last.switchLsn().isAfter(reached.lsn())
         || stoppedAt.filter(it -> it.isAfter(reached)).isPresent()
         || (last.timeline() > reached.timeline()

@@ -109,7 +109,9 @@ public final class SnapshotPolicy {
   public static Answer.Known describe(Answer.Known known, State state) {
     if (state.phase() instanceof Phase.Standby standby
         && standby.server() == Phase.ServerState.ABSENT) {
-      return known.withWal(Optional.of(Position.NONE), false);
+      // A damaged directory may have any WAL, so a restored primary must keep waiting for it.
+      return known.withWal(
+          Optional.of(Position.NONE).filter(it -> state.facts().damage().isEmpty()), false);
     }
     Position replayed = state.facts().snapshotCheck().reached();
     boolean running = state.phase() instanceof Phase.InRecovery standby && standby.isRunning();

@@ -1,5 +1,6 @@
 package dev.regent.core.lease;
 
+import dev.regent.core.decision.state.Rules;
 import dev.regent.core.values.Pressure;
 import dev.regent.protocol.status.LongerLease;
 import java.time.Duration;
@@ -12,7 +13,7 @@ import java.util.Optional;
  */
 public final class AdaptiveLease {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
-  private static final long LONGEST = 5 * SECOND;
+  private static final long LONGEST = Rules.LONGEST_ADAPTED_LEASE.toNanos();
 
   /** Pressure says that a delay is likely, but not how long it will be. */
   private static final long UNDER_PRESSURE = 4 * SECOND;

@@ -104,7 +104,8 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
     return new ProcessFailure(sentence, !isShortage(sentence), false);
   }
 
-  private static boolean isShortage(String sentence) {
+  /** Whether the text names a lack of resources, which says nothing about the data. */
+  public static boolean isShortage(String sentence) {
     return SHORTAGE.matcher(sentence).find();
   }
 }

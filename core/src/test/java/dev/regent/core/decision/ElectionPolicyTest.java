@@ -543,7 +543,7 @@ class ElectionPolicyTest {
 
   @Test
   void s14ACandidateDetachesIfTheOldPrimaryNeverReportsItsFinalLsn() {
-    TestNode node = electedAhead().passes(Duration.ofMillis(2020));
+    TestNode node = electedAhead().passes(Duration.ofMillis(5080));
     assertThat(node.phase()).isInstanceOf(Candidate.class);
     node.passes(Fixtures.TICK);
     assertThat(node.phase()).isInstanceOf(Elected.class);

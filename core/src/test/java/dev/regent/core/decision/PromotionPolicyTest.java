@@ -150,6 +150,13 @@ class PromotionPolicyTest {
   }
 
   @Test
+  void anOutdatedListOfSynchronousStandbysIsSetAgain() {
+    TestNode node = elected().recordedBy(SLAVE, ARBITER);
+    node.on(new Event.SyncStandbysSet(NOBODY.with(Fixtures.MASTERS, 1), lsn("0/0")));
+    assertThat(node.effects()).containsExactly(new Effect.SetSyncStandbys(NOBODY));
+  }
+
+  @Test
   void s9ReadersAreBlockedBeforeThePromotion() {
     TestNode node = elected();
     assertThat(node.effects()).contains(new Effect.AdmitReaders(false));

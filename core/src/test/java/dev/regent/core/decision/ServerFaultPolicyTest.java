@@ -7,6 +7,7 @@ import static dev.regent.core.decision.Fixtures.SLAVES;
 import static dev.regent.core.decision.Fixtures.at;
 import static dev.regent.core.decision.Fixtures.clusterState;
 import static dev.regent.core.decision.Fixtures.epoch;
+import static dev.regent.core.decision.Fixtures.lsn;
 import static dev.regent.core.decision.PrimaryFixtures.REDUNDANT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,13 +18,17 @@ import dev.regent.core.decision.state.ServerFault;
 import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.values.Health;
 import dev.regent.core.values.Health.Extent;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Lsn;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -147,6 +152,18 @@ class ServerFaultPolicyTest {
     assertThat(node.phase()).isInstanceOf(Phase.Standby.class);
   }
 
+  @Test
+  void s16ADelayedStandbyIsNotClonedWhileItHasDelayedWal() {
+    Event delayed =
+        new Event.ReplicationSeen(
+            new ReplicationView(
+                    true, 2, lsn("0/6000000"), List.of(), true, Lsn.ZERO, lsn("0/3000000"))
+                .following(new ReplicationView.Remote(Duration.ofHours(1), "", true)));
+    TestNode node = stillFaultyAfterRestart().on(delayed, TestNode.witnessed(ALONE), NO_LOGINS);
+    node.answered(MASTER, reported(primary(ALONE)));
+    assertThat(node.phase()).isInstanceOf(Phase.Standby.class);
+  }
+
   private static TestNode startedWithDamage(String systemId) {
     Event.Directory damaged =
         Event.Directory.ABSENT
@@ -163,6 +180,14 @@ class ServerFaultPolicyTest {
         .extracting(Finding::problem)
         .containsExactly("PG_VERSION is missing");
     assertThat(node.on(HEARTBEAT).effects(Effect.Clone.class)).hasSize(1);
+  }
+
+  @Test
+  void s16ADamagedDirectoryIsNotReportedAsHavingNoWal() {
+    TestNode node = startedWithDamage(ALONE.systemId().orElseThrow());
+    Answer.Known known =
+        new Answer.Known(true, true, Epoch.NONE, Optional.empty(), Optional.empty(), 0, 0);
+    assertThat(SnapshotPolicy.describe(known, node.state()).walEnd()).isEmpty();
   }
 
   @Test

@@ -105,6 +105,18 @@ class SnapshotPolicyTest {
     assertThat(node.phase()).isInstanceOf(Phase.Promoting.class);
   }
 
+  @Test
+  void s16ARestoredPrimaryDoesNotReplaceASuccessorThatFailedDuringItsPromotion() {
+    ClusterState elected =
+        BEFORE.succeededBy(epoch(2), SLAVE, NOBODY.with(Fixtures.MASTERS, Integer.MAX_VALUE));
+    Resignation stopped = new Resignation(epoch(1), MASTER, Optional.of(NEW), Optional.empty());
+    Event resigned = TestNode.resigned(elected, stopped);
+    Duration wait = Duration.ofMinutes(2);
+
+    assertThat(becomesCandidate(restarted(MASTER, elected, NEW).on(resigned), wait)).isTrue();
+    assertThat(becomesCandidate(restarted(MASTER, elected, OLD).on(resigned), wait)).isFalse();
+  }
+
   /** Returns the second revision of epoch 2, in which pg-master was re-elected on timeline 3. */
   private static ClusterState reelectedAt(Position end) {
     return BEFORE

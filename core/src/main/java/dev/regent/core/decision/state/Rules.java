@@ -20,6 +20,9 @@ import java.util.Set;
  * from {@code me}, the rules are the same on every member.
  */
 public final class Rules {
+  /** The longest lease that a primary asks for automatically. */
+  public static final Duration LONGEST_ADAPTED_LEASE = Duration.ofSeconds(5);
+
   /**
    * The timeout for detaching, in lease periods. Detaching normally takes milliseconds, but a busy
    * machine needs more time.

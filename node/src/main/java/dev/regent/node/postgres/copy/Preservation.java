@@ -52,8 +52,8 @@ public record Preservation(DataFolder folder, Sessions sessions) {
                         .filter(it -> new AsynchronousMark(folder.data).isSet()));
     return switch (retention.scope()) {
       case DIVERGED -> Optional.of(new Reason(doubt));
-      case DAMAGED ->
-          save(retention, doubt, source).or(() -> Optional.of(new Reason(Optional.empty())));
+      // Damaged WAL may be saved only in part, so the doubt remains with the directory.
+      case DAMAGED -> save(retention, doubt, source).or(() -> Optional.of(new Reason(doubt)));
       case WAL -> save(retention, doubt, source);
     };
   }

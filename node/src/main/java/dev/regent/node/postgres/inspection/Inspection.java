@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.inspection;
 
+import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.config.FormerConfiguration;
 import dev.regent.node.database.directory.AdoptionMark;
@@ -96,7 +97,9 @@ public final class Inspection {
       return Optional.empty();
     } catch (IOException | PostgresException | IllegalArgumentException e) {
       String reason = "the data directory cannot be used: " + Failures.describe(e);
-      return Optional.of(new DataDirectory.Damaged(reason, systemId));
+      return ProcessFailure.isShortage(reason)
+          ? Optional.empty()
+          : Optional.of(new DataDirectory.Damaged(reason, systemId));
     }
   }
 

@@ -63,6 +63,9 @@ class ServerActuatorTest {
               if (method.getName().equals("confirmed")) {
                 return Position.NONE;
               }
+              if (method.getName().equals("onWalFound")) {
+                return null;
+              }
               calls.add(method.getName());
               return switch (method.getName()) {
                 case "stop" -> stop;
