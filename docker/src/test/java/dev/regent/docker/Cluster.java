@@ -389,6 +389,15 @@ public final class Cluster {
             () -> Optional.of(status()).filter(now -> now.redundant(profile)));
   }
 
+  /**
+   * A primary keeps a longer lease for a minute after a delay, which an earlier test may have
+   * caused. A test that limits the time of a failover calls this just before its fault.
+   */
+  void awaitConfiguredLease(Member primary) {
+    Await slow = await.every(REDUNDANCY_POLL_INTERVAL);
+    slow.until("the configured lease", TIMEOUT, () -> status().hasConfiguredLease(primary));
+  }
+
   /** Waits until every member that answers reports this problem of these members first. */
   void awaitFirstProblem(ProblemCode code, Member... affected) {
     String[] names = Stream.of(affected).map(Member::service).toArray(String[]::new);

@@ -19,6 +19,7 @@ final class FailoverIT {
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
 
+    cluster.awaitConfiguredLease(old);
     cluster.kill(old);
     run.goesOn();
     cluster.start(old);

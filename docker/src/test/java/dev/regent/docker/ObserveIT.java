@@ -148,6 +148,9 @@ final class ObserveIT {
   }
 
   private static void everyRouteAnswers(Member primary, Member standby) {
+    // A standby whose replay has lagged fails this check until commits wait for its replay again.
+    Await await = new Await();
+    await.until("/sync succeeds", Cluster.TIMEOUT, () -> code("GET", standby, "/sync") == 200);
     for (String method : List.of("GET", "HEAD", "OPTIONS")) {
       for (String path : List.of("/", "/primary", "/read-write", "/leader")) {
         assertThat(code(method, primary, path)).as(method + path).isEqualTo(200);

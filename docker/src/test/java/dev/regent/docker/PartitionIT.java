@@ -31,6 +31,7 @@ final class PartitionIT {
     RunningWriter pinned = cluster.write().onlyTo(old).start();
 
     try (Client client = cluster.clientOf(old)) {
+      cluster.awaitConfiguredLease(old);
       cluster.waiting().until("it answers", Cluster.TIMEOUT, client::isAnswered);
       Instant begin = cluster.network().isolate(old);
       cluster.waiting().until("it is fenced", Cluster.TIMEOUT, () -> !client.isAnswered());

@@ -47,6 +47,11 @@ public record Status(dev.regent.playground.cluster.Status all) {
     return all.primariesServing();
   }
 
+  /** Whether the member serves clients with a lease that no load or delay has lengthened. */
+  boolean hasConfiguredLease(Member member) {
+    return serves(member) && row(member).flatMap(MemberRow::longerLease).isEmpty();
+  }
+
   /** Whether the member has set its old data directory aside. */
   boolean keepsData(Member member) {
     return all.keepsData(member.service());

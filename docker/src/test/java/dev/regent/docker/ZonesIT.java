@@ -50,6 +50,7 @@ final class ZonesIT {
 
   private static void failsOver(Cluster cluster, Duration roundTrip) {
     Member old = cluster.primary();
+    cluster.awaitConfiguredLease(old);
     Instant cut = cluster.network().isolate(old);
     Instant served = cluster.said(old.partner(), cut, "accepting client connections");
     Output.measured(

@@ -1,6 +1,5 @@
 package dev.regent.docker.operations;
 
-
 import dev.regent.docker.Member;
 
 /** The problem codes that need an operator, each with the fix from the manual. */
@@ -21,7 +20,8 @@ enum Remedy {
             "alter role regent reset regent."
                 + (this == SLOT_LOST ? "lost_slots" : "diverged_slots"));
       }
-      case WAL_KEPT, DATA_SET_ASIDE -> deployment.onDisk(member, "rm -r data.kept/*");
+      // A member may report both problems, and the first fix then leaves nothing to delete.
+      case WAL_KEPT, DATA_SET_ASIDE -> deployment.onDisk(member, "rm -rf data.kept/*");
     }
   }
 }
