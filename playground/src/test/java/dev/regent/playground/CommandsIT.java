@@ -178,7 +178,9 @@ final class CommandsIT {
       Outcome resumed = operator.types("resume");
       assertThat(resumed.status()).as("%s", resumed).isZero();
       trial.await("the standby serves", now -> now.servedAfter(before));
-      assertThat(operator.types("status").out()).doesNotContain("paused");
+      // The status may also explain a longer lease by a node that "was paused".
+      assertThat(operator.types("status").out())
+          .doesNotContain("paused: automatic", "the cluster is paused", "FAILOVER_PAUSED");
       old.start();
       trial.redundant();
       trial.nothingLost(load);

@@ -74,6 +74,7 @@ class ProbesIT {
       try {
         fill(one, crowd);
         staysWell(one, "the connection table is full");
+        fill(one, crowd); // The login probe may have held a connection during the first attempt.
         JdbcPostgres without = one.reborn();
         assertThat(comesTo(without, Health.Busy.class))
             .as("who has no session is told so")
