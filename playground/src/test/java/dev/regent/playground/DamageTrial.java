@@ -92,14 +92,19 @@ final class DamageTrial implements AutoCloseable {
 
   private final TestCluster trial;
   private final Cluster cluster;
-  private final String database;
+  private String database = "";
   private final Set<Integer> acknowledged = new HashSet<>();
   private int lastRow = FIRST_ROWS;
   private String lastFailure = "";
 
-  DamageTrial(OnPlayground wanted) throws SQLException, IOException, InterruptedException {
+  DamageTrial(OnPlayground wanted) {
     trial = TestCluster.open(wanted);
     cluster = trial.cluster();
+  }
+
+  /** Waits for the cluster, and creates the table. */
+  void prepare() throws SQLException, IOException, InterruptedException {
+    cluster.start();
     trial.redundant();
     // This creates the file of the cluster settings.
     new Operator(cluster, "arbiter").types("config", "set", "work_mem", "5MB");
@@ -115,7 +120,8 @@ final class DamageTrial implements AutoCloseable {
   }
 
   Result run(Random random) throws IOException, InterruptedException {
-    Moment moment = Moment.values()[List.of(0, 0, 0, 1, 2, 2, 3, 3).get(random.nextInt(8))];
+    Moment drawn = Moment.values()[List.of(0, 0, 0, 1, 2, 2, 3, 3).get(random.nextInt(8))];
+    Moment moment = Moment.valueOf(System.getProperty("damage.moment", drawn.name()));
     boolean primary = random.nextBoolean();
     Member victim = primary ? trial.primary() : trial.standby();
     String copy = copyOf(victim);

@@ -41,6 +41,7 @@ final class RandomDamageIT {
       DamageTrial trial = new DamageTrial(wanted);
       DamageTrial.Result result;
       try {
+        trial.prepare();
         do {
           long begun = System.nanoTime();
           result = trial.run(new Random(new SplittableRandom(SEED << 32 | number).nextLong()));

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -146,15 +147,25 @@ public final class OfflineSettings {
     Map<String, String> files = new HashMap<>();
     for (String name :
         List.of("cert_file", "key_file", "ca_file", "crl_file", "crl_dir", "dh_params_file")) {
-      // Only the first two have a default.
-      boolean mayBeSet =
-          name.equals("cert_file") || name.equals("key_file") || isMentioned("ssl_" + name);
-      String path = mayBeSet ? value("ssl_" + name) : "";
+      // The first two have a relative path as their default.
+      boolean isDefault =
+          Set.of("cert_file", "key_file").contains(name) && !isMentioned("ssl_" + name);
+      String path = isDefault || mayDiffer("ssl_" + name, "'/") ? value("ssl_" + name) : "";
       if (!path.isEmpty()) {
         files.put("ssl_" + name, data.resolve(path).toString());
       }
     }
     return files;
+  }
+
+  /** Whether the logging collector is on. */
+  public boolean collectsLog() throws IOException, InterruptedException {
+    return mayDiffer("logging_collector", "'off'") && value("logging_collector").equals("on");
+  }
+
+  /** Whether the files may give the setting a value that does not begin with this text. */
+  private boolean mayDiffer(String name, String start) throws IOException {
+    return isMentioned(name + "\\b(?! = %s)".formatted(start));
   }
 
   /** Returns the libraries that each new session loads, by setting; empty if there are none. */

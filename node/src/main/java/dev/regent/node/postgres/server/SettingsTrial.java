@@ -157,7 +157,7 @@ public final class SettingsTrial {
         throw e;
       }
     }
-    return prepared.value("logging_collector").equals("on")
+    return prepared.collectsLog()
         ? unusableLogDirectory(data.resolve(prepared.value("log_directory")))
         : Optional.empty();
   }

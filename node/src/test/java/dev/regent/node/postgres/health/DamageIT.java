@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.core.values.Health;
 import dev.regent.core.values.Health.Extent;
+import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.values.DataDirectory;
@@ -17,6 +18,7 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -184,6 +187,31 @@ class DamageIT {
       assertThat(file(one, "regent.started")).hasContent(fallback);
       assertThat(one.ask("test", one.postgres.settings().startObstacle()).orElseThrow())
           .contains(Credentials.KEY);
+    }
+  }
+
+  @Test
+  void aStandbyThatStopsAtADamagedWalRecordBlamesItsData() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      two.ask("stop", two.postgres.server().stop());
+      one.superuserText("select pg_switch_wal()");
+      one.app("create table t as select repeat('x', 200) from generate_series(1, 2000)");
+      String segment = one.superuserText("select pg_walfile_name(pg_current_wal_lsn())");
+      try (RandomAccessFile wal =
+          new RandomAccessFile(file(one, "pg_wal/" + segment).toFile(), "rw")) {
+        wal.seek(300_000);
+        wal.write(new byte[64]);
+      }
+      List<ProcessFailure> failures = new CopyOnWriteArrayList<>();
+      two.postgres.replication().onComplaint(failures::add);
+
+      two.ask("start", two.postgres.server().start());
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
+
+      Deadline.after(TIMEOUT)
+          .await(POLL_INTERVAL, () -> failures.stream().anyMatch(ProcessFailure::ofData));
+      assertThat(failures).anyMatch(it -> it.ofData() && it.sentence().contains("primary's disk"));
     }
   }
 }
