@@ -28,6 +28,11 @@ enum Debian {
     return image("database");
   }
 
+  /** Builds the image of a machine with Patroni, etcd, HAProxy and Java, and returns its name. */
+  String withPatroni() {
+    return image("patroni");
+  }
+
   /** Adapts a script that is written for PostgreSQL 17, as the manual's commands are. */
   String versioned(String script) {
     return script.replaceAll("\\b17(?=[/ -]main)", postgres);

@@ -48,9 +48,14 @@ final class MachineCluster {
 
   /** Boots these machines, and copies the package file to them. */
   static void boot(String image, Machine... machines) throws IOException {
+    boot(image, "*_a??64.deb", machines);
+  }
+
+  /** Boots these machines, and copies the package file that matches the pattern to them. */
+  static void boot(String image, String file, Machine... machines) throws IOException {
     for (Machine each : machines) {
       each.make(image, ALL.toArray(Machine[]::new));
-      each.put(built("*_a??64.deb"), "/root/regent.deb");
+      each.put(built(file), "/root/regent.deb");
     }
     for (Machine each : machines) {
       // Some units cannot start in a container, so the state may be "degraded".

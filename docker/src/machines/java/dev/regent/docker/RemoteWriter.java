@@ -27,7 +27,11 @@ record RemoteWriter(Machine machine, String folder, Process process) {
    * @param options further options of the writer
    */
   static RemoteWriter start(Machine machine, Machine data, String hosts, String... options) {
-    String password = data.type("cat /etc/regent/secrets/app").strip();
+    return start(machine, data.type("cat /etc/regent/secrets/app").strip(), hosts, options);
+  }
+
+  /** Starts writing to these hosts as the role app, and waits for the first rows. */
+  static RemoteWriter start(Machine machine, String password, String hosts, String... options) {
     String folder = machine.type("mktemp --directory").strip();
     machine.type("echo '%s' >%s/password".formatted(password, folder));
     Process process =

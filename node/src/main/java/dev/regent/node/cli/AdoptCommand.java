@@ -81,7 +81,7 @@ final class AdoptCommand extends ResultCommand {
               + " asked to confirm if there are any.")
   private boolean emptyUnlogged;
 
-  /** Setup passes this option for a dry run if it is going to stop the supervisor. */
+  /** Setup passes this option for a dry run, because it checks other supervisors itself. */
   @Option(names = "--supervised", hidden = true)
   private boolean supervised;
 

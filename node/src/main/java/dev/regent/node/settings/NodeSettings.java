@@ -121,12 +121,18 @@ public record NodeSettings(
   /**
    * Settings of the HTTP API, which serves the status, health checks and commands.
    *
+   * @param healthPort an additional port for health checks; 0 for none
    * @param tokenFile the file with the token that authorizes operators
    * @param pages the {@code host:port} of each member's web UI, for browsers outside the members'
    *     network
    */
   public record Management(
-      String host, int port, Path tokenFile, Reading reading, Map<MemberId, String> pages) {
+      String host,
+      int port,
+      int healthPort,
+      Path tokenFile,
+      Reading reading,
+      Map<MemberId, String> pages) {
     public Management {
       pages = Map.copyOf(pages);
     }

@@ -77,6 +77,7 @@ public record Setting(String key, Change change, Scope scope, SameOn sameOn) {
           new Setting("management.reading", RESTART, ACCESS, ALL),
           new Setting("management.former-operators", RELOAD, ACCESS, ALL),
           new Setting("management.host", RESTART, MACHINE, NONE),
+          new Setting("management.health-port", RESTART, MACHINE, NONE),
           new Setting("management.token-file", RESTART, MACHINE, NONE),
           new Setting("tls.enabled", RESTART, ACCESS, NONE),
           new Setting("tls.folder", RESTART, MACHINE, NONE),

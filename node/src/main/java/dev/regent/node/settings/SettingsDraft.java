@@ -378,9 +378,15 @@ final class SettingsDraft {
         new Management(
             section.text("host", ConfiguredMembers.HOST, ADDRESS),
             members.me().managementPort(),
+            section.integer("health-port", 0, 65_535),
             section.path("token-file"),
             section.choice("reading", Reading.values()),
             members.pages());
+    Member me = members.me();
+    List<Integer> own = List.of(me.port(), me.ringPort(), me.managementPort(), me.postgresPort());
+    if (management.healthPort() != 0 && own.contains(management.healthPort())) {
+      section.reportError("health-port", "the member already uses this port: choose another one");
+    }
     // This key is only validated here. It can be reloaded, so SettingsInForce holds its value.
     section.texts(
         "former-operators",

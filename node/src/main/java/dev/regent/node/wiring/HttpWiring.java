@@ -113,18 +113,30 @@ final class HttpWiring {
       RingRoutes pages,
       ClusterSettingsWiring clusterSettings,
       Check appliedSettings) {
-    Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> answers =
-        () -> routes(commands, pages, clusterSettings, appliedSettings).handler(system);
-    ProcessServices services = node.services();
     NodeSettings.Management at = settings.management();
+    open(system, at.port(), () -> routes(commands, pages, clusterSettings, appliedSettings));
+    if (at.healthPort() != 0 && data.isPresent()) {
+      open(system, at.healthPort(), this::healthRoutes);
+    }
+  }
+
+  private void open(ActorSystem<?> system, int port, Supplier<Route> routes) {
+    Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> answers =
+        () -> routes.get().handler(system);
+    ProcessServices services = node.services();
     var unused =
         ManagementServer.open(
             system,
-            at.port(),
+            port,
             () ->
                 new HttpPort(system, services.httpHandler(answers), encryption(), DEADLINE)
-                    .bind(services.sockets(system), at.host(), at.port()),
+                    .bind(services.sockets(system), settings.management().host(), port),
             OPENING_DELAY);
+  }
+
+  private Route healthRoutes() {
+    long maximumLag = settings.replication().maximumLag();
+    return new HealthRoutes(observers.state()::observe, maximumLag).routes();
   }
 
   /** Returns the actor that checks the cluster for problems periodically. */
@@ -169,7 +181,7 @@ final class HttpWiring {
         new WebUiRoutes(settings.management(), currentMembers).routes(),
         sites.hidden(
             concat(
-                new HealthRoutes(member::observe, settings.replication().maximumLag()).routes(),
+                healthRoutes(),
                 anyOf(addOns.collect(MemberExtension::openRoutes)),
                 PatroniRoutes.member(settings.cluster(), member::observe, this::query),
                 ApiRoutes.routes(),

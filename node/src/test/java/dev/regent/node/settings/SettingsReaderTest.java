@@ -110,6 +110,7 @@ class SettingsReaderTest {
                 new Management(
                     "0.0.0.0",
                     7626,
+                    0,
                     Path.of("/var/lib/regent/witness/operator.token"),
                     Reading.OPEN,
                     Map.of(new MemberId("pg-slave"), "localhost:17626")),
@@ -148,7 +149,7 @@ class SettingsReaderTest {
               }
               witness.directory = /5
               fence.nft = /6
-              management { host = 127.0.0.1, token-file = /t, reading = token }
+              management { host = 127.0.0.1, health-port = 8008, token-file = /t, reading = token }
               tls { enabled = false, folder = /c }
             }
             """);
@@ -202,7 +203,7 @@ class SettingsReaderTest {
     assertThat(settings.fence())
         .isEqualTo(new Fence(Fence.Kind.NFTABLES, "/6", 0, Optional.empty()));
     assertThat(settings.management())
-        .isEqualTo(new Management("127.0.0.1", 4, Path.of("/t"), Reading.TOKEN, Map.of()));
+        .isEqualTo(new Management("127.0.0.1", 4, 8008, Path.of("/t"), Reading.TOKEN, Map.of()));
     assertThat(settings.tls()).isEqualTo(new Tls(false, Path.of("/c")));
   }
 

@@ -7,7 +7,9 @@ import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.task.AddMember;
 import dev.regent.node.addon.setup.task.CopyPasswords;
 import dev.regent.node.addon.setup.task.CreateCluster;
+import dev.regent.node.addon.setup.task.FromPatroni;
 import dev.regent.node.addon.setup.task.Join;
+import dev.regent.node.addon.setup.task.ToPatroni;
 import dev.regent.node.addon.setup.task.Undo;
 import dev.regent.node.api.AddOn;
 import dev.regent.node.cli.command.CommandOutput;
@@ -65,8 +67,9 @@ final class SetupCommand implements Callable<Integer> {
       names = "--cluster",
       paramLabel = "NAME",
       description =
-          "The cluster's name, needed if the network has several clusters. Default: regent")
-  private String cluster = "regent";
+          "The cluster's name, needed if the network has several clusters. Default: regent, or"
+              + " Patroni's scope")
+  private @Nullable String cluster;
 
   @Option(
       names = "--ports",
@@ -92,6 +95,31 @@ final class SetupCommand implements Callable<Integer> {
           "A fixed timing.lease, such as 5s: how long the primary may be paused without a failover."
               + " Default: 900ms, and up to 5s under load")
   private String lease = "";
+
+  @Option(
+      names = "--manual-failover",
+      description =
+          "Replace a failed primary only on command, until you set failover to automatic.")
+  private boolean manualFailover;
+
+  @Option(
+      names = "--from-patroni",
+      description =
+          "Create the bundles for the Patroni cluster whose leader is this machine, and print the"
+              + " steps of the migration. Without --data, Patroni's members are the data members.")
+  private boolean fromPatroni;
+
+  @Option(
+      names = "--dry-run",
+      description = "With --from-patroni: only print the equivalent settings and the obstacles.")
+  private boolean dryRun;
+
+  @Option(
+      names = "--to-patroni",
+      description =
+          "Hand this machine back to Patroni, during or after a migration. Run it on the arbiter,"
+              + " then on the primary, and then on the standbys.")
+  private boolean toPatroni;
 
   @Option(
       names = "--join",
@@ -151,7 +179,8 @@ final class SetupCommand implements Callable<Integer> {
       names = "--protect-data",
       description =
           "Hide this member's data directory from Debian's cluster tools again, after another"
-              + " program has changed /etc/postgresql. Also keep Patroni, repmgr and pg_auto_failover from starting on its database.")
+              + " program has changed /etc/postgresql. Also keep Patroni, repmgr and"
+              + " pg_auto_failover from starting on its database.")
   private boolean protectData;
 
   /** The package passes this option when it is replaced with a version before 0.4.0. */
@@ -166,10 +195,16 @@ final class SetupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (Stream.of(bundle != null, added != null, undo, passwords).filter(given -> given).count()
+    if (Stream.of(bundle != null, added != null, undo, passwords, fromPatroni, toPatroni)
+            .filter(given -> given)
+            .count()
         > 1) {
       throw new ParameterException(
-          spec.commandLine(), "use only one of --join, --add, --passwords and --undo");
+          spec.commandLine(),
+          "use only one of --join, --add, --passwords, --undo, --from-patroni and --to-patroni");
+    }
+    if (dryRun && !fromPatroni) {
+      throw new ParameterException(spec.commandLine(), "--dry-run requires --from-patroni");
     }
     try {
       if (Ownership.ofProcess() != Ownership.ROOT) {
@@ -187,7 +222,9 @@ final class SetupCommand implements Callable<Integer> {
   private void run(Host host) throws IOException {
     Ports chosen = ports == null ? Ports.DEFAULT : Ports.parse(ports);
     if (undo) {
-      new Undo(host).run(chosen);
+      new ToPatroni(host).undo(chosen);
+    } else if (toPatroni) {
+      new ToPatroni(host).run(chosen);
     } else if (protectData) {
       new Undo(host).protectData();
     } else if (unprotectData) {
@@ -201,12 +238,23 @@ final class SetupCommand implements Callable<Integer> {
     } else if (added != null) {
       new AddMember(host).run(ListedMember.parse(role, added));
     } else {
-      List<ListedMember> members =
-          Stream.concat(
-                  data.stream().map(each -> ListedMember.parse(ListedMember.DATA, each)),
-                  arbiters.stream().map(each -> ListedMember.parse(ListedMember.ARBITER, each)))
-              .toList();
-      new CreateCluster(host, cluster, chosen, repository, lease).run(members, acceptChanges);
+      create(host, chosen);
+    }
+  }
+
+  private void create(Host host, Ports chosen) throws IOException {
+    List<ListedMember> members =
+        Stream.concat(
+                data.stream().map(each -> ListedMember.parse(ListedMember.DATA, each)),
+                arbiters.stream().map(each -> ListedMember.parse(ListedMember.ARBITER, each)))
+            .toList();
+    CreateCluster create =
+        new CreateCluster(
+            host, cluster == null ? "regent" : cluster, chosen, repository, lease, manualFailover);
+    if (fromPatroni) {
+      new FromPatroni(create, cluster != null).run(members, acceptChanges, dryRun);
+    } else {
+      create.run(members, acceptChanges);
     }
   }
 }

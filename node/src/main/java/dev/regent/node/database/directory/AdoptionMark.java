@@ -17,7 +17,7 @@ import java.util.List;
 public final class AdoptionMark {
   public static final String NAME = "regent.adopt";
 
-  private static final String TEXT =
+  public static final String TEXT =
       """
       # Regent adopts this database at its next start, and removes this file before clients write.
       # Until then `regent adopt --undo` restores the directory's original state.

@@ -120,7 +120,8 @@ public record Supervisor(
     return directories.stream().flatMap(it -> systemId(it).stream()).collect(Collectors.toSet());
   }
 
-  static Path real(Path path) {
+  /** Resolves the symbolic links of a path that may not exist. */
+  public static Path real(Path path) {
     try {
       return path.toRealPath();
     } catch (IOException e) {

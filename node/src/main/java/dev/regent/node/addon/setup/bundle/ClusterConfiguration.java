@@ -91,6 +91,14 @@ public record ClusterConfiguration(
         .replace(HIDDEN, "");
   }
 
+  /** Adds these lines to a text that {@link #render} has returned. */
+  public static String withSettings(String text, List<String> lines) {
+    int end = text.lastIndexOf("# The settings that are specific to this machine.");
+    return text.substring(0, end)
+        + lines.stream().map(line -> line + "\n").collect(Collectors.joining())
+        + text.substring(end);
+  }
+
   /** Returns the value as a HOCON string. */
   public static String quoted(Object value) {
     return ConfigUtil.quoteString(value.toString());

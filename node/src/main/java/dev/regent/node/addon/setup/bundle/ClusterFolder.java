@@ -110,7 +110,7 @@ public record ClusterFolder(Host host, Path path) {
       }
       // The setup script of 0.3.0 reads this file.
       Files.copy(path.resolve(MEMBERS), content.resolve(MEMBERS));
-      copySystemId(path, content);
+      copyOrigin(path, content);
       if (member.isData()) {
         host.copy(secrets(), content.resolve(MemberFiles.SECRETS));
       }
@@ -201,12 +201,15 @@ public record ClusterFolder(Host host, Path path) {
     for (String name : List.of(Credentials.AUTHORITY, AUTHORITY_KEY)) {
       Files.copy(other.path.resolve(name), path.resolve(name));
     }
-    copySystemId(other.path, path);
+    copyOrigin(other.path, path);
   }
 
-  private static void copySystemId(Path from, Path to) throws IOException {
-    if (Files.exists(from.resolve(MemberFiles.SYSTEM_ID))) {
-      Files.copy(from.resolve(MemberFiles.SYSTEM_ID), to.resolve(MemberFiles.SYSTEM_ID));
+  /** Copies the files that describe the adopted database. */
+  private static void copyOrigin(Path from, Path to) throws IOException {
+    for (String name : List.of(MemberFiles.SYSTEM_ID, MemberFiles.PATRONI_SLOTS)) {
+      if (Files.exists(from.resolve(name))) {
+        Files.copy(from.resolve(name), to.resolve(name));
+      }
     }
   }
 

@@ -24,9 +24,20 @@ public record MemberFiles(Path folder) {
    */
   public static final String SYSTEM_ID = "adopted-system-id";
 
+  /** The file with the slots of Patroni's members, which its DCS forgets once they have stopped. */
+  public static final String PATRONI_SLOTS = "patroni-slots";
+
   public Set<String> adoptedSystemIds() throws IOException {
-    Path file = folder.resolve(SYSTEM_ID);
-    return Files.exists(file) ? Set.copyOf(Files.readAllLines(file)) : Set.of();
+    return Set.copyOf(lines(SYSTEM_ID));
+  }
+
+  public List<String> patroniSlots() throws IOException {
+    return lines(PATRONI_SLOTS);
+  }
+
+  private List<String> lines(String name) throws IOException {
+    Path file = folder.resolve(name);
+    return Files.exists(file) ? Files.readAllLines(file) : List.of();
   }
 
   public Path configurationFile() {

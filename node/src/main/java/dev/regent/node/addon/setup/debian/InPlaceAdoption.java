@@ -56,6 +56,7 @@ public record InPlaceAdoption(
     postgres.run("sh", "-c", "rm -rf \"$0\"/regent.*", data).orFail();
     ServerFiles files = new ServerFiles(host, cluster);
     files.copy();
+    new FormerRoles(host, data).save(cluster);
     // The checkpoint updates the catalog files that `regent adopt` reads, and shortens the
     // shutdown.
     postgres.psql(cluster, "checkpoint").orFail();
@@ -79,7 +80,8 @@ public record InPlaceAdoption(
   private List<String> dryRun() throws IOException {
     String ignore = "--ignore-location=" + subdirectory().isNeeded();
     Programs.Result adopt =
-        new PostgresUser(host).run("regent", "adopt", "--dry-run", "--stop", "--json", ignore);
+        new PostgresUser(host)
+            .run("regent", "adopt", "--dry-run", "--stop", "--json", "--supervised", ignore);
     if (!adopt.succeeded()) {
       throw new SetupException(
           "%s\n%s cannot be adopted and keeps running as before: fix the problems above, then run"
@@ -88,7 +90,11 @@ public record InPlaceAdoption(
     }
     List<String> remarks = new ArrayList<>();
     for (JsonNode remark : PlainJson.mapper().readTree(adopt.text()).path("remarks")) {
-      remarks.add(remark.asText());
+      // Setup drops the slots of Patroni's members.
+      if (cluster.memberSlots().stream()
+          .noneMatch(it -> remark.asText().contains(" slot " + it + " "))) {
+        remarks.add(remark.asText());
+      }
     }
     return remarks;
   }

@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Finds the clients of a running server that could not connect after its adoption. */
 public record Lockouts(Host host, LocalServer cluster) {
@@ -41,30 +42,44 @@ public record Lockouts(Host host, LocalServer cluster) {
       select slot_name from pg_replication_slots
       where not temporary and current_setting('max_slot_wal_keep_size') = '-1' order by 1""";
 
-  /** Selects the rules that Regent's own rules override, except for those that Debian writes. */
+  /** The condition for rules that Regent's own rules override, except for Debian's defaults. */
+  private static final String OVERRIDDEN =
+      """
+      (auth_method <> 'reject' and case
+        when type = 'local' then user_name <> '{postgres}'
+          and not (auth_method = 'peer' and user_name = '{all}' and options is null)
+        when 'replication' = any(database) then address not in ('127.0.0.1', '::1')
+        else 'postgres' = any(user_name) end)""";
+
+  /** Patroni's members need no such rule, and any other client shows up as a session. */
+  private static final String FOR_REPLICAS =
+      "('replication' = any(database) and user_name && '{all,replicator,rewind}')";
+
+  /** These rules have the same effect in {@code regent.postgres.hba}, which comes first. */
+  private static final String MOVABLE =
+      OVERRIDDEN
+          + " and type <> 'local' and not user_name && '{all,regent,replicator,rewind}' and"
+          + " line_number < all(select line_number from pg_hba_file_rules where auth_method = 'reject')";
+
   private static final String RULES =
       """
       select 'line ' || line_number || ' of pg_hba.conf admits' as subject,
         case when type = 'local' then 'SOCKET' when 'replication' = any(database) then 'STANDBY'
           else 'SUPERUSER' end as kind
-      from pg_hba_file_rules
-      where auth_method <> 'reject' and case
-        when type = 'local' then user_name <> '{postgres}'
-          and not (auth_method = 'peer' and user_name = '{all}' and options is null)
-        when 'replication' = any(database) then address not in ('127.0.0.1', '::1')
-        else 'postgres' = any(user_name) end
-      order by line_number""";
+      from pg_hba_file_rules where
+      """
+          + OVERRIDDEN;
 
   /** Selects the open connections of these kinds. A logical walsender has a database. */
   private static final String SESSIONS =
       """
       select distinct 'the role ' || usename || ' is connected by' as subject,
-        case when datname is null then 'STANDBY' when client_port = -1 then 'SOCKET'
-          else 'SUPERUSER' end as kind
+        case when usename in ('replicator', 'rewind') then 'RESERVED' when datname is null then 'STANDBY'
+          when client_port = -1 then 'SOCKET' else 'SUPERUSER' end as kind
       from pg_stat_activity
       where backend_type in ('client backend', 'walsender') and usename is not null
-        and (datname is null or (client_port = -1) <> (usename = 'postgres'))
-      order by 1, 2""";
+        and (datname is null or (client_port = -1) <> (usename = 'postgres')
+          or usename in ('replicator', 'rewind'))""";
 
   /** The kinds of access that Regent rejects by default. */
   private enum Access {
@@ -72,6 +87,7 @@ public record Lockouts(Host host, LocalServer cluster) {
     SUPERUSER(
         "TCP as postgres, which Regent allows only from this machine and with a password: use"
             + " another role, or add a line for postgres to regent.postgres.hba afterwards"),
+    RESERVED("a client, but Regent reserves that role for members: give the client its own role"),
     STANDBY(
         "physical replication, which Regent allows only for members: add a line for it to"
             + " regent.postgres.hba afterwards");
@@ -133,12 +149,15 @@ public record Lockouts(Host host, LocalServer cluster) {
       }
     }
     for (JsonNode slot : query(UNLIMITED_SLOTS)) {
+      if (cluster.memberSlots().contains(slot.path("slot_name").asText())) {
+        continue;
+      }
       found.add(
           ("the replication slot %s would be lost if its consumer is more than 2 GB behind: set"
                   + " max_slot_wal_keep_size to a size that the disk can hold, and reload")
               .formatted(slot.path("slot_name").asText()));
     }
-    for (String sql : List.of(RULES, SESSIONS)) {
+    for (String sql : accessQueries()) {
       for (JsonNode row : query(sql)) {
         found.add(
             row.path("subject").asText()
@@ -149,9 +168,53 @@ public record Lockouts(Host host, LocalServer cluster) {
     return found;
   }
 
-  private static Optional<String> ofRole(
-      String name, String verifier, Map<String, String> secrets) {
-    if (List.of("regent", "replicator", "rewind").contains(name)) {
+  /** Under Patroni, these omit its own sessions, its replicas, and what a moved rule admits. */
+  private List<String> accessQueries() {
+    if (cluster.supervisedMembers().isEmpty()) {
+      return List.of(RULES + " order by line_number", SESSIONS + " order by 1, 2");
+    }
+    String names =
+        cluster.supervisedMembers().stream()
+            .map(name -> "'" + name.replaceAll("['\\\\]", "") + "'")
+            .collect(Collectors.joining(","));
+    return List.of(
+        "%s and not %s and not (%s) order by line_number".formatted(RULES, FOR_REPLICAS, MOVABLE),
+        """
+        %s and application_name !~ '^Patroni' and application_name not in (%s)
+          and not exists (select from pg_hba_file_rules where %s and usename = any(user_name)
+            and client_port <> -1 and (datname is null) = ('replication' = any(database)))
+        order by 1, 2"""
+            .formatted(SESSIONS, names, MOVABLE));
+  }
+
+  /** Returns the lines of {@code pg_hba.conf} that apply to clients after the adoption. */
+  public List<String> keptRules() throws IOException {
+    return rules("type <> 'local' and database <> '{replication}' and not " + OVERRIDDEN);
+  }
+
+  /** Returns the lines of {@code pg_hba.conf} that apply only in {@code regent.postgres.hba}. */
+  public List<String> movedRules() throws IOException {
+    return rules(MOVABLE);
+  }
+
+  private List<String> rules(String condition) throws IOException {
+    String sql =
+        """
+        select split_part(replace(pg_read_file(current_setting('hba_file')), chr(9), ' '), chr(10),
+          line_number) as line
+        from pg_hba_file_rules where %s order by line_number"""
+            .formatted(condition);
+    return query(sql).findValuesAsText("line").stream()
+        .map(line -> line.strip().replaceAll("\\h{2,}", " "))
+        .toList();
+  }
+
+  private Optional<String> ofRole(String name, String verifier, Map<String, String> secrets) {
+    // Patroni's role for replication stays in use, with its password.
+    boolean isReused =
+        !cluster.supervisedMembers().isEmpty()
+            && fits(verifier, name, PasswordText.of(secrets.getOrDefault(name, "")));
+    if (List.of("regent", "replicator", "rewind").contains(name) && !isReused) {
       return Optional.of(
           "the role %s is reserved for members, so its clients would be rejected: rename it"
               .formatted(name));

@@ -55,6 +55,20 @@ public record TakenCluster(Host host, String version, String name) {
         taken.unit());
   }
 
+  /** Hides a cluster whose server Patroni runs, and leaves that server running. */
+  public static void hide(Host host, DebianCluster cluster, Path memberData) throws IOException {
+    TakenCluster taken = new TakenCluster(host, cluster.version(), cluster.name());
+    Durable.write(host.configuration(RECORD), cluster.version() + " " + cluster.name() + "\n");
+    taken.replaceStartMode("auto", "manual");
+    taken.protect(memberData);
+  }
+
+  /** Reverts {@link #hide}. The start mode stays manual, as Patroni needs it. */
+  public void reveal() throws IOException {
+    unprotect();
+    forget();
+  }
+
   /**
    * Protects the member's data again. An earlier version did not protect it, and other programs may
    * have rewritten Debian's configuration since.

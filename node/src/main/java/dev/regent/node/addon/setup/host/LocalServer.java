@@ -29,6 +29,16 @@ public interface LocalServer {
   /** Returns the command that connects to it with {@code psql}. */
   List<String> psql();
 
+  /** Returns the names of the members of the Patroni cluster to which it belongs, if any. */
+  default List<String> supervisedMembers() {
+    return List.of();
+  }
+
+  /** Returns the replication slots that Patroni keeps for those members. */
+  default List<String> memberSlots() {
+    return List.of();
+  }
+
   /** Whether a user has created a database, a table or a tablespace in it. */
   default boolean hasData() throws IOException {
     for (Path folder : List.of(data().resolve("base"), data().resolve("pg_tblspc"))) {

@@ -35,7 +35,16 @@ import java.util.TreeMap;
  * @param lease the value of {@code --lease}, or an empty text
  */
 public record CreateCluster(
-    Host host, String cluster, Ports ports, String repository, String lease) {
+    Host host,
+    String cluster,
+    Ports ports,
+    String repository,
+    String lease,
+    boolean manualFailover) {
+  CreateCluster with(String name, Ports chosen) {
+    return new CreateCluster(host, name, chosen, repository, lease, manualFailover);
+  }
+
   /**
    * Creates the cluster, unless it exists already.
    *
@@ -66,29 +75,57 @@ public record CreateCluster(
                 () ->
                     new SetupException(
                         "the cluster has no data member: add one with --data NAME=HOST"));
-    if (members.stream().anyMatch(each -> each.name().equals(ClusterFolder.POOLER))) {
-      throw new SetupException("the name pooler is reserved for pooler.bundle: choose another one");
-    }
     // The operator may have stored passwords in advance.
     Map<String, String> secrets = new TreeMap<>(MemberFiles.contents(folder.secrets()));
     secrets.putAll(new BackupRepository(repository).keys(host.environment()));
     SupervisorChecks supervisors = SupervisorChecks.ofPort(host, ports.postgres());
     supervisors.requireNone(acceptChanges);
-    String configuration =
-        new LeaseOption(lease).addTo(configuration(members, founder, secrets, acceptChanges));
+    String configuration = configuration(members, founder, secrets, acceptChanges);
+    pack(
+        members,
+        configuration,
+        secrets,
+        Map.of(MemberFiles.SYSTEM_ID, supervisors.systemIds()),
+        true);
+    adviseOnLease();
+    printNextSteps(folder, members, founder);
+  }
+
+  void adviseOnLease() throws IOException {
+    new LeaseOption(lease).advice(host).ifPresent(line -> host.say("%s", line));
+  }
+
+  /**
+   * Creates the bundles, which validates the configuration.
+   *
+   * @param origin the lines of the files that describe the adopted database, by file name
+   * @param keep whether to store them
+   */
+  void pack(
+      List<ListedMember> members,
+      String configuration,
+      Map<String, String> secrets,
+      Map<String, List<String>> origin,
+      boolean keep)
+      throws IOException {
+    if (members.stream().anyMatch(each -> each.name().equals(ClusterFolder.POOLER))) {
+      throw new SetupException("the name pooler is reserved for pooler.bundle: choose another one");
+    }
     try (TemporaryFolder temporary = TemporaryFolder.create()) {
       ClusterFolder draft = new ClusterFolder(host, temporary.path());
       draft.store(members, configuration, secrets);
-      Files.write(draft.path().resolve(MemberFiles.SYSTEM_ID), supervisors.systemIds());
+      for (Map.Entry<String, List<String>> file : origin.entrySet()) {
+        Files.write(draft.path().resolve(file.getKey()), file.getValue());
+      }
       host.programs().run("regent-secrets", draft.secrets().toString()).orFail();
       for (ListedMember member : members) {
         draft.packMember(member);
       }
       draft.packPooler(draft.members(), ports);
-      folder.takeFrom(draft);
+      if (keep) {
+        ClusterFolder.of(host).takeFrom(draft);
+      }
     }
-    new LeaseOption(lease).advice(host).ifPresent(line -> host.say("%s", line));
-    printNextSteps(folder, members, founder);
   }
 
   /** Members that have been added since the cluster was created do not count as a difference. */
@@ -131,22 +168,38 @@ public record CreateCluster(
     checks.ofNode(founder.host(), members.stream().map(ListedMember::host).toList());
     Optional<LocalServer> existing = checks.ofDatabase(true);
     String binaries = binaries(existing);
-    ClusterConfiguration file =
-        new ClusterConfiguration(cluster, members, ports, new BackupRepository(repository));
     if (existing.isEmpty() || !existing.get().hasData()) {
-      return file.render(binaries, Optional.empty(), Memory.of(host).settings());
+      return render(members, binaries, Optional.empty(), Memory.of(host).settings());
     }
     Lockouts lockouts = new Lockouts(host, existing.get());
-    Optional<Certificate> certificate = lockouts.ownCertificate().filter(this::isUsable);
+    Optional<Certificate> certificate = keptCertificate(lockouts);
     lockouts.confirm(lockouts.find(secrets, certificate), acceptChanges);
+    // An existing database keeps its own memory settings.
+    return render(members, binaries, certificate, "");
+  }
+
+  String render(
+      List<ListedMember> members,
+      String binaries,
+      Optional<Certificate> certificate,
+      String memory) {
+    ClusterConfiguration file =
+        new ClusterConfiguration(cluster, members, ports, new BackupRepository(repository));
+    return ClusterConfiguration.withSettings(
+        new LeaseOption(lease).addTo(file.render(binaries, certificate, memory)),
+        manualFailover ? List.of("regent.failover = manual") : List.of());
+  }
+
+  /** Returns the existing server's certificate if the cluster can keep presenting it. */
+  Optional<Certificate> keptCertificate(Lockouts lockouts) throws IOException {
+    Optional<Certificate> certificate = lockouts.ownCertificate().filter(this::isUsable);
     certificate.ifPresent(
         files ->
             host.say(
                 "Clients will keep seeing your server certificate. Copy %s and %s to the same paths"
                     + " on every data member before it joins.",
                 files.file(), files.key()));
-    // An existing database keeps its own memory settings.
-    return file.render(binaries, certificate, "");
+    return certificate;
   }
 
   private boolean isUsable(Certificate certificate) {

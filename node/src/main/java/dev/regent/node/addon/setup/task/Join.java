@@ -14,10 +14,12 @@ import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.TemporaryFolder;
 import dev.regent.node.addon.setup.host.Units;
+import dev.regent.node.addon.setup.patroni.PatroniServer;
 import dev.regent.node.addon.setup.unlisted.TakenServer;
 import dev.regent.node.addon.setup.unlisted.UnlistedServer;
 import dev.regent.node.api.AddOn;
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.database.supervisors.Supervisor;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.PostgresSettings.Certificate;
@@ -56,7 +58,13 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
         if (!host.isContainer() && !new Units(host).isActive(Units.MEMBER)) {
           host.say("Its node is stopped: to start it, run systemctl start regent");
         }
+      } else if (isInterrupted(content) && PatroniServer.recorded(host).isPresent()) {
+        host.say("Continuing the interrupted migration from Patroni.");
+        takeOver(PatroniServer.recorded(host).orElseThrow());
       } else {
+        if (isInterrupted(content) && isRunByPatroni(new MemberFiles(content))) {
+          new Undo(host).retireConfiguration(); // That attempt has only written its own files.
+        }
         requireNoMember();
         join(new MemberFiles(content));
       }
@@ -72,6 +80,17 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
         && (host.isContainer() || new Units(host).isEnabled(Units.MEMBER))
         && Files.exists(joined)
         && Files.mismatch(joined, content.resolve(CERTIFICATE)) < 0;
+  }
+
+  /** Whether a join with this bundle has begun and has not finished. */
+  private boolean isInterrupted(Path content) throws IOException {
+    return isConfigured()
+        && Files.exists(host.configuration(JOINING))
+        && Files.mismatch(host.configuration(JOINING), content.resolve(CERTIFICATE)) < 0;
+  }
+
+  private boolean isRunByPatroni(MemberFiles files) throws IOException {
+    return SupervisorChecks.ofMember(host, files.settings(), files).runningPatroni().isPresent();
   }
 
   private boolean isConfigured() {
@@ -103,7 +122,14 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     // An earlier release may have created the bundle, so its warnings are tolerated.
     NodeSettings settings =
         SettingsReader.read(AddOn.configured(host.addOns(), files::configuration).get());
-    SupervisorChecks.ofMember(host, settings, files).requireNone(acceptChanges);
+    SupervisorChecks supervisors = SupervisorChecks.ofMember(host, settings, files);
+    Optional<Supervisor> patroni = supervisors.runningPatroni();
+    if (patroni.isPresent()) {
+      supervisors.requireOnly(patroni.get(), acceptChanges);
+      joinFromPatroni(files, settings, new PatroniJoin(host, files, settings).check(patroni.get()));
+      return;
+    }
+    supervisors.requireNone(acceptChanges);
     Member me = settings.me();
     boolean isFounder = settings.founder().equals(me);
     files.repository().checkProgram(host, me);
@@ -126,6 +152,36 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     BeforeJoin before = new BeforeJoin(host, settings, existing, files.repository().folder(me));
     Rollback.onFailure(() -> start(files, settings, cluster), before::restore);
     host.say("%s is running.", me.name());
+  }
+
+  /** Prepares the adoption while Patroni keeps running the server, and then takes over. */
+  private void joinFromPatroni(MemberFiles files, NodeSettings settings, PatroniServer server)
+      throws IOException {
+    Member me = settings.me();
+    files.repository().checkProgram(host, me);
+    new MachineChecks(host, Ports.of(me))
+        .ofNode(me.host(), settings.members().stream().map(Member::host).toList());
+    checkSettings(settings);
+    new PeerChecks(host, me, files).run(settings.members(), server.primary());
+    BeforeJoin before =
+        new BeforeJoin(host, settings, Optional.of(server), files.repository().folder(me));
+    Rollback.onFailure(
+        () -> {
+          files.repository().prepare(host, me);
+          install(files);
+          new InPlaceAdoption(host, server, emptyUnlogged, acceptChanges)
+              .prepare(settings.postgres());
+        },
+        before::restore);
+    server.record(host);
+    takeOver(server);
+  }
+
+  private void takeOver(PatroniServer server) throws IOException {
+    MemberFiles installed = new MemberFiles(host.path(Host.CONFIGURATION));
+    new PatroniJoin(host, installed, installed.settings()).complete(server);
+    finish();
+    host.say("%s is running.", installed.settings().me().name());
   }
 
   private void checkSettings(NodeSettings settings) throws IOException {

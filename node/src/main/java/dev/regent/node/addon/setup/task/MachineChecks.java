@@ -35,13 +35,7 @@ record MachineChecks(Host host, Ports ports) {
    * @return the server that uses PostgreSQL's port
    */
   Optional<LocalServer> ofDatabase(boolean mayAdopt) throws IOException {
-    if (!host.has("nft")) {
-      throw new SetupException("nft is not installed: run %s", host.installCommand("nftables"));
-    }
-    if (!host.programs().run("nft", "--check", "add", "table", "inet", "regent").succeeded()) {
-      throw new SetupException(
-          "this machine's kernel does not support nftables, which Regent needs for fencing");
-    }
+    ofFence();
     ServerSearch search = new ServerSearch(host, ports.postgres());
     Optional<LocalServer> existing = search.find();
     if (existing.isEmpty()) {
@@ -53,6 +47,16 @@ record MachineChecks(Host host, Ports ports) {
     return existing;
   }
 
+  void ofFence() throws IOException {
+    if (!host.has("nft")) {
+      throw new SetupException("nft is not installed: run %s", host.installCommand("nftables"));
+    }
+    if (!host.programs().run("nft", "--check", "add", "table", "inet", "regent").succeeded()) {
+      throw new SetupException(
+          "this machine's kernel does not support nftables, which Regent needs for fencing");
+    }
+  }
+
   private void ofExistingData(LocalServer cluster, boolean mayAdopt) throws IOException {
     if (!mayAdopt) {
       throw new SetupException(
@@ -60,6 +64,11 @@ record MachineChecks(Host host, Ports ports) {
               + " this machine first, or move that cluster to another port or machine",
           cluster.title());
     }
+    ofLogin(cluster);
+  }
+
+  /** Checks that setup can query a server that is to be adopted. */
+  void ofLogin(LocalServer cluster) throws IOException {
     if (!new PostgresUser(host).psql(cluster, "select").succeeded()) {
       throw new SetupException(
           "%s is not running or rejects the user postgres: start it, and allow local logins of"

@@ -60,6 +60,24 @@ record SupervisorChecks(Host host, Supervisor.Database database) {
     }
   }
 
+  /** Like {@link #requireNone}, but tolerates the Patroni from which setup takes over. */
+  void requireOnly(Supervisor patroni, boolean acceptUnknown) throws IOException {
+    for (Supervisor other : new SupervisorGuard(host).find()) {
+      if (!other.equals(patroni)) {
+        require(other, acceptUnknown);
+      }
+    }
+  }
+
+  /** Returns the Patroni that runs the server on a data member's port. */
+  Optional<Supervisor> runningPatroni() {
+    return new SupervisorGuard(host)
+        .find().stream()
+            .filter(other -> other.kind() == SupervisorKind.PATRONI && other.process().isPresent())
+            .filter(other -> database.port().filter(other.ports()::contains).isPresent())
+            .findFirst();
+  }
+
   private void require(Supervisor other, boolean acceptUnknown) throws IOException {
     switch (other.subject(database)) {
       case THIS_DATABASE -> requireDormant(other);

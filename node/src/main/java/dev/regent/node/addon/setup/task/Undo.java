@@ -4,15 +4,20 @@ import com.typesafe.config.ConfigFactory;
 import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
 import dev.regent.node.addon.setup.bundle.MemberFiles;
 import dev.regent.node.addon.setup.bundle.Ports;
+import dev.regent.node.addon.setup.debian.FormerRoles;
 import dev.regent.node.addon.setup.debian.HandBack;
 import dev.regent.node.addon.setup.debian.MemberSlots;
 import dev.regent.node.addon.setup.debian.ServerFiles;
 import dev.regent.node.addon.setup.debian.TakenCluster;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.addon.setup.host.SupervisorGuard;
 import dev.regent.node.addon.setup.host.Units;
+import dev.regent.node.addon.setup.patroni.PatroniServer;
+import dev.regent.node.addon.setup.patroni.Release;
 import dev.regent.node.addon.setup.unlisted.TakenServer;
+import dev.regent.node.database.directory.AdoptionMark;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
@@ -32,17 +37,6 @@ public record Undo(Host host) {
   private static final Pattern PORT =
       Pattern.compile("(?m)^[^#\n]*?postgres-port\\h*[=:]\\h*\"?(\\d{1,5})");
 
-  private static final String CLEANUP =
-      """
-      The database keeps the superuser regent, the roles replicator and rewind, and the database regent_members.
-      To remove them, run these statements as postgres once the server accepts writes:
-        alter database regent_members is_template false;
-        drop database regent_members;
-        reassign owned by regent, replicator, rewind to postgres;
-        drop owned by regent, replicator, rewind;
-        drop role regent, replicator, rewind;
-      The roles postgres and app keep the passwords in %s.""";
-
   /**
    * Ends the membership, and reports what stays on the machine.
    *
@@ -56,8 +50,27 @@ public record Undo(Host host) {
       host.say("This machine is not a member. %s", Host.UNCHANGED);
       return;
     }
+    Optional<PatroniServer> former = PatroniServer.recorded(host);
+    PatroniServer.forget(host); // This copy may be outdated by the time that it would return.
     stop(ports);
+    if (former.isPresent() && TakenCluster.find(host).isEmpty()) {
+      new Subdirectory(host, former.get().data()).leave();
+      new Release(host, former.get()).leaveStopped(formerData());
+    }
     release();
+  }
+
+  /** Returns the data directory of the member that {@link #stop} has stopped. */
+  Path formerData() {
+    return dataOf(settings(FORMER));
+  }
+
+  /** Without its configuration the node cannot start, and so cannot compete for the server. */
+  void retireConfiguration() throws IOException {
+    Path file = host.configuration(ClusterConfiguration.FILE);
+    if (Files.exists(file)) {
+      Durable.rename(file, host.configuration(FORMER));
+    }
   }
 
   /** Hands PostgreSQL back after {@link #stop}, and reports what stays on the machine. */
@@ -69,7 +82,7 @@ public record Undo(Host host) {
     Path data = dataOf(settings);
     if (Files.exists(data.resolve("regent.conf"))) {
       host.say("The data directory is %s.", data);
-      host.say(CLEANUP, settings.postgres().secrets());
+      new FormerRoles(host, data).explainCleanup(settings.postgres().secrets());
     }
     host.say("This machine's other files remain in %s and %s.", Host.STATE, Host.CONFIGURATION);
     new SupervisorGuard(host).explain();
@@ -77,7 +90,9 @@ public record Undo(Host host) {
 
   /** Whether an earlier setup has taken over a PostgreSQL server of this machine. */
   boolean hasTakenServer() throws IOException {
-    return TakenCluster.find(host).isPresent() || TakenServer.find(host).isPresent();
+    return TakenCluster.find(host).isPresent()
+        || TakenServer.find(host).isPresent()
+        || PatroniServer.recorded(host).isPresent();
   }
 
   /** Stops the member permanently, and cancels its adoption of a database if that is possible. */
@@ -86,14 +101,10 @@ public record Undo(Host host) {
     if (!host.isContainer()) {
       units.control("disable", "--now", Units.MEMBER);
     }
-    // Without this file the regent unit cannot start, so it cannot compete with Debian's unit.
-    Path file = host.configuration(ClusterConfiguration.FILE);
-    if (Files.exists(file)) {
-      Durable.rename(file, host.configuration(FORMER));
-    }
+    retireConfiguration();
     removeFence(Files.exists(host.configuration(FORMER)) ? portOf(FORMER) : ports.postgres());
     units.removeDropIns();
-    if (!host.isContainer() && hasTakenServer()) {
+    if (!host.isContainer() && hasTakenServer() && new AdoptionMark(formerData()).isSet()) {
       // This succeeds only if no client can have written to the database since its adoption.
       String configuration = "REGENT_CONFIG=" + host.configuration(FORMER);
       new PostgresUser(host).run("env", configuration, "regent", "adopt", "--undo");
@@ -103,6 +114,7 @@ public record Undo(Host host) {
   private void releaseData(Path data) throws IOException {
     if (!Files.exists(data.resolve("regent.conf"))) {
       ServerFiles.removeCopies(host, data);
+      new FormerRoles(host, data).forget();
     }
     new MemberSlots(host, data).drop();
     Optional<TakenCluster> cluster = TakenCluster.find(host);

@@ -45,7 +45,7 @@ class SetupTest {
   }
 
   private void create(Ports ports, String repository) throws IOException {
-    new CreateCluster(first.host(), "shop", ports, repository, "").run(MEMBERS, false);
+    new CreateCluster(first.host(), "shop", ports, repository, "", false).run(MEMBERS, false);
   }
 
   @Test
@@ -60,9 +60,10 @@ class SetupTest {
   void theLeaseIsAnOption() throws IOException {
     assertThatThrownBy(
             () ->
-                new CreateCluster(first.host(), "shop", Ports.DEFAULT, "", "5").run(MEMBERS, false))
+                new CreateCluster(first.host(), "shop", Ports.DEFAULT, "", "5", false)
+                    .run(MEMBERS, false))
         .hasMessageContaining("--lease needs a duration");
-    new CreateCluster(first.host(), "shop", Ports.DEFAULT, "", "5s").run(MEMBERS, false);
+    new CreateCluster(first.host(), "shop", Ports.DEFAULT, "", "5s", false).run(MEMBERS, false);
     assertThat(unpacked(MEMBERS.getFirst().name()).configurationFile())
         .content()
         .contains("regent.timing.lease = 5s");

@@ -1,0 +1,76 @@
+package dev.regent.node.addon.setup.patroni;
+
+import dev.regent.node.addon.setup.debian.HandBack;
+import dev.regent.node.addon.setup.debian.MemberSlots;
+import dev.regent.node.addon.setup.debian.ServerFiles;
+import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.FormerConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Makes a member's data directory fit for Patroni again. Every step can be repeated. */
+public record Release(Host host, PatroniServer server) {
+  /** Restores each saved file atomically. The directory blocks ALTER SYSTEM. */
+  private static final String RESTORE =
+      """
+      cd "$0" && rm -rf postgresql.auto.conf.tmp || exit
+      for name in postgresql.conf postgresql.auto.conf pg_hba.conf pg_ident.conf; do
+        [ ! -f "$1/$name" ] || { cp "$1/$name" "$name.new" && sync "$name.new" && mv "$name.new" "$name"; } || exit
+      done
+      sync .""";
+
+  /** Returns the obstacles that the slots of the running primary are for Patroni. */
+  public List<String> checkSlots(ReturnChecks checks, int port) throws IOException {
+    String slots =
+        ("select slot_type from pg_replication_slots where not temporary and slot_name !~ '^regent_'"
+                + " and slot_name <> all(%1$s) union all select 'physical' from unnest(%1$s)")
+            .formatted(Takeover.array(server.memberSlots()));
+    return checks.ofSlots(new PostgresUser(host).query(server.underRegent(port), slots));
+  }
+
+  /** Keeps the WAL that the standbys need when they return, which is later than the primary. */
+  public void reserveWal(int port) throws IOException {
+    String sql =
+        ("select pg_create_physical_replication_slot(slot, true) from unnest(%s) slot where slot not"
+                + " in (select slot_name from pg_replication_slots); checkpoint")
+            .formatted(Takeover.array(server.memberSlots()));
+    new PostgresUser(host).psql(server.underRegent(port), sql).orFail();
+  }
+
+  /** Leaves a standby that no unit runs, because Patroni stays blocked. */
+  public void leaveStopped(Path data) throws IOException {
+    if (Configuration.isIn(data)) {
+      restoreConfiguration(data);
+      HandBack.makeStandby(host, server.programs(), data);
+      host.say(
+          "PostgreSQL stays stopped. It starts read-only, because another member may have accepted"
+              + " writes.");
+    }
+  }
+
+  private void restoreConfiguration(Path data) throws IOException {
+    if (Files.exists(data.resolve(FormerConfiguration.FOLDER))) {
+      new PostgresUser(host).run("sh", "-c", RESTORE, data, FormerConfiguration.FOLDER).orFail();
+    }
+  }
+
+  /** Removes everything that Regent has added to the directory, and gives it its role. */
+  public void clean(Path data) throws IOException {
+    PostgresUser postgres = new PostgresUser(host);
+    if (Files.exists(data.resolve(FormerConfiguration.FOLDER)) || Configuration.isIn(data)) {
+      restoreConfiguration(data);
+      new MemberSlots(host, data).drop();
+      if (server.primary()) {
+        postgres.run("rm", "-f", data.resolve("standby.signal")).orFail();
+      } else {
+        postgres.write(data.resolve("standby.signal"), "");
+      }
+    }
+    postgres.run("sh", "-c", "rm -rf \"$0\"/regent.* && sync \"$0\"", data).orFail();
+    ServerFiles.removeCopies(host, data);
+  }
+}

@@ -1,0 +1,179 @@
+package dev.regent.node.addon.setup.task;
+
+import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
+import dev.regent.node.addon.setup.bundle.MemberFiles;
+import dev.regent.node.addon.setup.bundle.Ports;
+import dev.regent.node.addon.setup.debian.TakenCluster;
+import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.addon.setup.host.Subdirectory;
+import dev.regent.node.addon.setup.host.Units;
+import dev.regent.node.addon.setup.patroni.PatroniServer;
+import dev.regent.node.addon.setup.patroni.Release;
+import dev.regent.node.addon.setup.patroni.ReturnChecks;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.text.PlainJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Ends this machine's membership and hands its server back to Patroni, during or after a migration.
+ * The server's role is recorded before the node stops, so an interrupted return can be repeated.
+ */
+public record ToPatroni(Host host) {
+  /**
+   * Implements {@code regent setup --undo}. It returns to Patroni only from an unfinished
+   * migration, because Patroni may no longer exist afterwards.
+   */
+  public void undo(Ports ports) throws IOException {
+    Optional<PatroniServer> server = PatroniServer.recorded(host);
+    if (server.isPresent() && (!isMember() || !isAdopted(server.get()))) {
+      run(ports);
+    } else {
+      new Undo(host).run(ports);
+    }
+  }
+
+  public void run(Ports ports) throws IOException {
+    Optional<PatroniServer> recorded = PatroniServer.recorded(host);
+    if (recorded.isEmpty()) {
+      leaveWithoutPatroni(ports);
+      return;
+    }
+    PatroniServer server = recorded.get();
+    ReturnChecks checks = new ReturnChecks(server.agent(), server.agent().view(host));
+    Undo undo = new Undo(host);
+    if (new Units(host).isActive(server.agent().unit()) && !server.hasBeenAdopted()) {
+      // Patroni runs already, or still, and may have changed the server's role.
+      server = server.asPrimary(server.primary() && checks.ofLeader(true).isEmpty());
+    } else if (isMember() && (isAdopted(server) || !stopBeforeAdoption(server, checks))) {
+      server = prepare(server, checks);
+      // The recorded role counts only once the node is stopping and can no longer start.
+      new Units(host).control("stop", "--no-block", Units.MEMBER);
+      server.record(host);
+      undo.retireConfiguration();
+    } else {
+      require(checks.ofLeader(server.primary()));
+    }
+    undo.stop(ports);
+    new Subdirectory(host, server.data()).leave();
+    new Release(host, server).clean(undo.formerData());
+    Optional<TakenCluster> cluster = TakenCluster.find(host);
+    if (cluster.isPresent()) {
+      cluster.get().reveal();
+    }
+    server.agent().start(host, server.primary());
+    setVotesAside();
+    PatroniServer.forget(host);
+    host.say(
+        "Patroni runs this server as %s. When every member has returned, run: %s",
+        server.primary() ? "its leader" : "a replica", server.agent().control("resume"));
+  }
+
+  private boolean isMember() {
+    return Files.exists(host.configuration(ClusterConfiguration.FILE));
+  }
+
+  /** Whether the adoption is complete. The database may have been moved since. */
+  private boolean isAdopted(PatroniServer server) {
+    return server.hasBeenAdopted()
+        || !host.path(files().settings().postgres().dataDirectory()).equals(server.directory());
+  }
+
+  /** Stops the node, and returns false if it has completed the adoption just before. */
+  private boolean stopBeforeAdoption(PatroniServer server, ReturnChecks checks) throws IOException {
+    require(checks.ofLeader(server.primary()));
+    new Units(host).control("stop", Units.MEMBER);
+    if (server.hasBeenAdopted()) {
+      new Units(host).control("start", Units.MEMBER);
+      return false;
+    }
+    return true;
+  }
+
+  /** Checks a member whose database may have changed under Regent, and finds its role. */
+  private PatroniServer prepare(PatroniServer server, ReturnChecks checks) throws IOException {
+    NodeSettings settings = files().settings();
+    Optional<ClusterStatus> status = status(settings);
+    boolean primary = status.filter(ToPatroni::isPrimary).isPresent();
+    List<String> obstacles = new ArrayList<>(checks.ofLeader(primary));
+    if (!primary && !obstacles.isEmpty()) {
+      obstacles.add("if this member is the primary, wait until regent status shows that it serves");
+    }
+    obstacles.addAll(
+        checks.ofDatabase(
+            host.path(settings.postgres().dataDirectory()),
+            MemberFiles.contents(host.path(settings.postgres().secrets()))));
+    Release release = new Release(host, server);
+    if (primary) {
+      obstacles.addAll(ReturnChecks.ofMajority(status.orElseThrow()));
+      obstacles.addAll(release.checkSlots(checks, settings.postgres().port()));
+    }
+    require(obstacles);
+    if (primary) {
+      // In maintenance mode, the primary does not hand over when it stops.
+      host.programs().run("regent", "pause").orFail();
+      if (status(settings).filter(ToPatroni::isPrimary).filter(ClusterStatus::isPaused).isEmpty()) {
+        throw new SetupException("this member is no longer the primary: see regent status");
+      }
+      release.reserveWal(settings.postgres().port());
+      host.say("Stopping the node and its PostgreSQL, which disconnects the clients.");
+    }
+    return server.asPrimary(primary);
+  }
+
+  private static boolean isPrimary(ClusterStatus status) {
+    return status.recordedPrimary().equals(status.answeredBy())
+        && status
+            .servingPrimary()
+            .filter(it -> it.member().equals(status.answeredBy()))
+            .isPresent();
+  }
+
+  private Optional<ClusterStatus> status(NodeSettings settings) throws IOException {
+    if (!new Units(host).isActive(Units.MEMBER)) {
+      return Optional.empty();
+    }
+    String json = host.programs().run("regent", "status", "--json").text();
+    return json.startsWith("{")
+        ? Optional.ofNullable(PlainJson.read(PlainJson.mapper(), json, ClusterStatus.class))
+            .filter(status -> status.answeredBy().equals(settings.me().name().name()))
+        : Optional.empty();
+  }
+
+  /** An arbiter, or a member that was added later or has not reached Patroni, only leaves. */
+  private void leaveWithoutPatroni(Ports ports) throws IOException {
+    if (isMember() && status(files().settings()).filter(ToPatroni::isPrimary).isPresent()) {
+      throw new SetupException(
+          "Patroni has never run this primary: switch over to a member that it has run");
+    }
+    new Undo(host).run(ports);
+    setVotesAside();
+  }
+
+  /** The next migration creates a new cluster, which must not find the votes of this one. */
+  private void setVotesAside() throws IOException {
+    Path witness = host.path(Host.STATE).resolve("witness");
+    if (Files.exists(witness)) {
+      Durable.rename(witness, witness.resolveSibling("witness." + Instant.now().getEpochSecond()));
+    }
+  }
+
+  private MemberFiles files() {
+    return new MemberFiles(host.path(Host.CONFIGURATION));
+  }
+
+  private static void require(List<String> obstacles) {
+    if (!obstacles.isEmpty()) {
+      throw new SetupException(
+          "this server cannot return to Patroni yet:\n  %s", String.join("\n  ", obstacles));
+    }
+  }
+}
