@@ -16,7 +16,7 @@ install_packages() {
 }
 
 # Downloads packages of Debian 13 or their sources, also on Debian 12, and unpacks the files into a directory.
-# SUITE selects another release.
+# SUITE selects another release, and ARCHITECTURE another processor.
 unpack() ( # unpack deb|deb-src DIRECTORY PACKAGE…
   command -v apt-get >/dev/null || { echo "regent: these tests need apt-get to download Debian's ${*:3}." >&2 && exit 3; }
   kind=$1 target=$2 work=$(mktemp -d)
@@ -27,7 +27,8 @@ unpack() ( # unpack deb|deb-src DIRECTORY PACKAGE…
   echo "$kind [signed-by=$keyring] $(mirror) ${SUITE:-trixie} main" >trixie.list
   apt=(apt-get -qq -o "Dir::Etc::sourcelist=$work/trixie.list" -o Dir::Etc::sourceparts=- -o "Dir::State::Lists=$work/lists"
     -o "Dir::Cache=$work/cache" -o Dir::State::status=/dev/null -o APT::Sandbox::User=root)
-  "${apt[@]}" update || exit
+  [ -z "${ARCHITECTURE-}" ] || apt+=(-o "APT::Architecture=$ARCHITECTURE" -o "APT::Architectures=$ARCHITECTURE")
+  "${apt[@]}" -o Acquire::Languages=none update || exit
   if [ "$kind" = deb-src ]; then
     "${apt[@]}" source --download-only "$@" && tar -x --strip-components=1 -C "$target" -f ./*.orig.tar.*
   else

@@ -147,4 +147,6 @@ require_extensions() {
   done
 }
 
+require_release_tools() { debian_packages jq gnupg; }
+
 require_mkdocs() { debian_packages mkdocs python3-pymdownx; }

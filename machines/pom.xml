@@ -158,6 +158,7 @@
                   <architecture>${rpm.architecture}</architecture>
                   <outputFileName>regent-${project.version}.${rpm.architecture}.rpm</outputFileName>
                   <attach>false</attach>
+                  <evalHostname>false</evalHostname>
                   <skipSigning>true</skipSigning>
                   <summary>Automatic PostgreSQL failover without loss of acknowledged writes</summary>
                   <description>The package does nothing until regent setup has made the machine a member.</description>
@@ -169,6 +170,8 @@
                     <require>tar</require>
                     <require>gzip</require>
                     <require>findutils</require>
+                    <require>libstdc++.so.6()(64bit)</require>
+                    <require>libz.so.1()(64bit)</require>
                     <require>/usr/bin/curl</require>
                     <require>/usr/sbin/useradd</require>
                   </requires>

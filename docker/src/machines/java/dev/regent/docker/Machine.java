@@ -14,6 +14,10 @@ import java.util.stream.Stream;
 record Machine(String name, int number) {
   private static final String NETWORK = Compose.PROJECT + "-machines";
   private static final String SUBNET = "10.0.7.";
+
+  /** The address of this host in the machines' network. */
+  static final String GATEWAY = SUBNET + "254";
+
   private static final String OTHER_NETWORK = NETWORK + "-other";
   private static final String OTHER_SUBNET = "10.0.8.";
 
@@ -23,7 +27,7 @@ record Machine(String name, int number) {
   static void createNetwork() {
     removeAll(); // An interrupted run may have left its machines.
     Program.docker(
-        "network", "create", "--subnet=" + SUBNET + "0/24", "--gateway=" + SUBNET + "254", NETWORK);
+        "network", "create", "--subnet=" + SUBNET + "0/24", "--gateway=" + GATEWAY, NETWORK);
   }
 
   /** Creates the network of {@link #moveToOtherNetwork}, from which no route leads elsewhere. */
@@ -76,6 +80,8 @@ record Machine(String name, int number) {
                     "--cap-add=SYS_ADMIN",
                     "--cap-add=NET_ADMIN",
                     "--cap-add=SYS_PTRACE",
+                    // This unit would replace the binfmt handlers of the host.
+                    "--env=SYSTEMD_PROC_CMDLINE=systemd.mask=systemd-binfmt.service",
                     "--tmpfs=/run",
                     "--tmpfs=/run/lock"),
                 Stream.of(others).map(each -> "--add-host=" + each.name + ":" + each.address()),

@@ -26,6 +26,8 @@ final class MachineCluster {
 
   static final List<Machine> ALL = List.of(FIRST, SECOND, ARBITER, THIRD, WEB);
 
+  static final String JOIN_FIRST = "regent setup --join regent/pg-1.bundle";
+
   /** The pooler's address on the application server. */
   static final String POOLER = "localhost:6432";
 
@@ -53,9 +55,15 @@ final class MachineCluster {
 
   /** Boots these machines, and copies the package file that matches the pattern to them. */
   static void boot(String image, String file, Machine... machines) throws IOException {
+    bootWithoutPackage(image, machines);
+    for (Machine each : machines) {
+      each.put(built(file), "/root/regent.deb");
+    }
+  }
+
+  static void bootWithoutPackage(String image, Machine... machines) {
     for (Machine each : machines) {
       each.make(image, ALL.toArray(Machine[]::new));
-      each.put(built(file), "/root/regent.deb");
     }
     for (Machine each : machines) {
       // Some units cannot start in a container, so the state may be "degraded".
@@ -104,6 +112,23 @@ final class MachineCluster {
                 awaitRedundant(FIRST, SECOND);
               }
               named(machine).type(lines);
+            });
+  }
+
+  /**
+   * Runs the manual's commands that create the cluster, except for the installation and the join of
+   * the first member.
+   *
+   * @param options further options for the creation of the bundles
+   */
+  static void joinOthers(String options) {
+    page("install/debian.md")
+        .type(
+            "Create the cluster",
+            (machine, lines) -> {
+              if (!lines.startsWith("apt install") && !lines.contains(JOIN_FIRST)) {
+                named(machine).type(lines.replace("setup --data", "setup " + options + " --data"));
+              }
             });
   }
 

@@ -10,6 +10,7 @@ import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.Programs;
 import dev.regent.node.addon.setup.host.SavedFiles;
 import dev.regent.node.addon.setup.host.Subdirectory;
+import dev.regent.node.addon.setup.host.SupervisorGuard;
 import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.addon.setup.unlisted.TakenServer;
 import dev.regent.node.disk.DataLocation;
@@ -103,6 +104,7 @@ final class BeforeJoin {
       undo.release();
       return;
     }
+    new SupervisorGuard(host).explain();
     Optional<TakenCluster> cluster = TakenCluster.find(host);
     Optional<TakenServer> server = TakenServer.find(host);
     if (cluster.isPresent()) {

@@ -11,6 +11,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.Memory;
 import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.addon.setup.host.Programs;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.TemporaryFolder;
 import dev.regent.node.addon.setup.host.Units;
@@ -221,7 +222,12 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     } else if (existing.isPresent()) {
       take(existing.get(), host.path(settings.postgres().dataDirectory()));
     }
-    new Units(host).control("enable", "--now", Units.MEMBER);
+    Programs.Result started = new Units(host).run("enable", "--now", Units.MEMBER);
+    if (!started.succeeded()) {
+      throw new SetupException(
+          "the unit regent did not start: see journalctl -u regent%s",
+          started.errors().isBlank() ? "" : "\n" + started.errors().strip());
+    }
     if (adoption.isPresent()) {
       adoption.get().await();
     }
