@@ -107,8 +107,7 @@ public record Guide(Host host, PatroniServer server, Obstacles checks) {
                 .formatted(member.name(), folder.bundle(member.name())));
       }
     }
-    steps.add(
-        "here, which restarts PostgreSQL: regent setup --join " + folder.bundle(leader));
+    steps.add("here, which restarts PostgreSQL: regent setup --join " + folder.bundle(leader));
     if (cluster.isStrict()) {
       steps.add("here: regent config set replication.strict true");
     }
