@@ -12,11 +12,14 @@ import static dev.regent.docker.PatroniMachines.PAGE;
 import static dev.regent.docker.PatroniMachines.YAML;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.status.PhaseCode;
 import dev.regent.testing.Area;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -48,6 +51,16 @@ final class PatroniMigrationIT {
             + " --pg work_mem=7MB");
     PatroniMachines.makeSynchronous(FIRST, SECOND);
     everywhere = PatroniMachines.onEveryServer();
+  }
+
+  /** The machines are removed at the end, so a failure could not be examined otherwise. */
+  @AfterEach
+  void saveLogs() throws IOException {
+    String logs = "journalctl --no-pager; tail -n 2000 /var/log/postgresql/*.log";
+    for (Machine each : Machine.running(MachineCluster.ALL).toList()) {
+      String text = each.tryToType(logs).output();
+      Files.writeString(Output.file("logs", "patroni-" + each.name() + "-journal.log"), text);
+    }
   }
 
   @AfterAll
@@ -135,10 +148,7 @@ final class PatroniMigrationIT {
   void regentFailsOverOnCommandAndAutomatically() {
     RemoteWriter balanced = PatroniMachines.throughHaproxy();
     FIRST.kill();
-    CLUSTER.await.until(
-        "the failover awaits a command",
-        TIMEOUT,
-        () -> SECOND.tryToType("regent status").output().contains("regent failover"));
+    CLUSTER.await.until("the failover awaits a command", TIMEOUT, () -> awaitsCommand(SECOND));
     SECOND.type("regent failover");
     FIRST.start();
     CLUSTER.awaitRedundant(FIRST, SECOND);
@@ -152,6 +162,15 @@ final class PatroniMigrationIT {
     Output.measured("power loss under Regent, through HAProxy", finish(balanced).outage());
     SECOND.start();
     CLUSTER.awaitRedundant(FIRST, SECOND);
+  }
+
+  /** The text of the status names the command even while the primary still serves. */
+  private static boolean awaitsCommand(Machine standby) {
+    return CLUSTER
+        .status()
+        .row(standby.name())
+        .filter(row -> row.phaseCode() == PhaseCode.AWAITING_FAILOVER)
+        .isPresent();
   }
 
   @Test

@@ -102,9 +102,11 @@ public record Takeover(Host host, PatroniServer server, int port) {
     }
     host.say("Regent has taken over, and is adopting the replicas.");
     PatroniServer running = server.underRegent(port);
+    // The server may still be in recovery before its first promotion, so only a WAL receiver shows
+    // that another member has become the primary.
     String streaming =
-        ("select count(*) >= %d from pg_replication_slots where active and not temporary and"
-                + " slot_name like 'regent\\_%%' or pg_is_in_recovery()")
+        ("select count(*) >= %d or exists (select from pg_stat_wal_receiver) from"
+                + " pg_replication_slots where active and not temporary and slot_name ~ '^regent_'")
             .formatted(standbys);
     if (!await(() -> new PostgresUser(host).psql(running, streaming).text().equals("t"))) {
       throw new SetupException(
