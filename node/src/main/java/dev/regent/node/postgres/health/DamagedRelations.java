@@ -47,8 +47,9 @@ final class DamagedRelations {
 
   private static final String RELATIONS =
       """
-      select pg_relation_filepath(oid), relkind, relpages, relname, current_setting('data_checksums')
-        from pg_class where relpersistence = 'p' and pg_relation_filepath(oid) is not null and\s""";
+      select pg_relation_filepath(oid), relkind, relname, current_setting('data_checksums')
+        from pg_class where oid not in (select indexrelid from pg_index where not indisvalid)
+         and relpersistence = 'p' and pg_relation_filepath(oid) is not null and\s""";
 
   /**
    * A relation that a log line names, either by its file or, for an index, by its name.
@@ -116,7 +117,7 @@ final class DamagedRelations {
         if (isSuspect && !new DamagedFiles(data).includes(file)) {
           Optional<String> damage = damage(row, suspect.block());
           if (damage.isPresent()) {
-            String reason = "the file %s of %s %s".formatted(file, row.get(3), damage.get());
+            String reason = "the file %s of %s %s".formatted(file, row.get(2), damage.get());
             return Optional.of(new Health.Faulty(reason, Health.Extent.FILE, true));
           }
         }
@@ -142,14 +143,15 @@ final class DamagedRelations {
     if (Files.notExists(data.resolve(file))) {
       return Optional.of("is missing");
     }
-    if (Set.of("i", "S").contains(row.get(1)) && isBlank(file)) {
-      return Optional.of("is empty or zeroed");
+    // Zeros are no proof, because a new index or sequence has them until the next checkpoint.
+    if (Set.of("i", "S").contains(row.get(1)) && page(file, 0).isEmpty()) {
+      return Optional.of("is empty");
     }
     Optional<ByteBuffer> page = page(file, block);
     if (page.isEmpty()) {
-      return Optional.of("is truncated").filter(it -> block < Long.parseLong(row.get(2)));
+      return Optional.empty(); // The length is no proof, because the owner can set relpages.
     }
-    return PageChecksums.isValid(page.get(), (int) block, row.get(4).equals("on"))
+    return PageChecksums.isValid(page.get(), (int) block, row.get(3).equals("on"))
         ? Optional.empty()
         : Optional.of("has an invalid page in block " + block);
   }
@@ -161,15 +163,11 @@ final class DamagedRelations {
   Optional<String> emptyLoginCatalog() throws IOException {
     for (String file : LOGIN_CATALOGS) {
       // PostgreSQL truncates the old file of a rewritten catalog, so only zeros are proof.
-      if (page(file, 0).isPresent() && isBlank(file)) {
+      if (page(file, 0).filter(ByteBuffer.allocate(PAGE)::equals).isPresent()) {
         return Optional.of(file);
       }
     }
     return Optional.empty();
-  }
-
-  private boolean isBlank(String file) throws IOException {
-    return page(file, 0).map(ByteBuffer.allocate(PAGE)::equals).orElse(true);
   }
 
   /** Reads a block of a relation; empty if its files end before it. */

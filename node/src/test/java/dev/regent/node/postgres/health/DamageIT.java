@@ -117,6 +117,32 @@ class DamageIT {
   }
 
   @Test
+  void aBlankFileOfAFailedIndexOrANewSequenceIsNoFault() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.app("create table twice as values (1), (1)");
+      one.app("create sequence unwritten");
+      assertThatThrownBy(
+              () -> one.app("create unique index concurrently failed on twice (column1)"))
+          .hasMessageContaining("could not create unique index");
+      String sequence = one.appText("select pg_relation_filepath('unwritten')");
+      String table = one.appText("select pg_relation_filepath('twice')");
+      Path hidden = Files.move(file(one, table), folder.resolve("hidden"));
+      for (String forged :
+          List.of(
+              "index \"failed\" contains unexpected zero page",
+              "could not open file \"%s\"".formatted(sequence),
+              "could not open file \"%s\"".formatted(table))) {
+        assertThatThrownBy(() -> one.app("do $$ begin raise '%s'; end $$".formatted(forged)))
+            .hasMessageContaining(forged);
+      }
+
+      assertThat(awaitFault(one).reason()).endsWith("of twice is missing");
+      Files.move(hidden, file(one, table));
+      awaitWell(one);
+    }
+  }
+
+  @Test
   void modesAreRestoredBeforeAStartAndWhenPostgresCannotOpenAFile() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       one.app("create table t as select 1");
