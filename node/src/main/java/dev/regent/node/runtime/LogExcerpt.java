@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 
 /** Decides which parts of a log line may leave this machine in a report. */
 final class LogExcerpt {
-  private static final Pattern SEVERITY = Pattern.compile("\\b([A-Z]{3,9}[1-5]?):  (?:\\w{5}: )?");
+  private static final Pattern SEVERITY =
+      Pattern.compile("\\b([A-Z]{3,9}[1-5]?):  (?:(?!AUDIT)\\w{5}: )?");
 
   /** These messages have the severity LOG, but quote a statement or its plan. */
   private static final Pattern STATEMENT = Pattern.compile("statement: |execute |duration: |AUDIT");

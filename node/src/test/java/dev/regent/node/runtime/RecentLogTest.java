@@ -22,6 +22,7 @@ class RecentLogTest {
   @ValueSource(
       strings = {
         "LOG:  statement: select 'hunter'",
+        "LOG:  AUDIT: SESSION,1,1,WRITE,INSERT,,,insert into t values ('hunter'),<none>",
         "LOG:  00000: statement: select 'hunter'",
         "LOG:  duration: 1.2 ms  execute <unnamed>: select 'hunter'",
         "LOG:  parameter \"app.licence\" changed to \"hunter\"",
