@@ -21,6 +21,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -84,6 +85,7 @@ public final class DataMove {
         "%s already exists: choose another directory, or delete it if an interrupted move left it there"
             .formatted(moved));
     if (disk.equals(source)) {
+      checkLinks(source);
       WalFolder.makeLinkAbsolute(source);
       OwnerOnly.makeFolder(sibling(moved, DataLocation.MOVING));
       // Without this file, no server starts in a directory that has only some of its files.
@@ -94,6 +96,20 @@ public final class DataMove {
       return new Result(moved, Optional.empty(), true);
     }
     return new Result(moved, Optional.of(copyAndSwitch(source, moved, progress)), true);
+  }
+
+  /** A link whose target moves with the other files would lead nowhere afterwards. */
+  private static void checkLinks(Path source) throws IOException {
+    Path tablespaces = source.resolve("pg_tblspc");
+    List<Path> links = new ArrayList<>(List.of(source.resolve("pg_wal")));
+    if (Files.isDirectory(tablespaces)) {
+      links.addAll(Folders.list(tablespaces));
+    }
+    for (Path link : links) {
+      refuseIf(
+          Files.isSymbolicLink(link) && link.toRealPath().startsWith(source),
+          "%s leads into the data directory: move its target elsewhere first".formatted(link));
+    }
   }
 
   private void checkSource(Path source) throws IOException {

@@ -68,6 +68,17 @@ class DataMoveTest {
   }
 
   @Test
+  void moveInPlaceIsRejectedIfATablespaceIsInsideTheDirectory() throws IOException {
+    Path tablespace = Files.createDirectory(data.resolve("space"));
+    Path links = Files.createDirectories(data.resolve("pg_tblspc"));
+    Files.createSymbolicLink(links.resolve("16999"), tablespace);
+
+    assertThatThrownBy(() -> move(data))
+        .hasMessageContaining("16999 leads into the data directory");
+    assertThat(data.resolve("PG_VERSION")).exists();
+  }
+
+  @Test
   void moveIntoTheSubdirectoryItselfChangesNothing() throws IOException {
     Path moved = move(data).directory();
     DataMove again = new DataMove(DataLocation.of(data));
