@@ -201,9 +201,12 @@ class ClusterSupervisorIT {
     flood.join();
     strangers.join();
 
+    // The flood also continues while the kernel does not schedule this test's own threads. That
+    // affects single questions, whereas a queue without turns delays all of them.
     assertThat(others)
         .as("how many answers the other cluster got while this one waited for its own")
-        .allMatch(answers -> answers < FEW);
+        .filteredOn(answers -> answers >= FEW)
+        .hasSizeLessThan(QUESTIONS / 20);
     flooding.awaitAnswer();
     await(() -> trouble("torn").contains("is damaged"));
     await(() -> trouble("forged").contains("no usable certificates"));

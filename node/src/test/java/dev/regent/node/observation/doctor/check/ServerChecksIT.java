@@ -112,7 +112,7 @@ class ServerChecksIT {
         Session session = one.superuser()) {
       session.run("select pg_create_logical_replication_slot('forgotten', 'test_decoding')");
       UnreadSlots check = new UnreadSlots(anHourLater(one));
-      session.run("select pg_logical_emit_message(false, '', repeat('x', 17 << 20))");
+      session.run("select pg_logical_emit_message(true, '', repeat('x', 17 << 20))");
       assertThat(check.findings())
           .extracting(Finding::problem)
           .singleElement()
