@@ -393,9 +393,14 @@ public final class Cluster {
    * A primary keeps a longer lease for a minute after a delay, which an earlier test may have
    * caused. A test that limits the time of a failover calls this just before its fault.
    */
-  void awaitConfiguredLease(Member primary) {
+  ConfiguredLease awaitConfiguredLease(Member primary) {
     Await slow = await.every(REDUNDANCY_POLL_INTERVAL);
-    slow.until("the configured lease", TIMEOUT, () -> status().hasConfiguredLease(primary));
+    return slow.present(
+        "the configured lease",
+        TIMEOUT,
+        () ->
+            Optional.of(new ConfiguredLease(logs(), primary, Instant.now()))
+                .filter(since -> status().hasConfiguredLease(primary)));
   }
 
   /** Waits until every member that answers reports this problem of these members first. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** The primary, or its PostgreSQL, dies or hangs under load. */
@@ -19,15 +20,16 @@ final class FailoverIT {
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
 
-    cluster.awaitConfiguredLease(old);
+    ConfiguredLease lease = cluster.awaitConfiguredLease(old);
     cluster.kill(old);
+    Duration limit = lease.limit(Duration.ofSeconds(3), Instant.now());
     run.goesOn();
     cluster.start(old);
     cluster.awaitRedundant();
 
     Report report = run.finish().assertNothingLost();
     report.assertOneAfterTheOther(old, old.partner());
-    Output.measured("primary killed: outage", report.outage(), Duration.ofSeconds(3));
+    Output.measured("primary killed: outage", report.outage(), limit);
     assertThat(cluster.primary()).isEqualTo(old.partner());
   }
 

@@ -31,12 +31,13 @@ final class PartitionIT {
     RunningWriter pinned = cluster.write().onlyTo(old).start();
 
     try (Client client = cluster.clientOf(old)) {
-      cluster.awaitConfiguredLease(old);
+      ConfiguredLease lease = cluster.awaitConfiguredLease(old);
       cluster.waiting().until("it answers", Cluster.TIMEOUT, client::isAnswered);
       Instant begin = cluster.network().isolate(old);
       cluster.waiting().until("it is fenced", Cluster.TIMEOUT, () -> !client.isAnswered());
       Duration shutOut = Duration.between(begin, Instant.now());
-      Output.measured("primary isolated: clients shut out", shutOut, FENCE_LIMIT);
+      Output.measured(
+          "primary isolated: clients shut out", shutOut, lease.limit(FENCE_LIMIT, begin));
     }
     run.goesOn();
     cluster.never("the old one serves", Duration.ofSeconds(3), now -> now.serves(old));

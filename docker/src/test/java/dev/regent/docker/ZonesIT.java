@@ -50,13 +50,13 @@ final class ZonesIT {
 
   private static void failsOver(Cluster cluster, Duration roundTrip) {
     Member old = cluster.primary();
-    cluster.awaitConfiguredLease(old);
+    ConfiguredLease lease = cluster.awaitConfiguredLease(old);
     Instant cut = cluster.network().isolate(old);
     Instant served = cluster.said(old.partner(), cut, "accepting client connections");
     Output.measured(
         "failover with a round trip of %d ms and 1 %% loss".formatted(roundTrip.toMillis()),
         Duration.between(cut, served),
-        WITHOUT_ROUND_TRIPS.plus(roundTrip.multipliedBy(4)));
+        lease.limit(WITHOUT_ROUND_TRIPS.plus(roundTrip.multipliedBy(4)), cut));
     cluster.network().heal(old);
     cluster.awaitRedundant();
   }
