@@ -36,7 +36,6 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
           "could not locate required checkpoint record",
           "could not find redo location",
           "invalid redo in checkpoint record",
-          "WAL is missing",
           "required WAL directory",
           "could not read from WAL segment",
           // The base backup is incomplete.
@@ -97,6 +96,11 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
         DATA_ERRORS.stream().anyMatch(own::contains) || FILE_ERROR.matcher(sentence).lookingAt();
     return new ProcessFailure(
         sentence, blamesData && !sentence.contains(OF_PRIMARY) && !isShortage(sentence), false);
+  }
+
+  /** Describes damage that Regent itself has found in the data directory. */
+  public static ProcessFailure ofDamage(String sentence) {
+    return new ProcessFailure(sentence, true, false);
   }
 
   /** Classifies a PANIC of WAL replay, which means that the WAL does not fit the data files. */

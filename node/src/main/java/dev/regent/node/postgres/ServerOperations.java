@@ -5,6 +5,7 @@ import dev.regent.node.api.ServerExtension;
 import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.sql.Checkpoints;
 import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.MissingWalException;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.api.Running;
@@ -136,6 +137,9 @@ final class ServerOperations implements Server {
   private Position runStartup(BooleanSupplier isCurrent) throws Exception {
     try {
       return startup.run(isCurrent);
+    } catch (MissingWalException e) {
+      replication.reportFailure(ProcessFailure.ofDamage(String.valueOf(e.getMessage())));
+      throw e;
     } catch (PostgresException e) {
       Optional.of(ProcessFailure.of(String.valueOf(e.getMessage())))
           .filter(ProcessFailure::ofData)
@@ -158,7 +162,7 @@ final class ServerOperations implements Server {
   private void requireWal() throws IOException, InterruptedException {
     Optional<String> missing = WalBeginning.missing(files.data());
     if (missing.isPresent()) {
-      replication.reportFailure(ProcessFailure.of(missing.get()));
+      replication.reportFailure(ProcessFailure.ofDamage(missing.get()));
       throw new PostgresException(missing.get());
     }
   }

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.runtime.KnownSecrets;
+import dev.regent.node.settings.AddOnSettings;
 import dev.regent.node.settings.FormerNames;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.OverriddenSettings;
@@ -110,7 +111,7 @@ public final class SettingsDescription {
       source = SettingValue.DEFAULT;
     } else if (location.equals(Overlay.ORIGIN)) {
       source = SettingValue.CLUSTER;
-    } else if (location.startsWith("derived from")) {
+    } else if (location.startsWith(AddOnSettings.DERIVED_FROM)) {
       source = SettingValue.DERIVED;
     } else if (written.environment().containsKey(key)) {
       source = "environment";

@@ -16,6 +16,9 @@ public final class AddOnSettings {
   /** The block of a configuration in which {@link #check} leaves the warnings, by add-on. */
   static final String WARNINGS = "regent-add-on-warnings";
 
+  /** The origin of a value that an add-on computes is this prefix and the key of its source. */
+  public static final String DERIVED_FROM = "derived from ";
+
   private AddOnSettings() {}
 
   /**

@@ -4,6 +4,7 @@ import dev.regent.core.values.ReplicationView;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.values.MissingWalException;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.database.wal.WalTail;
@@ -77,7 +78,7 @@ public final class ServerWatch {
    * The end of the WAL on disk. It is exact for a standby that receives no WAL; otherwise more WAL
    * may have arrived since the call.
    *
-   * @throws PostgresException if WAL is missing, because a position that is too low must not be
+   * @throws MissingWalException if WAL is missing, because a position that is too low must not be
    *     reported (S4)
    */
   public Position end() throws IOException, InterruptedException {
@@ -94,7 +95,7 @@ public final class ServerWatch {
       }
       // The WAL has not grown since the previous iteration, so the needed WAL is really missing.
       if (end.equals(before)) {
-        throw new PostgresException(
+        throw new MissingWalException(
             "WAL is missing: the local WAL ends at %s, but pg_control requires WAL up to %s"
                 .formatted(end, needed));
       }

@@ -62,7 +62,8 @@ public final class BackupSection {
         AddOnSettings.check(config, "backup", section -> new BackupSection(section).read(node));
     return parameters.isEmpty()
         ? checked
-        : ConfigValueFactory.fromMap(parameters, "derived from regent.backup.repository")
+        : ConfigValueFactory.fromMap(
+                parameters, AddOnSettings.DERIVED_FROM + "regent.backup.repository")
             .atPath("regent.postgres.settings")
             .withFallback(checked);
   }
