@@ -40,7 +40,7 @@ public final class SupervisorSearch {
           .filter(it -> it.configuration().map(Files::exists).orElse(true))
           .ifPresent(found::add);
     }
-    for (Path process : files.matching("/proc/[0-9]*")) {
+    for (MachineProcess process : MachineProcess.all(files.root())) {
       ofProcess(process).ifPresent(running -> addRunning(found, running));
     }
     for (SupervisorKind kind : SupervisorKind.values()) {
@@ -81,22 +81,16 @@ public final class SupervisorSearch {
             read.ports()));
   }
 
-  private Optional<Supervisor> ofProcess(Path process) {
-    List<String> words = List.of(files.read(process.resolve("cmdline")).split("\0", -1));
-    // The paths of a process in a container, which has several IDs, mean nothing here.
-    if (kindOf(words).isEmpty()
-        || !SupervisorKind.values("^NSpid:\\h+\\d+\\h+(\\d)", files.read(process.resolve("status")))
-            .isEmpty()) {
+  private Optional<Supervisor> ofProcess(MachineProcess process) {
+    List<String> words = List.of(process.read("cmdline").split("\0", -1));
+    // The paths of a process in a container mean nothing here.
+    if (kindOf(words).isEmpty() || process.isInContainer()) {
       return Optional.empty();
     }
     Map<String, String> environment = new HashMap<>();
-    Launch.addVariables(environment, files.read(process.resolve("environ")).split("\0", -1));
-    Optional<String> unit =
-        SupervisorKind.values("/([^/\n]+)\\.service$", files.read(process.resolve("cgroup")))
-            .stream()
-            .findFirst();
-    Optional<Long> id = Optional.of(Long.valueOf(String.valueOf(process.getFileName())));
-    return of(new Launch(words, environment, process.resolve("cwd"), unit, false, id));
+    Launch.addVariables(environment, process.read("environ").split("\0", -1));
+    Optional<Long> id = Optional.of(Long.valueOf(process.id()));
+    return of(new Launch(words, environment, process.file("cwd"), process.service(), false, id));
   }
 
   private static Optional<SupervisorKind> kindOf(List<String> words) {

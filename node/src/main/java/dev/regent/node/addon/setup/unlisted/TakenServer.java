@@ -46,7 +46,7 @@ public record TakenServer(
   /** Stops the server and blocks its unit. Blocks until PostgreSQL has stopped. */
   public static void take(Host host, UnlistedServer server) throws IOException {
     PostgresUser postgres = new PostgresUser(host);
-    Path errors = server.process().resolve("fd/2");
+    Path errors = server.process().file("fd/2");
     TakenServer taken =
         new TakenServer(
             server.version(),
