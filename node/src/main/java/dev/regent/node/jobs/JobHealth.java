@@ -5,6 +5,7 @@ import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 
@@ -16,6 +17,7 @@ public final class JobHealth {
   private record Trouble(long since, boolean isReported, String problem) {}
 
   private final Map<String, Trouble> troubles = new ConcurrentSkipListMap<>();
+  private final Map<String, Integer> consecutiveFailures = new ConcurrentHashMap<>();
   private final LongSupplier nanoTime;
 
   public JobHealth() {
@@ -26,13 +28,22 @@ public final class JobHealth {
     this.nanoTime = nanoTime;
   }
 
-  /** Records that the job has succeeded, or is not needed at present. */
-  public void clear(String job) {
+  public void succeeded(String job) {
+    troubles.remove(job);
+    consecutiveFailures.remove(job);
+  }
+
+  /** Removes a job from the status because it cannot run or is not needed at present. */
+  public void skipped(String job) {
     troubles.remove(job);
   }
 
-  /** Records a failed run. The message must name the job. */
-  public void failed(String job, String message) {
+  /**
+   * Records a failed run. The message must name the job.
+   *
+   * @return the number of failures since the job last succeeded
+   */
+  public int failed(String job, String message) {
     long now = nanoTime.getAsLong();
     troubles.compute(
         job,
@@ -43,6 +54,7 @@ public final class JobHealth {
                     before.since(),
                     before.isReported() || now - before.since() >= TOLERANCE.toNanos(),
                     "a background job keeps failing: " + message));
+    return consecutiveFailures.merge(job, 1, Integer::sum);
   }
 
   /** Records a run that has not ended by its deadline. */

@@ -71,18 +71,14 @@ public final class PeriodicJob {
     // Unlike a single timer, a repeated one shares its wakeups with the heartbeats.
     timers.startTimerWithFixedDelay(Tick.class, Tick.DUE, plan.pause());
     return Behaviors.receiveMessage(
-        command -> command == Tick.DUE && isNeeded() ? start() : Behaviors.same());
+        command -> command == Tick.DUE ? startIfNeeded() : Behaviors.same());
   }
 
-  private boolean isNeeded() {
-    boolean isNeeded = plan.isNeeded().getAsBoolean();
-    if (!isNeeded) {
-      health.clear(plan.job().name());
+  private Behavior<Command> startIfNeeded() {
+    if (!plan.isNeeded().getAsBoolean()) {
+      health.skipped(plan.job().name());
+      return Behaviors.same();
     }
-    return isNeeded;
-  }
-
-  private Behavior<Command> start() {
     Run run = new Run();
     var unused = FrequentCalls.run(run);
     timers.startSingleTimer(Tick.class, Tick.OVERDUE, plan.deadline());
@@ -102,7 +98,7 @@ public final class PeriodicJob {
               // The status keeps showing the hang until a later run has succeeded.
               case Ended ended when isOverdue -> waiting();
               case Ended(Optional<Throwable> failure) -> {
-                failure.ifPresentOrElse(this::report, () -> health.clear(plan.job().name()));
+                failure.ifPresentOrElse(this::report, () -> health.succeeded(plan.job().name()));
                 yield waiting();
               }
             },

@@ -1,20 +1,18 @@
 package dev.regent.node.postgres;
 
 import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.postgres.process.Calls;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the periodic jobs of a running server in order. Each job has its own deadline, and a job
@@ -26,32 +24,26 @@ final class Maintenance {
    */
   static final int FAILURES_BEFORE_WARNING = 4;
 
-  /**
-   * One maintenance job.
-   *
-   * @param name the description with which the job's error messages begin
-   * @param prerequisites earlier jobs that must have succeeded in the same round
-   */
-  record Job(String name, Calls.Action action, List<Job> prerequisites) {
-    static Job of(String name, Calls.Action action, Job... prerequisites) {
-      return new Job(name, action, List.of(prerequisites));
+  /** A job, and the earlier steps that must have succeeded in the same round. */
+  record Step(Job job, List<Step> prerequisites) {
+    static Step of(String name, Job.Action action, Step... prerequisites) {
+      return new Step(new Job(name, action), List.of(prerequisites));
     }
   }
 
-  private final List<Job> jobs;
+  private final List<Step> steps;
   private final Duration deadline;
   private final BooleanSupplier serverRuns;
   private final Consumer<String> warnings;
   private final JobHealth health;
-  private final Map<Job, Integer> consecutiveFailures = new HashMap<>();
 
   Maintenance(
-      List<Job> jobs,
+      List<Step> steps,
       Duration deadline,
       BooleanSupplier serverRuns,
       Consumer<String> warnings,
       JobHealth health) {
-    this.jobs = List.copyOf(jobs);
+    this.steps = List.copyOf(steps);
     this.deadline = deadline;
     this.serverRuns = serverRuns;
     this.warnings = warnings;
@@ -65,16 +57,15 @@ final class Maintenance {
   CompletionStage<Void> run() {
     Round round = new Round();
     CompletionStage<Void> previous = CompletableFuture.completedFuture(null);
-    for (Job job : jobs) {
-      previous = previous.thenCompose(done -> round.run(job));
+    for (Step step : steps) {
+      previous = previous.thenCompose(done -> round.run(step));
     }
     return previous.thenRun(round::throwIfFailed);
   }
 
-  private synchronized void count(Job job, @Nullable Throwable failure) {
-    if (failure == null) {
-      consecutiveFailures.remove(job);
-    } else if (consecutiveFailures.merge(job, 1, Integer::sum) == FAILURES_BEFORE_WARNING) {
+  private void report(Job job, Throwable failure) {
+    if (health.failed(job.name(), String.valueOf(failure.getMessage()))
+        == FAILURES_BEFORE_WARNING) {
       warnings.accept(
           "a maintenance job has failed %d times in a row, and Regent keeps retrying it: %s"
               .formatted(FAILURES_BEFORE_WARNING, failure.getMessage()));
@@ -83,33 +74,33 @@ final class Maintenance {
 
   /** The results of one round. Its jobs never overlap, so it needs no lock. */
   private final class Round {
-    private final Set<Job> succeeded = new HashSet<>();
-    private final Map<Job, Throwable> failed = new LinkedHashMap<>();
+    private final Set<Step> succeeded = new HashSet<>();
+    private final List<Throwable> failures = new ArrayList<>();
 
-    CompletionStage<Void> run(Job job) {
-      if (!serverRuns.getAsBoolean() || !succeeded.containsAll(job.prerequisites())) {
-        health.clear(job.name()); // The status names the cause, and not its consequences.
+    CompletionStage<Void> run(Step step) {
+      Job job = step.job();
+      if (!serverRuns.getAsBoolean() || !succeeded.containsAll(step.prerequisites())) {
+        health.skipped(job.name()); // The status names the cause, and not its consequences.
         return CompletableFuture.completedFuture(null);
       }
-      return Calls.run(job.name(), deadline, job.action())
+      return Calls.run(job.name(), deadline, job.action()::run)
           .handle(
               (done, failure) -> {
                 if (failure == null) {
-                  succeeded.add(job);
-                  health.clear(job.name());
+                  succeeded.add(step);
+                  health.succeeded(job.name());
                 } else {
-                  failed.put(job, failure);
-                  health.failed(job.name(), String.valueOf(failure.getMessage()));
+                  failures.add(failure);
+                  report(job, failure);
                 }
-                count(job, failure);
                 return null;
               });
     }
 
     void throwIfFailed() {
-      if (!failed.isEmpty()) {
-        List<String> reasons = failed.values().stream().map(Throwable::getMessage).toList();
-        throw new PostgresException(String.join("; ", reasons), failed.values().iterator().next());
+      if (!failures.isEmpty()) {
+        List<String> reasons = failures.stream().map(Throwable::getMessage).toList();
+        throw new PostgresException(String.join("; ", reasons), failures.getFirst());
       }
     }
   }

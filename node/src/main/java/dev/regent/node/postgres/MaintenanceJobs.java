@@ -7,7 +7,7 @@ import dev.regent.node.database.roles.SupervisorRole;
 import dev.regent.node.database.sorting.TextIndexes;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.jobs.JobHealth;
-import dev.regent.node.postgres.Maintenance.Job;
+import dev.regent.node.postgres.Maintenance.Step;
 import dev.regent.node.postgres.replication.AbandonedSlots;
 import dev.regent.node.postgres.replication.LastBackup;
 import dev.regent.node.postgres.roles.MemberRoles;
@@ -68,43 +68,43 @@ final class MaintenanceJobs {
     LastBackup lastBackup = new LastBackup(sql.maintenance(), sessions, sql.ownTransactions());
     // Most jobs depend on this connection test. If the server hangs or is still starting, they are
     // skipped instead of each waiting for its own timeout.
-    Job session = Job.of("connecting to PostgreSQL", () -> sql.maintenance().run("select 1"));
-    List<Job> jobs =
+    Step session = Step.of("connecting to PostgreSQL", () -> sql.maintenance().run("select 1"));
+    List<Step> steps =
         new ArrayList<>(
             List.of(
-                Job.of("reloading the TLS certificate", process.certificate()::keep),
-                Job.of("checking file modes and generated files", this::restoreFiles),
-                Job.of("checking postgresql.conf", this::overrideEdits),
+                Step.of("reloading the TLS certificate", process.certificate()::keep),
+                Step.of("checking file modes and generated files", this::restoreFiles),
+                Step.of("checking postgresql.conf", this::overrideEdits),
                 session,
                 // The role is repaired early, because later jobs open new sessions with it.
-                Job.of("checking the role regent", supervisor::keep, session),
-                Job.of("checking the replication roles", memberRoles::keep, session),
-                Job.of(
+                Step.of("checking the role regent", supervisor::keep, session),
+                Step.of("checking the replication roles", memberRoles::keep, session),
+                Step.of(
                     "updating replication slots",
                     () -> slots.physical().keep(replication.upstream()),
                     session),
-                Job.of("creating this standby's replication slot", replication::useSlot),
-                Job.of(
+                Step.of("creating this standby's replication slot", replication::useSlot),
+                Step.of(
                     "dropping logical slots that block slot synchronization",
                     () -> replication.upstream().ifPresent(slots.copies()::dropObstructing),
                     session),
-                Job.of("recording the logical slots", slots.record()::update, session),
-                Job.of("clearing the xmin of abandoned slots", abandonedSlots::clearXmin, session),
-                Job.of("recording the last backup", lastBackup::keep, session),
-                Job.of("checking subscriptions", replication.subscriptions::keep, session),
-                Job.of("setting wal_retrieve_retry_interval", this::usePrimaryRetryInterval),
-                Job.of("monitoring the checkpointer", replication.checkpointer::prepare, session),
-                Job.of("checking collation versions", textIndexes::keep, session)));
+                Step.of("recording the logical slots", slots.record()::update, session),
+                Step.of("clearing the xmin of abandoned slots", abandonedSlots::clearXmin, session),
+                Step.of("recording the last backup", lastBackup::keep, session),
+                Step.of("checking subscriptions", replication.subscriptions::keep, session),
+                Step.of("setting wal_retrieve_retry_interval", this::usePrimaryRetryInterval),
+                Step.of("monitoring the checkpointer", replication.checkpointer::prepare, session),
+                Step.of("checking collation versions", textIndexes::keep, session)));
     files.extensions().stream()
         .flatMap(extension -> extension.maintenanceJobs().stream())
-        .forEach(job -> jobs.add(Job.of(job.name(), job.action()::run, session)));
+        .forEach(job -> steps.add(new Step(job, List.of(session))));
     // The old data is deleted only after the server has proved that the new data works.
-    jobs.add(
-        Job.of(
+    steps.add(
+        Step.of(
             "deleting the data that an upgrade replaced",
             () -> deleteReplacedInBackground(files.folder().side),
             session));
-    return new Maintenance(jobs, JOB_DEADLINE, process::isRunning, LOG::warn, health);
+    return new Maintenance(steps, JOB_DEADLINE, process::isRunning, LOG::warn, health);
   }
 
   private void restoreFiles() throws Exception {

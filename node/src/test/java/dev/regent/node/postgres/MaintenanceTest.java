@@ -3,7 +3,7 @@ package dev.regent.node.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.jobs.JobHealth;
-import dev.regent.node.postgres.Maintenance.Job;
+import dev.regent.node.postgres.Maintenance.Step;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -32,9 +32,9 @@ class MaintenanceTest {
 
   @Test
   void aJobIsSkippedUnlessItsPrerequisitesSucceeded() {
-    Job session = failing("session");
-    Job slots = working("slots", session);
-    Job certificate = working("certificate");
+    Step session = failing("session");
+    Step slots = working("slots", session);
+    Step certificate = working("certificate");
     Maintenance maintenance =
         of(session, slots, working("delete", slots), certificate, working("log", certificate));
 
@@ -44,7 +44,7 @@ class MaintenanceTest {
 
   @Test
   void aJobThatHangsDoesNotUseUpTheDeadlineOfLaterJobs() {
-    List<Job> jobs = List.of(Job.of("roles", new CountDownLatch(1)::await), working("slots"));
+    List<Step> jobs = List.of(Step.of("roles", new CountDownLatch(1)::await), working("slots"));
     Maintenance maintenance =
         new Maintenance(jobs, Duration.ofSeconds(1), serverRuns::get, warnings::add, health);
 
@@ -54,7 +54,7 @@ class MaintenanceTest {
 
   @Test
   void noJobStartsAfterTheServerHasStopped() {
-    assertThat(failureOf(of(Job.of("stop", () -> serverRuns.set(false)), working("slots"))))
+    assertThat(failureOf(of(Step.of("stop", () -> serverRuns.set(false)), working("slots"))))
         .isEmpty();
     assertThat(ran).isEmpty();
   }
@@ -64,7 +64,7 @@ class MaintenanceTest {
     AtomicBoolean broken = new AtomicBoolean(true);
     Maintenance maintenance =
         of(
-            Job.of(
+            Step.of(
                 "roles",
                 () -> {
                   if (broken.get()) {
@@ -83,6 +83,18 @@ class MaintenanceTest {
   }
 
   @Test
+  void aRestartOfTheServerDoesNotRepeatTheWarning() {
+    Maintenance maintenance = of(failing("roles"));
+    repeat(maintenance, Maintenance.FAILURES_BEFORE_WARNING);
+    serverRuns.set(false);
+    repeat(maintenance, 1);
+    serverRuns.set(true);
+    repeat(maintenance, Maintenance.FAILURES_BEFORE_WARNING);
+
+    assertThat(warnings).hasSize(1);
+  }
+
+  @Test
   void aJobThatKeepsFailingIsInTheStatusUntilTheServerStops() {
     Maintenance maintenance = of(failing("roles"), working("slots"));
     repeat(maintenance, 1);
@@ -95,17 +107,17 @@ class MaintenanceTest {
     assertThat(health.findings()).isEmpty();
   }
 
-  private Maintenance of(Job... jobs) {
+  private Maintenance of(Step... jobs) {
     return new Maintenance(
         List.of(jobs), Duration.ofMinutes(1), serverRuns::get, warnings::add, health);
   }
 
-  private Job working(String name, Job... prerequisites) {
-    return Job.of(name, () -> ran.add(name), prerequisites);
+  private Step working(String name, Step... prerequisites) {
+    return Step.of(name, () -> ran.add(name), prerequisites);
   }
 
-  private static Job failing(String name) {
-    return Job.of(
+  private static Step failing(String name) {
+    return Step.of(
         name,
         () -> {
           throw new SQLException("denied");
