@@ -14,9 +14,7 @@ import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.text.PlainJson;
-import dev.regent.protocol.values.Shortfall;
 import java.io.IOException;
 import java.net.HttpRetryException;
 import java.net.SocketTimeoutException;
@@ -49,9 +47,9 @@ public final class NodeClient {
 
   /** Examines one answer of a node, and may report progress. */
   @FunctionalInterface
-  public interface Follower<T, E extends Exception> {
+  public interface Follower<D, T, E extends Exception> {
     /** Returns the result, or empty to be given the next answer. */
-    Optional<T> next(Answer<ClusterStatus> answer) throws E, InterruptedException;
+    Optional<T> next(Answer<D> answer) throws E, InterruptedException;
   }
 
   /** Creates a client for the local node. */
@@ -88,9 +86,20 @@ public final class NodeClient {
    * @return empty if the deadline passes first
    */
   public <T, E extends Exception> Optional<T> follow(
-      Deadline deadline, Duration interval, Follower<T, E> follower)
+      Deadline deadline, Duration interval, Follower<ClusterStatus, T, E> follower)
       throws E, InterruptedException {
-    return deadline.<T, E>poll(interval, () -> follower.next(ask()));
+    return follow(members.status(DEADLINE), address, deadline, interval, follower);
+  }
+
+  /** Follows another resource than the status, on the member at this address. */
+  public static <D, T, E extends Exception> Optional<T> follow(
+      MemberClient<D> resource,
+      String address,
+      Deadline deadline,
+      Duration interval,
+      Follower<D, T, E> follower)
+      throws E, InterruptedException {
+    return deadline.<T, E>poll(interval, () -> follower.next(resource.ask(address).join()));
   }
 
   /** Follows the status until it meets the condition. Returns empty after the timeout. */
@@ -205,13 +214,7 @@ public final class NodeClient {
     if (answer.path("accepted").asBoolean()) {
       return new Outcome.Accepted(answer.path("sentence").asText(), answer);
     }
-    String reason = answer.path("reason").asText("the member gave no reason");
-    return new Declined(
-        reason,
-        answer.path("passing").asBoolean() ? Kind.TEMPORARY : Kind.FINAL,
-        answer.has("shortfall")
-            ? PlainJson.mapper().treeToValue(answer.get("shortfall"), Shortfall.class)
-            : LegacyText.shortfall(reason));
+    return Declined.of(answer);
   }
 
   private static Outcome rejected(String reason) {

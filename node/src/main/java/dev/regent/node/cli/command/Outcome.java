@@ -1,6 +1,9 @@
 package dev.regent.node.cli.command;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.text.PlainJson;
 import dev.regent.protocol.values.Shortfall;
 
 /** A node's answer to a command. */
@@ -16,6 +19,17 @@ public sealed interface Outcome {
   record Declined(String reason, Kind kind, Shortfall shortfall) implements Outcome {
     Declined(String reason, Kind kind) {
       this(reason, kind, Shortfall.NONE);
+    }
+
+    /** Reads a member's rejection. The protocol supplies the fields that older versions omit. */
+    static Declined of(JsonNode document) throws JsonProcessingException {
+      Answer.Declined answer =
+          new Answer.Declined(
+              document.path("reason").asText("the member gave no reason"),
+              document.path("passing").asBoolean(),
+              PlainJson.mapper().treeToValue(document.get("shortfall"), Shortfall.class));
+      return new Declined(
+          answer.reason(), answer.passing() ? Kind.TEMPORARY : Kind.FINAL, answer.shortfall());
     }
 
     /** What a client can conclude from the answer. */

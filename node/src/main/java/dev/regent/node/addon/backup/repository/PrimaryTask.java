@@ -3,6 +3,7 @@ package dev.regent.node.addon.backup.repository;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
@@ -86,11 +87,13 @@ public record PrimaryTask(String id, String kind, boolean expires, String argume
             State.class);
     AtomicReference<String> reported = new AtomicReference<>("");
     Deadline silence = Deadline.after(SILENCE);
-    return Deadline.none()
-        .<State, BackupException>poll(
+    return NodeClient.<State, State, BackupException>follow(
+            client,
+            primary.managementAddress().orElse(""),
+            Deadline.none(),
             POLL_INTERVAL,
-            () -> {
-              switch (client.ask(primary.managementAddress().orElse("")).join()) {
+            answer -> {
+              switch (answer) {
                 case Answer.Received<State>(String text, State state) -> {
                   silence.renew();
                   if (!state.progress().equals(reported.getAndSet(state.progress()))) {
