@@ -60,11 +60,11 @@ final class Outage {
       lasted.clear();
     }
     return reason
-        .filter(why -> before.equals(reason) && isDue(why, elapsed))
+        .filter(why -> before.equals(reason) && recordAndCheckDue(why, elapsed))
         .map(why -> change(why, wait, after, now));
   }
 
-  private boolean isDue(String why, long elapsed) {
+  private boolean recordAndCheckDue(String why, long elapsed) {
     long total = lasted.merge(why, elapsed, Long::sum);
     return total > REPORT_AFTER_NANOS && total - elapsed <= REPORT_AFTER_NANOS;
   }

@@ -8,18 +8,18 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The end of a wait, by the monotonic clock. Every wait checks its condition at least once, even if
- * the deadline has already passed. A deadline belongs to one thread. This class uses only the JDK,
- * because the guard runs it too.
+ * the deadline has already passed. Thread-safe. This class uses only the JDK, because the guard
+ * runs it too.
  */
 public final class Deadline {
   private static final Duration CENTURY = Duration.ofDays(36_500);
 
   private final long limitNanos;
-  private long end;
+  private volatile long end;
 
-  private Deadline(Duration limit) {
+  private Deadline(Duration limit, Duration remaining) {
     this.limitNanos = limit.toNanos();
-    this.end = System.nanoTime() + limitNanos;
+    this.end = System.nanoTime() + remaining.toNanos();
   }
 
   /** A condition whose check may fail. */
@@ -36,7 +36,12 @@ public final class Deadline {
 
   /** Returns the deadline that is this far in the future. */
   public static Deadline after(Duration limit) {
-    return new Deadline(limit);
+    return new Deadline(limit, limit);
+  }
+
+  /** Returns a deadline that has already passed. {@link #renew} grants it this limit. */
+  public static Deadline expired(Duration limit) {
+    return new Deadline(limit, Duration.ZERO);
   }
 
   /**
@@ -44,7 +49,7 @@ public final class Deadline {
    * check for progress or an operator who can interrupt the command.
    */
   public static Deadline none() {
-    return new Deadline(CENTURY);
+    return after(CENTURY);
   }
 
   /** Blocks for a fixed time. To wait for a condition, use {@link #await}. */
@@ -59,6 +64,27 @@ public final class Deadline {
     LockSupport.parkNanos(time.toNanos());
   }
 
+  /**
+   * Begins the wait again after each interrupt, and interrupts this thread again when the wait has
+   * ended. The wait must have its own deadline.
+   */
+  public static boolean despiteInterrupts(Condition<RuntimeException> wait) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      while (true) {
+        try {
+          return wait.holds();
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
   public boolean hasPassed() {
     return System.nanoTime() - end >= 0;
   }
@@ -68,13 +94,13 @@ public final class Deadline {
     return Duration.ofNanos(Math.max(0, end - System.nanoTime()));
   }
 
-  /** Grants the whole limit again, for a wait that limits the time without progress. */
-  public void renew() {
+  /** Grants the whole limit again, for example after progress or after periodic work. */
+  public synchronized void renew() {
     end = System.nanoTime() + limitNanos;
   }
 
   /** Postpones the deadline. */
-  public void extend(Duration time) {
+  public synchronized void extend(Duration time) {
     end += time.toNanos();
   }
 

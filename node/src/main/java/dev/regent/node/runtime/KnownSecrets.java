@@ -47,7 +47,7 @@ public final class KnownSecrets {
   private static final Duration REREAD_INTERVAL = Duration.ofMillis(10);
 
   private static final Set<Path> FOLDERS = ConcurrentHashMap.newKeySet();
-  private static volatile long lastReread = System.nanoTime() - REREAD_INTERVAL.toNanos();
+  private static final Deadline NEXT_REREAD = Deadline.expired(REREAD_INTERVAL);
 
   static {
     Pattern variable = Pattern.compile("(PG|POSTGRES|AWS|AZURE|WAL).*" + NAME);
@@ -103,9 +103,9 @@ public final class KnownSecrets {
    * last changed. Blocks.
    */
   public static String hideInOutput(String text) {
-    if (System.nanoTime() - lastReread >= REREAD_INTERVAL.toNanos()) {
+    if (NEXT_REREAD.hasPassed()) {
       FOLDERS.forEach(KnownSecrets::addFiles);
-      lastReread = System.nanoTime();
+      NEXT_REREAD.renew();
     }
     return hide(text);
   }

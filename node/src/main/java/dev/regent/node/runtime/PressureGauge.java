@@ -52,7 +52,8 @@ public final class PressureGauge {
 
   /** Returns the most dangerous pressure since the previous calls. */
   public Optional<Pressure> read(long now) {
-    List<Pressure> found = rates.stream().filter(it -> it.isHigh(now)).map(it -> it.kind).toList();
+    List<Pressure> found =
+        rates.stream().filter(it -> it.sampleAndCheckHigh(now)).map(it -> it.kind).toList();
     return number(load, RUNNABLE) >= crowded
         ? Optional.of(Pressure.RUN_QUEUE)
         : found.stream().findFirst();
@@ -118,7 +119,7 @@ public final class PressureGauge {
       this.readAt = now;
     }
 
-    boolean isHigh(long now) {
+    boolean sampleAndCheckHigh(long now) {
       long millis = Duration.ofNanos(now - readAt).toMillis();
       if (exists && millis >= windowMillis) {
         long next = number(file, pattern);

@@ -175,21 +175,10 @@ public final class RunningProgram implements AutoCloseable {
   public void close() {
     stop();
     Deadline graceful = Deadline.after(stopTimeout);
-    boolean interrupted = Thread.interrupted();
-    while (true) {
-      try {
-        end(graceful);
-        break;
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    Deadline.despiteInterrupts(() -> end(graceful));
   }
 
-  private void end(Deadline graceful) throws InterruptedException {
+  private boolean end(Deadline graceful) throws InterruptedException {
     if (!exitsWithin(graceful.remaining())) {
       killWithDescendants();
     }
@@ -198,5 +187,6 @@ public final class RunningProgram implements AutoCloseable {
     if (watch != null) {
       watch.join(Workers.KILL_TIMEOUT);
     }
+    return true;
   }
 }

@@ -33,6 +33,33 @@ class DeadlineTest {
   }
 
   @Test
+  void anExpiredDeadlineHasPassedUntilItIsRenewed() {
+    Deadline deadline = Deadline.expired(HOUR);
+
+    assertThat(deadline.hasPassed()).isTrue();
+    deadline.renew();
+    assertThat(deadline.hasPassed()).isFalse();
+  }
+
+  @Test
+  void anInterruptedWaitIsRepeatedAndTheInterruptIsRestored() {
+    AtomicInteger attempts = new AtomicInteger();
+
+    boolean result =
+        Deadline.despiteInterrupts(
+            () -> {
+              if (attempts.incrementAndGet() < 3) {
+                throw new InterruptedException();
+              }
+              return true;
+            });
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(result).isTrue();
+    assertThat(attempts).hasValue(3);
+  }
+
+  @Test
   void renewingRestoresTheOriginalLimit() {
     Deadline deadline = Deadline.after(Duration.ZERO);
 

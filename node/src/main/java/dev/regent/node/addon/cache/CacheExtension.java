@@ -6,6 +6,7 @@ import dev.regent.node.api.ServerContext;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.PeriodicJob.Plan;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.protocol.messages.MemberStatus;
@@ -52,7 +53,7 @@ final class CacheExtension implements MemberExtension {
   private volatile CacheSettings settings;
   private volatile Optional<Current> current = Optional.empty();
   private Optional<PageCache> pageCache = Optional.empty();
-  private long dueAt;
+  private Deadline nextRun = Deadline.after(Duration.ZERO);
   private int failures;
 
   CacheExtension(MemberContext member, ServerContext server) {
@@ -79,12 +80,12 @@ final class CacheExtension implements MemberExtension {
     if (current.filter(it -> it.role() == role).isEmpty()) {
       current = Optional.of(new Current(role, work(role)));
       // A new primary needs its CPU for the clients that reconnect.
-      dueAt = System.nanoTime() + (role == Role.PRIMARY ? Work.INTERVAL.toNanos() : 0);
+      nextRun = Deadline.after(role == Role.PRIMARY ? Work.INTERVAL : Duration.ZERO);
       failures = 0;
     }
-    if (System.nanoTime() - dueAt >= 0) {
+    if (nextRun.hasPassed()) {
       Duration pause = run(current.orElseThrow().work());
-      dueAt = System.nanoTime() + pause.toNanos();
+      nextRun = Deadline.after(pause);
     }
   }
 

@@ -253,9 +253,9 @@ public final class SwitchoverCommand extends ResultCommand {
    */
   private static Optional<ClusterStatus> promptStatus(NodeClient node) throws InterruptedException {
     for (int attempt = 0; attempt < PROMPT_STATUS_ATTEMPTS; attempt++) {
-      long begin = System.nanoTime();
+      Deadline prompt = Deadline.after(MAX_ANSWER_SPREAD);
       Optional<ClusterStatus> status = node.status();
-      if (System.nanoTime() - begin < MAX_ANSWER_SPREAD.toNanos()) {
+      if (!prompt.hasPassed()) {
         return status;
       }
     }

@@ -4,6 +4,7 @@ import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.disk.VersionFile;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -56,8 +57,8 @@ public final class SideFolder {
   /** Whether the next call of {@link #clearOwn} keeps {@link #replaced} instead of deleting it. */
   private volatile boolean postponed;
 
-  /** When {@link #restore} last ran. It runs before each start of PostgreSQL. */
-  private volatile long restoredAt = System.nanoTime();
+  /** {@link #restore} renews this deadline before each start of PostgreSQL. */
+  private final Deadline cloneExpiry = Deadline.after(CLONE_RETENTION);
 
   /**
    * The lock that is held while the data directory is moved, and while a replaced directory is
@@ -232,7 +233,7 @@ public final class SideFolder {
    * resumed. Call this only while the local server is running.
    */
   public void deleteReplaced() throws IOException {
-    boolean expired = System.nanoTime() - restoredAt > CLONE_RETENTION.toNanos();
+    boolean expired = cloneExpiry.hasPassed();
     if (Files.isDirectory(clone)
         && !Files.exists(replaced)
         && !tablespaces.areListed()
@@ -354,7 +355,7 @@ public final class SideFolder {
       Durable.rename(old, data);
     }
     undoUpgrade();
-    restoredAt = System.nanoTime();
+    cloneExpiry.renew();
     if (!isCloneResumable()) {
       clearOwn();
     }

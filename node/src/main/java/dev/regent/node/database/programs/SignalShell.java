@@ -100,21 +100,12 @@ public final class SignalShell implements Closeable {
   /** Kills a shell that does not answer, so that it cannot send an outdated signal later. */
   private boolean awaitAnswer() {
     Deadline deadline = Deadline.after(timeout);
-    boolean interrupted = false;
-    boolean answered;
-    while (true) {
-      try {
-        answered =
-            Objects.equals(
-                answers.poll(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS), true);
-        break;
-      } catch (InterruptedException e) {
-        interrupted = true; // An answer that stayed in the queue would confirm the next signal.
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    // An answer that stayed in the queue after an interrupt would confirm the next signal.
+    boolean answered =
+        Deadline.despiteInterrupts(
+            () ->
+                Objects.equals(
+                    answers.poll(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS), true));
     if (!answered) {
       close();
     }

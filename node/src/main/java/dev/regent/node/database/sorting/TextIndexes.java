@@ -4,6 +4,7 @@ import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.sql.PersistentSession;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.Threads;
 import java.io.IOException;
@@ -55,7 +56,7 @@ public final class TextIndexes {
   private final BooleanSupplier adopted;
   private final AtomicBoolean working = new AtomicBoolean();
   private volatile @Nullable Session open;
-  private volatile long retryAt = System.nanoTime();
+  private final Deadline retry = Deadline.expired(RETRY_DELAY);
 
   /**
    * Creates the job without starting it.
@@ -73,7 +74,7 @@ public final class TextIndexes {
   /** Starts the rebuild in the background if this is the primary and a check is pending. */
   public void keep() throws SQLException, IOException, InterruptedException {
     if (adopted.getAsBoolean()
-        && System.nanoTime() - retryAt >= 0
+        && retry.hasPassed()
         && !working.get()
         && maintenanceSession.ask(REQUESTED, Session.Reader::text).equals("t")
         && working.compareAndSet(false, true)) {
@@ -85,7 +86,7 @@ public final class TextIndexes {
   public void interrupt() {
     Session current = open;
     if (current != null) {
-      retryAt = System.nanoTime() + RETRY_DELAY.toNanos();
+      retry.renew();
       current.abort();
     }
   }
@@ -102,7 +103,7 @@ public final class TextIndexes {
       }
       maintenanceSession.run(DONE);
     } catch (SQLException | IOException e) {
-      retryAt = System.nanoTime() + RETRY_DELAY.toNanos();
+      retry.renew();
       LOG.warn(
           "could not check the text indexes for collation changes, so queries may miss"
               + " rows; retrying in {} s: {}",

@@ -1,6 +1,7 @@
 package dev.regent.node.database.sql;
 
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -38,7 +39,7 @@ public final class RemoteFiles {
 
   private final Session session;
   private final AtomicLong copied = new AtomicLong();
-  private long lastLoggedAt = System.nanoTime();
+  private final Deadline nextLog = Deadline.after(LOG_INTERVAL);
 
   public RemoteFiles(Session session) {
     this.session = session;
@@ -144,8 +145,8 @@ public final class RemoteFiles {
 
   private void recordProgress(String path, int bytes) {
     long total = copied.addAndGet(bytes);
-    if (System.nanoTime() - lastLoggedAt > LOG_INTERVAL.toNanos()) {
-      lastLoggedAt = System.nanoTime();
+    if (nextLog.hasPassed()) {
+      nextLog.renew();
       LOG.debug("{} MB copied, now at {}", total >> 20, path);
     }
   }

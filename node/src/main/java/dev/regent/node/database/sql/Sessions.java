@@ -6,6 +6,7 @@ import dev.regent.node.database.config.Secrets;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.disk.VersionFile;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.Tls;
@@ -117,7 +118,7 @@ public final class Sessions {
   private final AtomicInteger logins = new AtomicInteger();
 
   private volatile boolean stopping;
-  private volatile long pausedUntil = System.nanoTime();
+  private volatile Deadline pause = Deadline.after(Duration.ZERO);
 
   /** The role of the last session with the local server. */
   private volatile String supervisor = HostAuthentication.SUPERVISOR;
@@ -166,12 +167,12 @@ public final class Sessions {
    * Refuses to open local sessions for the given time, because the server may be shut down soon.
    */
   public void pauseLogins(Duration moment) {
-    pausedUntil = System.nanoTime() + moment.toNanos();
+    pause = Deadline.after(moment);
   }
 
   /** Ends the pause that {@link #pauseLogins} began, because a request needs a session. */
   public void resumeLogins() {
-    pausedUntil = System.nanoTime();
+    pause = Deadline.after(Duration.ZERO);
   }
 
   /** Allows sessions again, because a new server is starting. */
@@ -220,7 +221,7 @@ public final class Sessions {
   }
 
   private boolean isPaused() {
-    return stopping || System.nanoTime() - pausedUntil < 0;
+    return stopping || !pause.hasPassed();
   }
 
   /**

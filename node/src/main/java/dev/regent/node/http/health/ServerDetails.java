@@ -2,6 +2,7 @@ package dev.regent.node.http.health;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.regent.node.observation.doctor.check.PendingRestart;
+import dev.regent.node.runtime.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,7 @@ final class ServerDetails {
   private final Function<String, CompletionStage<List<List<String>>>> postgres;
   private CompletableFuture<Optional<Values>> last =
       CompletableFuture.completedFuture(Optional.empty());
-  private long lastStart = System.nanoTime() - INTERVAL.toNanos();
+  private final Deadline nextStart = Deadline.expired(INTERVAL);
 
   /** The values of Patroni's keys {@code pending_restart} and {@code xlog}. */
   record Values(boolean pendingRestart, Xlog xlog) {}
@@ -53,8 +54,8 @@ final class ServerDetails {
 
   /** Returns the values, or empty if PostgreSQL does not answer in time. Never fails. */
   synchronized CompletionStage<Optional<Values>> get() {
-    if (last.isDone() && System.nanoTime() - lastStart >= INTERVAL.toNanos()) {
-      lastStart = System.nanoTime();
+    if (last.isDone() && nextStart.hasPassed()) {
+      nextStart.renew();
       last =
           postgres
               .apply(QUERY)

@@ -1,6 +1,7 @@
 package dev.regent.node.network.tls;
 
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.OncePerMinute;
 import dev.regent.node.runtime.Threads;
@@ -25,7 +26,7 @@ public final class CredentialsFolder {
   private final Path folder;
   private final OncePerMinute<Path> logLimit = new OncePerMinute<>();
   private final AtomicBoolean checking = new AtomicBoolean();
-  private volatile long checkedAt;
+  private final Deadline nextCheck;
   private volatile List<Object> read;
   private volatile Credentials current;
 
@@ -33,7 +34,7 @@ public final class CredentialsFolder {
     this.folder = folder;
     this.read = Credentials.versions(folder);
     this.current = Credentials.read(folder);
-    this.checkedAt = System.nanoTime();
+    this.nextCheck = Deadline.after(CHECK_INTERVAL);
   }
 
   /** Reads the credentials. Blocks. Throws if they cannot be used. */
@@ -46,9 +47,8 @@ public final class CredentialsFolder {
    * whether the files have changed, so new files apply only to later connections.
    */
   public Credentials current() {
-    long now = System.nanoTime();
-    if (now - checkedAt > CHECK_INTERVAL.toNanos() && checking.compareAndSet(false, true)) {
-      checkedAt = now;
+    if (nextCheck.hasPassed() && checking.compareAndSet(false, true)) {
+      nextCheck.renew();
       Threads.virtual("certificates", this::reloadIfChanged);
     }
     return current;

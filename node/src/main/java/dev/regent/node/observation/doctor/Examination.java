@@ -1,6 +1,7 @@
 package dev.regent.node.observation.doctor;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.status.Finding;
@@ -27,7 +28,7 @@ public final class Examination {
   private final List<Check> checks;
   private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
   private CompletableFuture<List<Finding>> answer = CompletableFuture.completedFuture(List.of());
-  private long begun = System.nanoTime() - CACHE_LIFETIME.toNanos();
+  private final Deadline cacheExpiry = Deadline.expired(CACHE_LIFETIME);
 
   public Examination(List<Check> checks) {
     this.checks = List.copyOf(checks);
@@ -63,9 +64,8 @@ public final class Examination {
 
   /** Returns the current problems within a few seconds, even if a check hangs. */
   public synchronized CompletableFuture<List<Finding>> findings() {
-    long now = System.nanoTime();
-    if (ended.isDone() && now - begun >= CACHE_LIFETIME.toNanos()) {
-      begun = now;
+    if (ended.isDone() && cacheExpiry.hasPassed()) {
+      cacheExpiry.renew();
       List<Running> all = checks.stream().map(Running::start).toList();
       ended =
           CompletableFuture.allOf(

@@ -2,6 +2,7 @@ package dev.regent.node.observation.metrics;
 
 import dev.regent.core.report.Observation;
 import dev.regent.node.database.values.WalUsage;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ClusterStatus;
@@ -22,6 +23,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +49,7 @@ public final class Metrics {
   private static final double MILLIS_PER_SECOND = 1000;
 
   /** How long a query's result is reused, because each query costs a PostgreSQL session. */
-  private static final long CACHE_NANOS = 1_000_000_000L;
+  private static final Duration CACHE_LIFETIME = Duration.ofSeconds(1);
 
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final ExpositionFormats formats = ExpositionFormats.init();
@@ -55,7 +57,7 @@ public final class Metrics {
   private final Supplier<CompletionStage<WalUsage>> wal;
   private volatile WalUsage usage = WalUsage.NONE;
   private CompletableFuture<WalUsage> asked = CompletableFuture.completedFuture(usage);
-  private long askedAt = System.nanoTime() - CACHE_NANOS;
+  private final Deadline cacheExpiry = Deadline.expired(CACHE_LIFETIME);
 
   /** Registers the metrics that every member has. */
   public Metrics(
@@ -217,9 +219,8 @@ public final class Metrics {
    * At most one query runs at a time, however often the metrics are scraped.
    */
   private synchronized CompletableFuture<WalUsage> ask() {
-    long now = System.nanoTime();
-    if (asked.isDone() && now - askedAt >= CACHE_NANOS) {
-      askedAt = now;
+    if (asked.isDone() && cacheExpiry.hasPassed()) {
+      cacheExpiry.renew();
       asked = wal.get().exceptionally(failure -> WalUsage.NONE).toCompletableFuture();
     }
     return asked.copy();

@@ -4,6 +4,7 @@ import dev.regent.node.addresses.PathProbe;
 import dev.regent.node.addresses.PathProbe.Port;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.runtime.AddressBook;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
@@ -29,7 +30,7 @@ public final class PortProbes {
   private static final long WAIT_MILLIS = 50;
 
   private final CurrentMembers members;
-  private final Map<MemberId, Long> begun = new HashMap<>();
+  private final Map<MemberId, Deadline> nextProbes = new HashMap<>();
   private final Map<MemberId, Port> results = new HashMap<>();
 
   public PortProbes(CurrentMembers members) {
@@ -38,7 +39,7 @@ public final class PortProbes {
 
   /** Adds the latest result for each unreachable member, and starts the probes that are due. */
   public synchronized CompletionStage<Answers> addTo(Answers answers) {
-    begun.keySet().retainAll(answers.silence().keySet());
+    nextProbes.keySet().retainAll(answers.silence().keySet());
     results.keySet().retainAll(answers.silence().keySet());
     CompletableFuture<?>[] probes =
         answers.silence().entrySet().stream()
@@ -52,12 +53,12 @@ public final class PortProbes {
   }
 
   private boolean isDue(MemberId member) {
-    Long last = begun.get(member);
-    return last == null || System.nanoTime() - last > INTERVAL.toNanos();
+    Deadline next = nextProbes.get(member);
+    return next == null || next.hasPassed();
   }
 
   private CompletableFuture<Void> begin(Member member) {
-    begun.put(member.name(), System.nanoTime());
+    nextProbes.put(member.name(), Deadline.after(INTERVAL));
     List<String> addresses = AddressBook.ofProcess().of(member.host()).texts();
     return addresses.isEmpty()
         ? CompletableFuture.completedFuture(null)
@@ -75,7 +76,7 @@ public final class PortProbes {
   }
 
   private synchronized void store(MemberId member, Port result) {
-    if (begun.containsKey(member)) {
+    if (nextProbes.containsKey(member)) {
       results.put(member, result);
     }
   }

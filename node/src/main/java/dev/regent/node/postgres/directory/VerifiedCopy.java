@@ -5,6 +5,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ final class VerifiedCopy {
   private final Consumer<String> progress;
   private final List<Path> entries;
   private final long bytes;
-  private long reportedAt = System.nanoTime();
+  private final Deadline nextReport = Deadline.after(PROGRESS_INTERVAL);
 
   /** Lists the files to copy. The targets of symbolic links are not copied. */
   VerifiedCopy(Path from, Path to, Consumer<String> progress) throws IOException {
@@ -90,8 +91,8 @@ final class VerifiedCopy {
   }
 
   private void report(String verb, long done) {
-    if (System.nanoTime() - reportedAt >= PROGRESS_INTERVAL.toNanos()) {
-      reportedAt = System.nanoTime();
+    if (nextReport.hasPassed()) {
+      nextReport.renew();
       progress.accept("  %s %d of %d MB".formatted(verb, done >> 20, bytes >> 20));
     }
   }

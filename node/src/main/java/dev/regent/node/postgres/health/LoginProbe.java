@@ -9,6 +9,7 @@ import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,12 +52,13 @@ public final class LoginProbe {
   private final Path socket;
   private final Postmaster postmaster;
   private final DamagedRelations relations;
+  private final Deadline nextCheck = Deadline.expired(INTERVAL);
+  private final Deadline nextUrgentCheck = Deadline.expired(SHORT_INTERVAL);
 
   private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
   private volatile String database = USUAL;
   private volatile boolean isRoundWanted = true;
   private volatile boolean isInRound;
-  private volatile long checkedAt = System.nanoTime() - INTERVAL.toNanos();
   private volatile Optional<Health.Faulty> fault = Optional.empty();
 
   /** Whether the last login has shown {@link #fault}, instead of ending without a result. */
@@ -90,8 +92,8 @@ public final class LoginProbe {
       return probed;
     }
     boolean isUrgent = isRoundWanted || fault.isPresent() || probed instanceof Health.Faulty;
-    long age = System.nanoTime() - checkedAt;
-    if (running.isDone() && (isInRound || age > (isUrgent ? SHORT_INTERVAL : INTERVAL).toNanos())) {
+    boolean isRecent = !nextCheck.hasPassed();
+    if (running.isDone() && (isInRound || (isUrgent ? nextUrgentCheck : nextCheck).hasPassed())) {
       running = Calls.repeat("logging in", TIMEOUT, this::check);
     }
     Optional<Health.Faulty> last = fault;
@@ -99,9 +101,7 @@ public final class LoginProbe {
       return probed;
     }
     // Until a login has succeeded, a restart or a clone does not count as a repair.
-    return isConfirmed && age < INTERVAL.toNanos()
-        ? last.get()
-        : new Health.Busy(last.get().reason());
+    return isConfirmed && isRecent ? last.get() : new Health.Busy(last.get().reason());
   }
 
   /** Logs in at once, apart from the regular checks. Blocks. */
@@ -143,7 +143,7 @@ public final class LoginProbe {
       isInRound = false;
       throw e;
     } finally {
-      checkedAt = System.nanoTime();
+      postponeChecks();
     }
     return true;
   }
@@ -167,7 +167,12 @@ public final class LoginProbe {
   private void record(Optional<Health.Faulty> found) {
     fault = found;
     isConfirmed = true;
-    checkedAt = System.nanoTime();
+    postponeChecks();
+  }
+
+  private void postponeChecks() {
+    nextCheck.renew();
+    nextUrgentCheck.renew();
   }
 
   /** Moves on to the next database, unless this one has a fault. */

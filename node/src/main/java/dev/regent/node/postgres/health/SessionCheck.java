@@ -5,6 +5,7 @@ import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.sql.WalWrite;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.Calls;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Timings;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
@@ -42,8 +43,8 @@ final class SessionCheck {
   /** The flushed LSN at the last query; zero if unknown. */
   private volatile Lsn flushed = Lsn.ZERO;
 
-  /** When WAL was last known to reach the disk. */
-  private volatile long provenAt;
+  /** This deadline is renewed whenever WAL is known to have reached the disk. */
+  private final Deadline nextWrite = Deadline.expired(WRITE_INTERVAL);
 
   SessionCheck(Sessions sessions) {
     this.session = new PersistentSession(sessions, TIMEOUT);
@@ -103,15 +104,15 @@ final class SessionCheck {
     Wal wal = session.poll(WAL, Wal::read);
     Lsn before = flushed;
     boolean known = !before.equals(Lsn.ZERO);
-    boolean due = !known || System.nanoTime() - provenAt >= WRITE_INTERVAL.toNanos();
+    boolean due = !known || nextWrite.hasPassed();
     boolean hasUnflushedWal = wal.inserted().isAfter(wal.flushed());
     if (known && wal.flushed().isAfter(before)) {
-      provenAt = System.nanoTime();
+      nextWrite.renew();
     } else if (!wal.inserted().equals(Lsn.ZERO) && (due || hasUnflushedWal)) {
       long begin = System.nanoTime();
       session.use(WalWrite::flush);
       Timings.syncedSince(begin);
-      provenAt = System.nanoTime();
+      nextWrite.renew();
     }
     flushed = wal.flushed();
     return true;

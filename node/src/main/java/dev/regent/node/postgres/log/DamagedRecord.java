@@ -31,7 +31,7 @@ public final class DamagedRecord {
   /**
    * Returns the failure that this line reports, or the damaged record if it has caused that line.
    */
-  public Optional<ProcessFailure> failure(LogLine line) {
+  public Optional<ProcessFailure> recordAndClassify(LogLine line) {
     if (line.isOfServer() && INVALID.matcher(line.message()).lookingAt()) {
       boolean again = line.message().equals(complaint);
       repetitions = again ? repetitions + 1 : 1;
@@ -48,11 +48,9 @@ public final class DamagedRecord {
   }
 
   private ProcessFailure damage() {
-    return new ProcessFailure(
+    return ProcessFailure.ofDamage(
         ("replay stops at the same damaged WAL record after each reconnection (%s). The primary's"
                 + " disk may be faulty: check it, and take a new backup if you archive WAL")
-            .formatted(complaint),
-        true,
-        false);
+            .formatted(complaint));
   }
 }

@@ -380,7 +380,7 @@ public final class Postmaster {
       replicationListeners.forEach(Postmaster::tell);
     }
     replay
-        .failure(line)
+        .recordAndClassify(line)
         .ifPresent(said -> complaintListeners.forEach(each -> tell(() -> each.accept(said))));
   }
 

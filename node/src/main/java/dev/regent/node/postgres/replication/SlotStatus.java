@@ -2,6 +2,7 @@ package dev.regent.node.postgres.replication;
 
 import dev.regent.node.database.config.LogicalSlots;
 import dev.regent.node.postgres.process.Calls;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.messages.MemberStatus;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +21,7 @@ public final class SlotStatus {
   private final WalUsageQuery query;
   private final AtomicBoolean running = new AtomicBoolean();
 
-  private volatile long lastRun = System.nanoTime() - INTERVAL.toNanos();
+  private final Deadline nextRun = Deadline.expired(INTERVAL);
   private volatile List<MemberStatus.Slot> slots = List.of();
 
   public SlotStatus(Path data, WalUsageQuery query) {
@@ -40,7 +41,7 @@ public final class SlotStatus {
 
   /** Starts a query in the background if one is due. Never blocks. */
   public void poll() {
-    if (System.nanoTime() - lastRun < INTERVAL.toNanos() || !running.compareAndSet(false, true)) {
+    if (!nextRun.hasPassed() || !running.compareAndSet(false, true)) {
       return;
     }
     var unused =
@@ -50,7 +51,7 @@ public final class SlotStatus {
                 () -> slots = LogicalSlots.in(data).isEmpty() ? List.of() : query.logicalSlots())
             .whenComplete(
                 (done, failure) -> {
-                  lastRun = System.nanoTime();
+                  nextRun.renew();
                   running.set(false);
                 });
   }

@@ -77,7 +77,7 @@ public final class WalReceiver {
   private volatile String parameters;
 
   private volatile Function<String, Optional<Upstream>> members = name -> Optional.empty();
-  private volatile long caughtUpAt = System.nanoTime() - CATCH_UP_TIMEOUT.toNanos();
+  private volatile Deadline catchUpEnd = Deadline.after(Duration.ZERO);
 
   public WalReceiver(
       DataFolder folder,
@@ -254,7 +254,7 @@ public final class WalReceiver {
   }
 
   private PostgresSettings.Remote remote(Upstream primary) {
-    boolean catchesUp = System.nanoTime() - caughtUpAt < CATCH_UP_TIMEOUT.toNanos();
+    boolean catchesUp = !catchUpEnd.hasPassed();
     return primary.remote() && !catchesUp
         ? configuration.settings().remote()
         : PostgresSettings.Remote.NONE;
@@ -271,7 +271,7 @@ public final class WalReceiver {
    * @param wanted false to end the suspension
    */
   public void catchUp(boolean wanted) {
-    caughtUpAt = System.nanoTime() - (wanted ? 0 : CATCH_UP_TIMEOUT.toNanos());
+    catchUpEnd = Deadline.after(wanted ? CATCH_UP_TIMEOUT : Duration.ZERO);
   }
 
   /** Whether {@link #holdBack} would change something. */

@@ -6,6 +6,7 @@ import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.sql.PersistentSession;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
@@ -37,7 +38,7 @@ public final class LowerLimits {
   private final Configuration configuration;
   private final Postmaster postmaster;
 
-  private volatile long requestedUntil = System.nanoTime();
+  private volatile Deadline requestExpiry = Deadline.after(Duration.ZERO);
 
   /** The limits that the last start has lowered. */
   private volatile Set<String> lowered = Set.of();
@@ -52,7 +53,7 @@ public final class LowerLimits {
    * Makes or withdraws the request that the next start uses lower limits, if any are configured.
    */
   public void request(boolean lower) {
-    requestedUntil = System.nanoTime() + (lower ? REQUEST_LIFETIME.toNanos() : 0);
+    requestExpiry = Deadline.after(lower ? REQUEST_LIFETIME : Duration.ZERO);
   }
 
   /**
@@ -60,7 +61,7 @@ public final class LowerLimits {
    * the server fails with the lower limits, it starts as a hot standby the next time.
    */
   boolean applyToStart(int majorVersion, Map<String, Integer> limits) throws IOException {
-    boolean isRequested = requestedUntil - System.nanoTime() > 0;
+    boolean isRequested = !requestExpiry.hasPassed();
     request(false);
     lowered =
         isRequested && !isPreventedBySlots(data, majorVersion)

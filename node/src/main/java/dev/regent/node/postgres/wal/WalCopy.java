@@ -7,6 +7,7 @@ import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ public final class WalCopy {
   private final RemoteFiles remote;
   private final Path to;
   private WalSegment next;
-  private long lastPoll = System.nanoTime();
+  private final Deadline nextPoll = Deadline.after(INTERVAL);
 
   /** Creates a copier whose first segment to copy is {@code first}. */
   WalCopy(Session session, RemoteFiles remote, Path to, WalSegment first) {
@@ -85,14 +86,14 @@ public final class WalCopy {
 
   /** Copies new complete segments, but not more than once a second. */
   public void keepUp() throws SQLException, IOException {
-    if (System.nanoTime() - lastPoll < INTERVAL.toNanos()) {
+    if (!nextPoll.hasPassed()) {
       return;
     }
     Lsn reached = Lsn.parse(session.text(REACHED));
     while (next.end().compareTo(reached) <= 0) {
       copyNext();
     }
-    lastPoll = System.nanoTime();
+    nextPoll.renew();
   }
 
   /** Copies the remaining segments, including the one in which the WAL up to {@code end} ends. */

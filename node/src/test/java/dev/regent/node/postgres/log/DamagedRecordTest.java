@@ -19,7 +19,7 @@ class DamagedRecordTest {
     DamagedRecord replay = new DamagedRecord();
     Optional<ProcessFailure> last = Optional.empty();
     for (String line : lines) {
-      last = replay.failure(LogLine.parse(line).orElseThrow());
+      last = replay.recordAndClassify(LogLine.parse(line).orElseThrow());
     }
     return last;
   }

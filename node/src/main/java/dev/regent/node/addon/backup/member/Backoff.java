@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.member;
 
+import dev.regent.node.runtime.Deadline;
 import java.time.Duration;
 
 /** Spaces out the attempts of an operation. Not thread-safe. */
@@ -7,7 +8,7 @@ final class Backoff {
   private final Duration first;
   private final Duration longest;
   private Duration pause = Duration.ZERO;
-  private long failedAt;
+  private Deadline nextAttempt = Deadline.after(Duration.ZERO);
 
   Backoff(Duration first, Duration longest) {
     this.first = first;
@@ -15,16 +16,16 @@ final class Backoff {
   }
 
   boolean mayTry() {
-    return pause.isZero() || System.nanoTime() - failedAt >= pause.toNanos();
+    return pause.isZero() || nextAttempt.hasPassed();
   }
 
   /** Starts a pause that is twice as long as the previous one. */
   void postpone() {
-    failedAt = System.nanoTime();
     pause = pause.isZero() ? first : pause.multipliedBy(2);
     if (pause.compareTo(longest) > 0) {
       pause = longest;
     }
+    nextAttempt = Deadline.after(pause);
   }
 
   void reset() {

@@ -9,6 +9,7 @@ import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.api.ServerContext;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
@@ -59,7 +60,7 @@ final class RepositoryWatch {
   /** The position from which WAL was last archived again. Each position gets one attempt. */
   private Optional<Lsn> repeatedFrom = Optional.empty();
 
-  private volatile long situationChangedAt = System.nanoTime();
+  private final Deadline changeGrace = Deadline.after(StanzaKeeper.GRACE);
   private volatile long examinedDiscard;
   private volatile boolean hasUnexaminedDiscard;
   private volatile Optional<Waiting> waiting = Optional.empty();
@@ -115,9 +116,7 @@ final class RepositoryWatch {
    * archive_command} is expected to fail during that time.
    */
   boolean isPreparingStanza() {
-    boolean isAhead =
-        view.filter(View::isOwn).isEmpty()
-            && System.nanoTime() - situationChangedAt < StanzaKeeper.GRACE.toNanos();
+    boolean isAhead = view.filter(View::isOwn).isEmpty() && !changeGrace.hasPassed();
     return !problems.has(Activity.READING)
         && !problems.has(Activity.STANZA)
         && (isAhead || keeper.isPreparing());
@@ -143,7 +142,7 @@ final class RepositoryWatch {
             live.tablespaces().keySet());
     if (!situation.equals(Optional.of(now))) {
       situation = Optional.of(now);
-      situationChangedAt = System.nanoTime();
+      changeGrace.renew();
       polling.reset();
     }
     if (polling.mayTry()) {

@@ -11,6 +11,7 @@ import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.VersionFile;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
@@ -46,8 +47,8 @@ final class StanzaKeeper {
 
   private final Problems problems;
   private final RepositoryRecord record;
-  private long stanzaSeenAt = System.nanoTime();
-  private volatile long stanzaChangedAt = System.nanoTime() - GRACE.toNanos();
+  private final Deadline absenceGrace = Deadline.after(GRACE);
+  private final Deadline changeGrace = Deadline.expired(GRACE);
 
   StanzaKeeper(Problems problems, RepositoryRecord record) {
     this.problems = problems;
@@ -56,7 +57,7 @@ final class StanzaKeeper {
 
   /** Whether this member has just created or upgraded the stanza. */
   boolean isPreparing() {
-    return System.nanoTime() - stanzaChangedAt < GRACE.toNanos();
+    return !changeGrace.hasPassed();
   }
 
   /**
@@ -145,12 +146,12 @@ final class StanzaKeeper {
       Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status)
       throws IOException, InterruptedException {
     if (stanza.current().equals(Optional.of(own))) {
-      stanzaSeenAt = System.nanoTime();
+      absenceGrace.renew();
       problems.clear(Activity.STANZA);
       return false;
     }
     if (!status.role().equals("primary")) {
-      if (!stanza.exists() && System.nanoTime() - stanzaSeenAt > GRACE.toNanos()) {
+      if (!stanza.exists() && absenceGrace.hasPassed()) {
         problems.report(
             Activity.STANZA,
             unavailable("this member finds no stanza in the backup repository " + repository));
@@ -166,7 +167,7 @@ final class StanzaKeeper {
     String command = stanza.exists() ? "stanza-upgrade" : "stanza-create";
     try {
       repository.pgBackRest().run(List.of(command));
-      stanzaChangedAt = System.nanoTime();
+      changeGrace.renew();
       LOG.info("{}: the backup repository {} accepts this database", command, repository);
       problems.clear(Activity.STANZA);
       return true;

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.repository;
 
+import dev.regent.node.runtime.Deadline;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -8,8 +9,8 @@ public final class Progress {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private final Consumer<String> listener;
-  private long reportedAt = System.nanoTime();
-  private long advancedAt = reportedAt;
+  private final Deadline nextReport = Deadline.after(INTERVAL);
+  private long advancedAt = System.nanoTime();
   private String reported = "";
 
   public Progress(Consumer<String> listener) {
@@ -23,8 +24,8 @@ public final class Progress {
 
   public synchronized void report(String sentence) {
     advancedAt = System.nanoTime();
-    if (System.nanoTime() - reportedAt >= INTERVAL.toNanos() && !sentence.equals(reported)) {
-      reportedAt = System.nanoTime();
+    if (nextReport.hasPassed() && !sentence.equals(reported)) {
+      nextReport.renew();
       reported = sentence;
       listener.accept(sentence);
     }

@@ -41,7 +41,6 @@ public final class Follower {
   private final ChangeLog filterLog;
   private final ChangeLog resetLog;
   private volatile Optional<Endpoint> primary = Optional.empty();
-  private long lastFileCheck;
   private List<Endpoint> loggedMembers = List.of();
 
   private Follower(
@@ -93,7 +92,7 @@ public final class Follower {
           "no client can log in, because there are no password files: create %s for each role"
               .formatted(files.passwords().resolve("ROLE")));
     }
-    lastFileCheck = System.nanoTime();
+    Deadline nextFileCheck = Deadline.after(FILE_CHECK_INTERVAL);
     loggedMembers = members.read();
     try (watch) {
       watch.watch(loggedMembers);
@@ -113,8 +112,8 @@ public final class Follower {
                 watch.timeouts(),
                 System.nanoTime());
         follow(route);
-        if (System.nanoTime() - lastFileCheck >= FILE_CHECK_INTERVAL.toNanos()) {
-          lastFileCheck = System.nanoTime();
+        if (nextFileCheck.hasPassed()) {
+          nextFileCheck.renew();
           applyFileChanges();
         }
       }

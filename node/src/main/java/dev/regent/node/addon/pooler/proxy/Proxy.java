@@ -88,15 +88,15 @@ public final class Proxy implements AutoCloseable {
     try (MemberWatch primaries = MemberWatch.forPrimary();
         MemberWatch replicas = MemberWatch.forStandbys()) {
       primaries.watch(members.read());
-      long lastFileCheck = System.nanoTime();
+      Deadline nextFileCheck = Deadline.after(FILE_CHECK_INTERVAL);
       while (true) {
         routeLog.log(follow(primaries));
         if (settings.readPort() > 0) {
           replicas.watch(primaries.watched());
           standbys = List.copyOf(replicas.admitting(Duration.ZERO));
         }
-        if (System.nanoTime() - lastFileCheck >= FILE_CHECK_INTERVAL.toNanos()) {
-          lastFileCheck = System.nanoTime();
+        if (nextFileCheck.hasPassed()) {
+          nextFileCheck.renew();
           fileLog.log(rereadMembers(primaries));
         }
       }

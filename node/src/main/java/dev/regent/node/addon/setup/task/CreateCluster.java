@@ -172,7 +172,7 @@ public record CreateCluster(
       return render(members, binaries, Optional.empty(), Memory.of(host).settings());
     }
     Lockouts lockouts = new Lockouts(host, existing.get());
-    Optional<Certificate> certificate = keptCertificate(lockouts);
+    Optional<Certificate> certificate = chooseCertificate(lockouts);
     lockouts.confirm(lockouts.find(secrets, certificate), acceptChanges);
     // An existing database keeps its own memory settings.
     return render(members, binaries, certificate, "");
@@ -191,8 +191,8 @@ public record CreateCluster(
   }
 
   /** Returns the existing server's certificate if the cluster can keep presenting it. */
-  Optional<Certificate> keptCertificate(Lockouts lockouts) throws IOException {
-    Optional<Certificate> certificate = lockouts.ownCertificate().filter(this::isUsable);
+  Optional<Certificate> chooseCertificate(Lockouts lockouts) throws IOException {
+    Optional<Certificate> certificate = lockouts.ownCertificate().filter(this::checkOrWarn);
     certificate.ifPresent(
         files ->
             host.say(
@@ -202,7 +202,7 @@ public record CreateCluster(
     return certificate;
   }
 
-  private boolean isUsable(Certificate certificate) {
+  private boolean checkOrWarn(Certificate certificate) {
     try {
       var unused = ServerCertificate.read(certificate);
       return true;

@@ -99,7 +99,7 @@ public final class FromPatroni {
     secrets.putAll(equivalents.secrets());
     secrets.putAll(new BackupRepository(create.repository()).keys(host.environment()));
     Lockouts lockouts = new Lockouts(host, server);
-    Optional<Certificate> certificate = create.keptCertificate(lockouts);
+    Optional<Certificate> certificate = create.chooseCertificate(lockouts);
     Guide guide = new Guide(host, server, checks);
     List<String> changes = new ArrayList<>(guide.losses());
     changes.addAll(lockouts.find(secrets, certificate));

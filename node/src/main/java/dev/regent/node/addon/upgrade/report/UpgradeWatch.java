@@ -5,6 +5,7 @@ import dev.regent.node.addon.upgrade.after.RollbackMark;
 import dev.regent.node.addon.upgrade.after.RolledBackReplication;
 import dev.regent.node.addon.upgrade.server.FormerCopy;
 import dev.regent.node.api.ServerContext;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
@@ -45,10 +46,10 @@ public final class UpgradeWatch {
   private final RollbackMark mark;
   private volatile List<Finding> findings = List.of();
   private List<Finding> remaining = List.of();
-  private long listedAt;
+  private final Deadline nextListing = Deadline.expired(LISTING_PERIOD);
   private boolean wasCollecting;
   private Optional<String> startupObstacle = Optional.empty();
-  private long startupCheckedAt = System.nanoTime() - STARTUP_CHECK_PERIOD.toNanos();
+  private final Deadline nextStartupCheck = Deadline.expired(STARTUP_CHECK_PERIOD);
 
   public UpgradeWatch(MemberId me, ServerContext server, FormerCopy formerCopy) {
     this.formerCopy = formerCopy;
@@ -73,11 +74,11 @@ public final class UpgradeWatch {
   public void refresh(MemberStatus status) throws IOException, InterruptedException {
     markReplacedData(status);
     List<Finding> found = new ArrayList<>();
-    rollbackObstacle(status).map(UpgradeWatch::lostRollback).ifPresent(found::add);
+    recheckRollback(status).map(UpgradeWatch::lostRollback).ifPresent(found::add);
     try {
       if (status.role().equals("primary")) {
         found.addAll(replication.recheck());
-        found.addAll(remainingWork());
+        found.addAll(recheckRemainingWork());
       }
       findings = List.copyOf(found);
       if (status.clusterState().isPresent()) {
@@ -89,19 +90,17 @@ public final class UpgradeWatch {
     }
   }
 
-  private List<Finding> remainingWork() throws IOException, SQLException {
+  private List<Finding> recheckRemainingWork() throws IOException, SQLException {
     boolean collecting = remainingWork.isCollectingStatistics();
-    if (remaining.isEmpty()
-        || collecting != wasCollecting
-        || System.nanoTime() - listedAt > LISTING_PERIOD.toNanos()) {
+    if (remaining.isEmpty() || collecting != wasCollecting || nextListing.hasPassed()) {
       remaining = remainingWork.recheck();
-      listedAt = System.nanoTime();
+      nextListing.renew();
       wasCollecting = collecting;
     }
     return remaining;
   }
 
-  private Optional<String> rollbackObstacle(MemberStatus status)
+  private Optional<String> recheckRollback(MemberStatus status)
       throws IOException, InterruptedException {
     Optional<ClusterState> state = status.clusterState();
     if (state
@@ -113,9 +112,8 @@ public final class UpgradeWatch {
       return Optional.empty();
     }
     Optional<String> obstacle = RollbackReport.of(status.member(), state, formerCopy).obstacle();
-    if (obstacle.isEmpty()
-        && System.nanoTime() - startupCheckedAt >= STARTUP_CHECK_PERIOD.toNanos()) {
-      startupCheckedAt = System.nanoTime();
+    if (obstacle.isEmpty() && nextStartupCheck.hasPassed()) {
+      nextStartupCheck.renew();
       startupObstacle = formerCopy.startupObstacle();
     }
     return obstacle.or(() -> startupObstacle);
