@@ -117,6 +117,14 @@ public interface Fence {
     return false;
   }
 
+  /**
+   * Whether this fence may have kept the postmaster suspended at or after this time, by {@link
+   * System#nanoTime}. Any thread may call this at any time.
+   */
+  default CompletionStage<Boolean> mayHaveSuspendedSince(long nanos) {
+    return CompletableFuture.completedStage(false);
+  }
+
   /** Runs the listener whenever this fence has killed PostgreSQL. */
   default void onKill(Runnable listener) {}
 

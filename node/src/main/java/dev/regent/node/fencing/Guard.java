@@ -31,6 +31,12 @@ public interface Guard {
   /** Whether the guard has suspended PostgreSQL. */
   boolean suspends() throws IOException, InterruptedException;
 
+  /**
+   * Whether the guard has kept PostgreSQL suspended at or after this time, by {@link
+   * System#nanoTime}.
+   */
+  boolean hasSuspendedSince(long nanos) throws IOException, InterruptedException;
+
   /** Whether the guard runs and answers. */
   boolean answers() throws InterruptedException;
 

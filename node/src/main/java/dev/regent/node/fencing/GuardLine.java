@@ -24,9 +24,13 @@ record GuardLine(Command command, long number, long value) {
     OVER,
     /** Request to end the lease and leave PostgreSQL running. */
     RELEASE,
-    /** Request for the current time on the guard's clock. */
+    /**
+     * Request for the current time on the guard's clock. Also the negative reply to {@link #SINCE}.
+     */
     LOOK,
-    /** Reply to {@link #LOOK} while PostgreSQL is suspended. */
+    /** Asks whether PostgreSQL was suspended at or after this time. */
+    SINCE,
+    /** Reply to {@link #LOOK} while PostgreSQL is suspended, and to {@link #SINCE} if it was. */
     SUSPENDED,
     /** Report that the lease ended and PostgreSQL was killed. */
     KILLED

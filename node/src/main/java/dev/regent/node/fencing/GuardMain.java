@@ -53,7 +53,10 @@ public final class GuardMain {
   /** PostgreSQL's process ids, while the lease is about to end. */
   private Optional<long[]> listed = Optional.empty();
 
-  private GuardMain(
+  /** When the guard last killed PostgreSQL, which may have been suspended until then. */
+  private long killedAt = System.nanoTime();
+
+  GuardMain(
       Path data, SignalShell signals, BlockingQueue<Optional<GuardLine>> inbox, PrintStream out) {
     this.data = data;
     this.signals = signals;
@@ -91,7 +94,7 @@ public final class GuardMain {
     }
   }
 
-  private void watch() throws InterruptedException {
+  void watch() throws InterruptedException {
     try {
       LeaseWatch watch = LeaseWatch.RELEASED;
       while (true) {
@@ -112,6 +115,11 @@ public final class GuardMain {
         if (order.isEmpty()) {
           return;
         }
+        if (order.get().command() == GuardLine.Command.SINCE
+            && hasActedSince(order.get().value())) {
+          send(new GuardLine(GuardLine.Command.SUSPENDED, order.get().number(), 0));
+          continue;
+        }
         LeaseWatch.Heard heard = watch.handle(order.get(), System.nanoTime());
         if (watch.suspended() && !heard.next().suspended()) {
           resume();
@@ -125,6 +133,11 @@ public final class GuardMain {
     } finally {
       kill(); // However this loop ends, PostgreSQL must not serve clients without a guard.
     }
+  }
+
+  /** A suspension outlasts the renewal of the lease, until the shell has sent SIGCONT. */
+  private boolean hasActedSince(long nanos) {
+    return signals.wasSendingSince(nanos) || killedAt - nanos >= 0;
   }
 
   private long pause(LeaseWatch watch) {
@@ -154,6 +167,7 @@ public final class GuardMain {
     }
     suspension = Optional.empty();
     boolean ran = kill();
+    killedAt = System.nanoTime();
     if (ran) {
       send(new GuardLine(GuardLine.Command.KILLED, 0, System.nanoTime()));
     }

@@ -139,6 +139,11 @@ public final class GuardProcess implements Guard {
   }
 
   @Override
+  public boolean hasSuspendedSince(long nanos) throws IOException, InterruptedException {
+    return ask(Command.SINCE, nanos, ANSWER).command() == Command.SUSPENDED;
+  }
+
+  @Override
   public boolean answers() throws InterruptedException {
     try {
       checkClock(ANSWER);

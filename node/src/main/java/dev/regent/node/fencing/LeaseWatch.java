@@ -58,7 +58,7 @@ record LeaseWatch(Optional<Long> end, boolean suspended) {
               ? new Heard(until(order.value()), order)
               : new Heard(this, answer(order, Command.OVER, order.value()));
       case RELEASE -> new Heard(RELEASED, order);
-      case LOOK, SUSPENDED, OVER, KILLED ->
+      case LOOK, SINCE, SUSPENDED, OVER, KILLED ->
           new Heard(this, answer(order, suspended ? Command.SUSPENDED : Command.LOOK, now));
     };
   }

@@ -152,6 +152,25 @@ public final class ProcessFence implements Fence {
         });
   }
 
+  /** Bypasses the other calls, which may be waiting for the suspended server. */
+  @Override
+  public CompletionStage<Boolean> mayHaveSuspendedSince(long nanos) {
+    return CompletableFuture.supplyAsync(
+        () -> guard.filter(current -> mayHaveSuspended(current, nanos)).isPresent(),
+        Threads.virtualPerTask("fence: asking the guard"));
+  }
+
+  private static boolean mayHaveSuspended(Guard current, long nanos) {
+    try {
+      return current.hasSuspendedSince(nanos);
+    } catch (IOException e) {
+      return true; // The doubt does not last, because verify replaces a guard that stays silent.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return true;
+    }
+  }
+
   @Override
   public Description describe() {
     return new Description(

@@ -269,7 +269,11 @@ record LocalDatabase(
                 events),
             "fencing");
     context.spawn(
-        DatabaseProbe.ofHealth(postgres.diagnostics(), settings.timing().probeInterval(), events),
+        DatabaseProbe.ofHealth(
+            postgres.diagnostics()::probe,
+            fence::mayHaveSuspendedSince,
+            settings.timing().probeInterval(),
+            events),
         "probe");
     ActorRef<Poller.Command> replicationProbe =
         context.spawn(

@@ -46,6 +46,13 @@ class ProcessFenceTest {
   }
 
   @Test
+  void onlyTheGuardsAnswerRulesOutASuspension() {
+    assertThat(done(fence.mayHaveSuspendedSince(0))).isFalse();
+    guards.getFirst().dead = true;
+    assertThat(done(fence.mayHaveSuspendedSince(0))).isTrue();
+  }
+
+  @Test
   void anExpiredLeaseAdmitsNoClients() {
     guards.getFirst().over = true;
     assertThat(done(fence.open(SECOND))).isFalse();
@@ -361,6 +368,12 @@ class ProcessFenceTest {
 
     @Override
     public boolean suspends() {
+      return suspends;
+    }
+
+    @Override
+    public boolean hasSuspendedSince(long nanos) throws IOException {
+      failIfDead();
       return suspends;
     }
 

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -23,12 +24,13 @@ import java.util.stream.LongStream;
  */
 public final class SignalShell implements Closeable {
   /**
-   * The shell's script. It passes each input line to {@code kill}. It answers an empty line with an
-   * empty line, which tells the caller that all earlier signals have been sent.
+   * The shell's script. It passes each input line to {@code kill}, and then prints a period. It
+   * answers an empty line with an empty line, which tells the caller that all earlier signals have
+   * been sent.
    */
   private static final String LOOP =
       "echo; while read -r order; do"
-          + " if [ -z \"$order\" ]; then echo; else kill $order 2>/dev/null; fi; done";
+          + " if [ -z \"$order\" ]; then echo; else kill $order 2>/dev/null; printf .; fi; done";
 
   /** Even a saturated machine runs the shell sooner. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
@@ -39,6 +41,11 @@ public final class SignalShell implements Closeable {
 
   /** Holds true for each answer, and false once the shell has exited. */
   private final BlockingQueue<Boolean> answers = new LinkedBlockingQueue<>();
+
+  /** The number of orders that the shell has not executed yet. */
+  private final AtomicInteger pending = new AtomicInteger();
+
+  private volatile long executedAt = System.nanoTime();
 
   private SignalShell(RunningProgram shell, Duration timeout) {
     this.shell = shell;
@@ -63,7 +70,16 @@ public final class SignalShell implements Closeable {
   /** Sends the signal to these processes in the given order, without waiting. */
   void send(String name, long... pids) throws IOException {
     String all = LongStream.of(pids).mapToObj(Long::toString).collect(Collectors.joining(" "));
+    pending.incrementAndGet();
     shell.send("-s %s %s%n".formatted(name, all));
+  }
+
+  /**
+   * Whether a signal has been on its way at or after this time, by {@link System#nanoTime}. On a
+   * busy machine the shell may send a signal seconds after it was told to.
+   */
+  public boolean wasSendingSince(long nanos) {
+    return (pending.get() > 0 && shell.isRunning()) || executedAt - nanos >= 0;
   }
 
   /**
@@ -89,8 +105,13 @@ public final class SignalShell implements Closeable {
 
   private void countAnswers(InputStream output) throws IOException {
     try {
-      while (output.read() >= 0) {
-        answers.add(true);
+      for (int next = output.read(); next >= 0; next = output.read()) {
+        if (next == '.') {
+          executedAt = System.nanoTime();
+          pending.decrementAndGet();
+        } else {
+          answers.add(true);
+        }
       }
     } finally {
       answers.add(false);

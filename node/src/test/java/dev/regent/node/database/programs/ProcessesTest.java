@@ -76,6 +76,22 @@ class ProcessesTest {
   }
 
   @Test
+  void aSignalIsOnItsWayUntilTheShellHasSentIt() throws Exception {
+    try (SignalShell signals = SignalShell.start();
+        SignalShell other = SignalShell.start()) {
+      assertThat(other.trySend("STOP", signals.pid())).isTrue();
+      Processes.resume(folder.resolve("data"), signals);
+      long ordered = System.nanoTime();
+      assertThat(signals.wasSendingSince(ordered)).isTrue();
+
+      assertThat(other.trySend("CONT", signals.pid())).isTrue();
+      assertThat(signals.trySend("0", victim.pid())).isTrue();
+      assertThat(signals.wasSendingSince(ordered)).isTrue();
+      assertThat(signals.wasSendingSince(System.nanoTime())).isFalse();
+    }
+  }
+
+  @Test
   void knowsAServerWhoseProgramWasReplaced() throws IOException {
     String lockFile = victim.pid() + "\n" + folder.resolve("data");
     assertThat(Processes.isServer(lockFile)).isTrue();

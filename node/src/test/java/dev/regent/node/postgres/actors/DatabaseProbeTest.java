@@ -3,17 +3,22 @@ package dev.regent.node.postgres.actors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.decision.state.Event;
+import dev.regent.core.values.Health;
 import dev.regent.core.values.ReplicationView;
 import dev.regent.node.jobs.Poller;
 import dev.regent.node.postgres.api.Replication;
 import dev.regent.protocol.values.Lsn;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -70,5 +75,31 @@ class DatabaseProbeTest {
     probe.tell(new Poller.Within(Duration.ofMillis(10)));
     answer();
     answer();
+  }
+
+  @Test
+  void aProbeThatFailsDuringASuspensionByTheFenceIsNotReported() {
+    Health byOperator = new Health.Stopped("by an operator");
+    Queue<CompletionStage<Health>> results =
+        new ArrayDeque<>(
+            List.of(
+                CompletableFuture.completedStage(new Health.Stopped("by the guard")),
+                CompletableFuture.completedStage(new Health.Unresponsive("no new connection")),
+                CompletableFuture.failedStage(new IllegalStateException("timed out")),
+                CompletableFuture.completedStage(byOperator)));
+    AtomicLong suspendedAt = new AtomicLong();
+    kit.spawn(
+        DatabaseProbe.ofHealth(
+            () -> {
+              if (results.size() > 1) {
+                suspendedAt.set(System.nanoTime());
+              }
+              return results.isEmpty() ? new CompletableFuture<>() : results.remove();
+            },
+            since -> CompletableFuture.completedStage(suspendedAt.get() - since >= 0),
+            Duration.ofMillis(1),
+            coordinator.ref()));
+
+    coordinator.expectMessage(Duration.ofMinutes(1), new Event.Probed(byOperator));
   }
 }
