@@ -7,6 +7,9 @@ import java.util.stream.Stream;
 /**
  * Names the one cause that an error of PostgreSQL, its driver or the kernel shows, and its remedy.
  * The first row that matches applies. The advice decides nothing.
+ *
+ * <p>No remedy suggests that the primary is down. If it is, the status reports that as the root
+ * cause, so an operator reads these remedies while the primary's node answers.
  */
 final class Remedies {
   private record Row(Pattern error, String remedy) {}
@@ -41,22 +44,22 @@ final class Remedies {
               "the primary does not admit the address in the error: make this member connect from the address in the member list"),
           row(
               "certificate (verify failed|has expired|expired)|unknown ca|bad certificate|PKIX|does not match host name",
-              "a certificate was rejected: run regent doctor to find an expired one, and compare authority.crt on both members"),
+              "a certificate was rejected: check the expiry dates of both members' certificates, and compare their authority.crt"),
           row(
               "could not translate host name|cannot resolve|Name or service not known",
               "the primary's host name does not resolve: correct this machine's DNS or /etc/hosts"),
           row(
               "Connection (to \\S+ )?refused",
-              "nothing accepts the connection: the primary's PostgreSQL is down, or a firewall rejects its port"),
+              "the connection is refused: while the primary accepts clients, either a firewall rejects its PostgreSQL port, or its listen_addresses lacks that address"),
           row(
               "No route to host|Network is unreachable",
-              "there is no route to the primary: check that its machine is on, and this member's routes"),
+              "there is no route to the primary: check this member's routes, and whether a firewall rejects the PostgreSQL port"),
           row(
               "Read timed out|due to timeout",
-              "the primary stopped answering on an open connection: it hangs, or packets are lost; regent doctor tests the path"),
+              "the primary stopped answering on an open connection: if its PostgreSQL does not hang, packets are lost, so check the MTU and the firewalls between the two members"),
           row(
               "timed out|timeout expired",
-              "the primary does not reply: its machine is down, or a firewall drops the packets to its PostgreSQL port or the replies"),
+              "the primary's PostgreSQL port does not reply: check whether a firewall drops the packets to that port, or the replies"),
           row(
               "exceeds \"?max_wal_senders",
               "the primary has no free WAL sender: stop other replication clients, or raise max_wal_senders"),

@@ -252,11 +252,7 @@ public final class StatusBuilder {
           new Description(PhaseCode.AWAITING_FAILOVER, "waits for regent failover");
       case Phase.Standby p ->
           p.upstream()
-              .map(
-                  upstream ->
-                      new Description(
-                          PhaseCode.FOLLOWING,
-                          "following " + upstream + remoteDetails(state.facts().data().remote())))
+              .map(upstream -> following(upstream, state.facts().data()))
               .orElseGet(() -> idle(p.server()));
       case Phase.Rejoining p ->
           switch (p.step()) {
@@ -339,6 +335,15 @@ public final class StatusBuilder {
         ? "starting: no other member answers; if they are running, add this member to the cluster: regent add %s"
             .formatted(rules.me())
         : "starting: waits for the other members to answer";
+  }
+
+  private static Description following(MemberId primary, Facts.Data data) {
+    return new Description(
+        PhaseCode.FOLLOWING,
+        "following "
+            + primary
+            + remoteDetails(data.remote())
+            + (data.receiving() ? "" : ", but receives no WAL"));
   }
 
   /** Describes a remote standby's upstream and apply delay. */

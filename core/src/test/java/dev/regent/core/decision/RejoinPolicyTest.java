@@ -292,6 +292,7 @@ class RejoinPolicyTest {
     node.on(new Event.Started(at(3, "0/6000000")))
         .on(SLAVE_HEARTBEATS)
         .on(new Event.Followed(SLAVE));
+    assertThat(phase(node)).isEqualTo("following pg-slave, but receives no WAL");
     node.on(standbySees(at(3, "0/6000000"), true));
     assertThat(phase(node)).isEqualTo("following pg-slave");
     ClusterState next =

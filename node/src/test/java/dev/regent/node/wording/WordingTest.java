@@ -76,6 +76,20 @@ class WordingTest {
         .isEmpty();
   }
 
+  /** The doctor prints the remedies of all findings, including those of the status. */
+  @Test
+  void noRemedyAdvisesRunningTheDoctor() throws IOException {
+    Pattern advice = Pattern.compile("\"[^\"\\n]*regent doctor");
+
+    assertThat(files())
+        .filteredOn(file -> file.toString().matches(".*/(core|node)/src/main/.*\\.java"))
+        .filteredOn(file -> advice.matcher(read(file)).find())
+        .extracting(file -> file.getFileName().toString())
+        .as("the files that name the doctor in a text that the doctor never prints")
+        .containsExactlyInAnyOrder(
+            "StatusTable.java", "ExplainCommand.java", "ClusterObstacles.java", "LoginCheck.java");
+  }
+
   @Test
   void everyCompatibilityExceptionIsStillNeeded() throws IOException {
     List<Path> files = files();

@@ -136,6 +136,12 @@ public record MemberRow(
     return reachable || !cutOffFrom.isEmpty() || portState.equals(Optional.of("open"));
   }
 
+  /** Whether it answers, and can write the record that each vote and its own election need. */
+  public boolean canVote() {
+    return reachable
+        && findings.stream().noneMatch(it -> it.code() == ProblemCode.WITNESS_WRITE_FAILED);
+  }
+
   /** Whether its PostgreSQL runs as the primary. */
   public boolean isPrimary() {
     return role.equals("primary");

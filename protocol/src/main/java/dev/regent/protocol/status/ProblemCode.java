@@ -8,7 +8,8 @@ import java.util.Arrays;
  * never renamed or given another meaning, while the messages may change.
  *
  * <p>To add a code, add a constant here and a section of the same name to a page in {@code
- * docs/troubleshooting}, from where {@code regent explain} prints it.
+ * docs/troubleshooting}, from where {@code regent explain} prints it. Name its causes and
+ * consequences in {@code Causality}.
  */
 public enum ProblemCode {
   // No primary accepts clients, or the reporting member cannot tell.

@@ -99,7 +99,12 @@ final class DoctorClient {
           finding.code() == ProblemCode.MEMBER_UNREACHABLE
               && silent.keySet().containsAll(finding.members());
       if (!finding.code().isCheckedByDoctor() && !isSilent) {
-        findings.add(finding);
+        findings.add(
+            isTakenForDown(finding, status)
+                ? finding.withRemedy(
+                    "it is running, because it answers the doctor: read its log, and check its network link to "
+                        + status.answeredBy())
+                : finding);
       }
     }
     silent.forEach(
@@ -110,6 +115,15 @@ final class DoctorClient {
                         "does not answer the doctor: " + why,
                         remedyForSilence(member, status))
                     .on(List.of(member))));
+  }
+
+  /** Whether the status has found no sign of life of a member that has answered the doctor. */
+  private boolean isTakenForDown(Finding finding, ClusterStatus status) {
+    return finding.code() == ProblemCode.MEMBER_UNREACHABLE
+        && answers.stream()
+            .map(answer -> answer.report().member())
+            .filter(finding.members()::contains)
+            .anyMatch(member -> status.member(member).filter(MemberRow::showsLife).isEmpty());
   }
 
   private static String remedyForSilence(String member, ClusterStatus status) {

@@ -91,6 +91,7 @@ final class StatusTable {
     fences().forEach(fence -> text.append(fence).append('\n'));
     if (!status.findings().isEmpty()) {
       text.append('\n').append(FindingText.of(status.findings())).append('\n');
+      text.append("Run regent doctor to test the network, certificates and settings.\n");
       text.append("Run regent explain CODE for details on a problem.\n");
     }
     return text.append("as seen by %s\n".formatted(status.answeredBy())).toString();

@@ -58,7 +58,7 @@ public final class Examination {
       return Finding.warning(
           ProblemCode.CHECK_FAILED,
           "cannot check %s: %s".formatted(check.name(), reason),
-          "check that this member's PostgreSQL, disk and DNS server respond, then run regent doctor again");
+          "check that this member's PostgreSQL, disk and DNS server respond");
     }
   }
 

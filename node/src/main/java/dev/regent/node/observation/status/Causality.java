@@ -14,6 +14,8 @@ import static dev.regent.protocol.status.ProblemCode.DATA_DIVERGED;
 import static dev.regent.protocol.status.ProblemCode.DISK_ALMOST_FULL;
 import static dev.regent.protocol.status.ProblemCode.ELECTION_IN_PROGRESS;
 import static dev.regent.protocol.status.ProblemCode.FAILOVER_AWAITS_COMMAND;
+import static dev.regent.protocol.status.ProblemCode.FAILOVER_SLOW;
+import static dev.regent.protocol.status.ProblemCode.INITDB_FAILED;
 import static dev.regent.protocol.status.ProblemCode.LARGE_PACKETS_LOST;
 import static dev.regent.protocol.status.ProblemCode.LINK_BROKEN;
 import static dev.regent.protocol.status.ProblemCode.LOGIN_FAILED;
@@ -24,12 +26,14 @@ import static dev.regent.protocol.status.ProblemCode.NO_SPACE_FOR_CLONE;
 import static dev.regent.protocol.status.ProblemCode.NO_SYNC_STANDBY;
 import static dev.regent.protocol.status.ProblemCode.PASSWORDS_DIFFER;
 import static dev.regent.protocol.status.ProblemCode.PORT_UNREACHABLE;
+import static dev.regent.protocol.status.ProblemCode.POSTGRES_DAMAGED;
 import static dev.regent.protocol.status.ProblemCode.POSTGRES_START_FAILED;
 import static dev.regent.protocol.status.ProblemCode.PRIMARY_BLOCKS_CLIENTS;
 import static dev.regent.protocol.status.ProblemCode.PRIMARY_DEGRADED;
 import static dev.regent.protocol.status.ProblemCode.PRIMARY_UNREACHABLE;
 import static dev.regent.protocol.status.ProblemCode.QUORUM_AT_RISK;
 import static dev.regent.protocol.status.ProblemCode.REPLAY_BLOCKED;
+import static dev.regent.protocol.status.ProblemCode.REPLICATION_LAG;
 import static dev.regent.protocol.status.ProblemCode.REPLICATION_LIMIT_REACHED;
 import static dev.regent.protocol.status.ProblemCode.STANDBY_NOT_IN_SYNC;
 import static dev.regent.protocol.status.ProblemCode.STANDBY_NOT_STREAMING;
@@ -39,6 +43,7 @@ import static dev.regent.protocol.status.ProblemCode.WITNESS_WRITE_FAILED;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ProblemCode;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -46,20 +51,32 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The table of which problem explains which. A problem that no row names is a root cause. */
+/**
+ * The table of which problem explains which. {@code CausalityTest} fails for a code that is neither
+ * in a row nor listed there as independent.
+ */
 record Causality(ClusterStatus status) {
   /** Which members a cause must concern to explain a consequence. */
-  private enum Scope {
+  enum Scope {
     SAME_MEMBER,
     /** The cause concerns both ends of the link that the consequence names. */
     SAME_LINK,
     /** The cause concerns the primary and the member that has the consequence. */
     LINK_TO_PRIMARY,
-    /** The cause concerns the member to which the consequence could not connect. */
+    /** The cause concerns the member that the consequence names in its details. */
     TARGET,
+    /** The cause concerns the stopped member to which the consequence could not connect. */
+    STOPPED_TARGET,
+    /**
+     * The consequence could not connect to the PostgreSQL port of the cause's member, and only to
+     * that port.
+     */
+    POSTGRES_PORT,
     /** The cause could not connect to the running member that has the consequence. */
     RUNNING_TARGET,
     PRIMARY,
+    /** The primary, unless it serves clients normally. */
+    FAILED_PRIMARY,
     /** A data member in the primary's site, other than the primary. */
     STANDBY,
     /** A member in the primary's site. */
@@ -67,7 +84,7 @@ record Causality(ClusterStatus status) {
     ANY
   }
 
-  private record Row(Set<ProblemCode> causes, Scope scope, Set<ProblemCode> effects) {}
+  record Row(Set<ProblemCode> causes, Scope scope, Set<ProblemCode> effects) {}
 
   private static final Set<ProblemCode> NETWORK =
       EnumSet.of(LINK_BROKEN, PORT_UNREACHABLE, LARGE_PACKETS_LOST);
@@ -78,7 +95,15 @@ record Causality(ClusterStatus status) {
   /** The problems of a standby itself that keep it from taking over. */
   private static final Set<ProblemCode> STANDBY_FAULTS =
       EnumSet.of(
-          DISK_ALMOST_FULL, DATA_DIVERGED, POSTGRES_START_FAILED, LOGIN_FAILED, REPLAY_BLOCKED);
+          DISK_ALMOST_FULL,
+          DATA_DIVERGED,
+          POSTGRES_START_FAILED,
+          POSTGRES_DAMAGED,
+          LOGIN_FAILED,
+          REPLAY_BLOCKED);
+
+  private static final Set<ProblemCode> SERVER_FAULTS =
+      EnumSet.of(POSTGRES_START_FAILED, POSTGRES_DAMAGED, INITDB_FAILED);
 
   private static final Set<ProblemCode> NO_STANDBY =
       EnumSet.of(NO_SYNC_STANDBY, TOO_FEW_SYNC_STANDBYS, PRIMARY_BLOCKS_CLIENTS);
@@ -89,22 +114,31 @@ record Causality(ClusterStatus status) {
   private static final Set<ProblemCode> SILENT = Set.of(MEMBER_UNREACHABLE);
 
   /** No chain of rows may lead from a problem back to itself. */
-  private static final List<Row> ROWS =
+  static final List<Row> ROWS =
       List.of(
           new Row(
               Set.of(PORT_UNREACHABLE, LARGE_PACKETS_LOST), Scope.SAME_LINK, Set.of(LINK_BROKEN)),
           new Row(Set.of(LINK_BROKEN), Scope.SAME_MEMBER, SILENT),
           new Row(NETWORK, Scope.LINK_TO_PRIMARY, CANNOT_REPLICATE),
           new Row(NETWORK, Scope.RUNNING_TARGET, SILENT),
-          new Row(SILENT, Scope.TARGET, Set.of(PORT_UNREACHABLE)),
+          new Row(SILENT, Scope.STOPPED_TARGET, Set.of(PORT_UNREACHABLE)),
+          new Row(SERVER_FAULTS, Scope.POSTGRES_PORT, Set.of(PORT_UNREACHABLE)),
+          new Row(
+              SERVER_FAULTS,
+              Scope.FAILED_PRIMARY,
+              Set.of(PRIMARY_DEGRADED, STANDBY_NOT_STREAMING, CLONE_FAILED)),
           new Row(
               SILENT,
               Scope.PRIMARY,
-              Set.of(PRIMARY_UNREACHABLE, ELECTION_IN_PROGRESS, STANDBY_NOT_STREAMING)),
+              Set.of(
+                  PRIMARY_UNREACHABLE, ELECTION_IN_PROGRESS, STANDBY_NOT_STREAMING, CLONE_FAILED)),
           new Row(SILENT, Scope.PRIMARY, Set.of(NO_ELIGIBLE_CANDIDATE, FAILOVER_AWAITS_COMMAND)),
           new Row(SILENT, Scope.STANDBY, Set.of(NO_ELIGIBLE_CANDIDATE)),
           new Row(SILENT, Scope.STANDBY, NO_STANDBY),
           new Row(SILENT, Scope.SITE, NO_MAJORITY),
+          new Row(Set.of(WITNESS_WRITE_FAILED), Scope.SITE, NO_MAJORITY),
+          new Row(Set.of(WITNESS_WRITE_FAILED), Scope.STANDBY, Set.of(TOO_FEW_SYNC_STANDBYS)),
+          new Row(Set.of(LINK_BROKEN), Scope.STANDBY, Set.of(QUORUM_AT_RISK)),
           new Row(SILENT, Scope.ANY, Set.of(CLUSTER_NOT_INITIALIZED)),
           new Row(Set.of(PASSWORDS_DIFFER), Scope.SAME_MEMBER, CANNOT_REPLICATE),
           new Row(Set.of(REPLICATION_LIMIT_REACHED), Scope.PRIMARY, Set.of(CLONE_FAILED)),
@@ -118,6 +152,8 @@ record Causality(ClusterStatus status) {
           new Row(STANDBY_FAULTS, Scope.SAME_MEMBER, Set.of(STANDBY_NOT_IN_SYNC)),
           new Row(STANDBY_FAULTS, Scope.STANDBY, NO_STANDBY),
           new Row(CANNOT_REPLICATE, Scope.STANDBY, NO_STANDBY),
+          new Row(Set.of(REPLAY_BLOCKED), Scope.TARGET, Set.of(FAILOVER_SLOW)),
+          new Row(Set.of(STANDBY_NOT_STREAMING), Scope.SAME_MEMBER, Set.of(REPLICATION_LAG)),
           new Row(
               Set.of(BACKUP_REPOSITORY_UNAVAILABLE, BACKUP_REPOSITORY_FOREIGN),
               Scope.ANY,
@@ -150,10 +186,23 @@ record Causality(ClusterStatus status) {
       case SAME_MEMBER -> !Collections.disjoint(cause.members(), effect.members());
       case SAME_LINK -> ends.containsAll(effect.members());
       case LINK_TO_PRIMARY -> ends.contains(primary) && ends.containsAll(effect.members());
-      case TARGET -> target(effect).anyMatch(it -> cause.members().contains(it) && isDown(it));
+      case TARGET -> target(effect).anyMatch(cause.members()::contains);
+      case POSTGRES_PORT ->
+          target(effect)
+              .filter(cause.members()::contains)
+              .flatMap(it -> status.member(it).flatMap(MemberRow::postgresPort).stream())
+              .anyMatch(port -> port.toString().equals(effect.details().get("ports")));
+      case STOPPED_TARGET ->
+          target(effect).anyMatch(it -> cause.members().contains(it) && isDown(it));
       case RUNNING_TARGET ->
           target(cause).anyMatch(it -> effect.members().contains(it) && !isDown(it));
       case PRIMARY -> cause.members().contains(primary);
+      case FAILED_PRIMARY ->
+          cause.members().contains(primary)
+              && status
+                  .member(primary)
+                  .filter(row -> row.phaseCode() != PhaseCode.ACCEPTING_CLIENTS)
+                  .isPresent();
       case STANDBY ->
           inSite(cause)
               .anyMatch(row -> row.postgresPort().isPresent() && !row.member().equals(primary));

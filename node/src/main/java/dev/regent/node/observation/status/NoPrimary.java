@@ -33,20 +33,30 @@ record NoPrimary(ClusterStatus status) {
                     .or(() -> paused(state))
                     .or(() -> withoutCandidate(state))
                     .or(() -> withoutHealthyCandidate(state))
+                    .or(() -> withoutVotes(state))
                     .or(() -> awaitingCommand(state))
                     .orElseGet(this::election))
         .orElseGet(this::notInitialized);
   }
 
   private Finding notInitialized() {
-    String silent = names(UnreachableTime.of(status));
     boolean majority = 2 * UnreachableTime.of(status).size() < status.members().size();
     return Finding.of(
         ProblemCode.CLUSTER_NOT_INITIALIZED,
         majority ? Tone.BAD : Tone.UNKNOWN,
         "no primary has been elected yet, as far as this member knows",
         "a new cluster starts only after all members have answered",
-        silent.isEmpty() ? "" : "start " + silent);
+        remedyForSilence());
+  }
+
+  /** Advises starting only the unreachable members that show no sign of life. */
+  private String remedyForSilence() {
+    List<MemberRow> silent = UnreachableTime.of(status);
+    List<MemberRow> down = silent.stream().filter(row -> !row.showsLife()).toList();
+    if (!down.isEmpty()) {
+      return "start " + names(down);
+    }
+    return silent.isEmpty() ? "" : "read the log and check the network of " + names(silent);
   }
 
   /**
@@ -74,10 +84,7 @@ record NoPrimary(ClusterStatus status) {
   }
 
   private Optional<Finding> withoutQuorum(RecordedState state) {
-    List<MemberRow> voters =
-        status.members().stream()
-            .filter(row -> state.witnesses().isEmpty() || state.witnesses().contains(row.member()))
-            .toList();
+    List<MemberRow> voters = voters(state);
     List<MemberRow> silent = voters.stream().filter(row -> !row.reachable()).toList();
     if (2 * (voters.size() - silent.size()) > voters.size()) {
       return Optional.empty();
@@ -95,6 +102,12 @@ record NoPrimary(ClusterStatus status) {
         silent.stream().allMatch(UnreachableTime::isGone)
             ? candidate(state).map(left -> lastResort(finding, state, left, silent)).orElse(finding)
             : finding);
+  }
+
+  private List<MemberRow> voters(RecordedState state) {
+    return status.members().stream()
+        .filter(row -> state.witnesses().isEmpty() || state.witnesses().contains(row.member()))
+        .toList();
   }
 
   private Optional<MemberRow> candidate(RecordedState state) {
@@ -216,10 +229,7 @@ record NoPrimary(ClusterStatus status) {
             ProblemCode.NO_ELIGIBLE_CANDIDATE,
             "no reachable member is known to have every commit",
             "no other standby is promoted, because acknowledged commits could be lost",
-            (UnreachableTime.of(status).stream().allMatch(MemberRow::showsLife)
-                    ? "read the log and check the network of "
-                    : "start ")
-                + names(UnreachableTime.of(status))));
+            remedyForSilence()));
   }
 
   private boolean hasEnoughStandbys(RecordedState state) {
@@ -242,16 +252,32 @@ record NoPrimary(ClusterStatus status) {
       return Optional.empty();
     }
     MemberRow first = eligible.getFirst();
-    return obstacle(first)
-        .map(
-            why ->
-                Finding.of(
-                        why.code(),
-                        Tone.BAD,
-                        "%s could be the primary, but %s".formatted(first.member(), why.problem()),
-                        "clients cannot connect until this is fixed",
-                        "on %s, %s".formatted(first.member(), why.remedy()))
-                    .withCommand(why.command()));
+    return obstacle(first).map(why -> repeated(why, first, "could be the primary"));
+  }
+
+  /** Reports that a majority of the voters answers, but too few of them can record a vote. */
+  private Optional<Finding> withoutVotes(RecordedState state) {
+    List<MemberRow> voters = voters(state);
+    if (2 * voters.stream().filter(MemberRow::canVote).count() > voters.size()) {
+      return Optional.empty();
+    }
+    return voters.stream()
+        .flatMap(
+            voter ->
+                voter.findings().stream()
+                    .filter(why -> why.code() == ProblemCode.WITNESS_WRITE_FAILED)
+                    .map(why -> repeated(why, voter, "must vote for a new primary")))
+        .findFirst();
+  }
+
+  /** Repeats a member's own problem as the reason why no election can succeed. */
+  private static Finding repeated(Finding why, MemberRow member, String part) {
+    return bad(
+            why.code(),
+            "%s %s, but %s".formatted(member.member(), part, why.problem()),
+            "clients cannot connect until this is fixed",
+            "on %s, %s".formatted(member.member(), why.remedy()))
+        .withCommand(why.command());
   }
 
   private static Optional<Finding> obstacle(MemberRow row) {
@@ -275,7 +301,7 @@ record NoPrimary(ClusterStatus status) {
                         .formatted(names(waiting), state.primary()),
                     "clients cannot connect until %s is back or is replaced"
                         .formatted(state.primary()),
-                    (former.filter(MemberRow::reachable).isPresent()
+                    (former.filter(MemberRow::showsLife).isPresent()
                             ? "wait until %s has recovered, or run regent failover"
                             : "start %s, or run regent failover")
                         .formatted(state.primary()))

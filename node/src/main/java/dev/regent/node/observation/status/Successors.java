@@ -9,8 +9,10 @@ import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.status.ReplayStatus;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Predicts which standby takes over if this primary fails. If several standbys are in sync, all of
@@ -69,14 +71,17 @@ record Successors(ClusterStatus status, MemberRow primary) {
       boolean advances = replayMillis(slow.get()).isPresent();
       return Optional.of(
           Finding.of(
-              ProblemCode.FAILOVER_SLOW,
-              Tone.WARNING,
-              slow.get().member()
-                  + (advances ? " has a backlog of WAL to replay" : " has stopped replaying WAL"),
-              meaning,
-              advances
-                  ? "write less or give that member a faster disk; the estimate falls as it catches up"
-                  : "check on that member whether replay is paused, or waits for a query"));
+                  ProblemCode.FAILOVER_SLOW,
+                  Tone.WARNING,
+                  slow.get().member()
+                      + (advances
+                          ? " has a backlog of WAL to replay"
+                          : " has stopped replaying WAL"),
+                  meaning,
+                  advances
+                      ? "write less or give that member a faster disk; the estimate falls as it catches up"
+                      : "check on that member whether replay is paused, or waits for a query")
+              .withDetails(Map.of("member", slow.get().member())));
     }
     return primary
         .leaseLeftMillis()
@@ -128,7 +133,7 @@ record Successors(ClusterStatus status, MemberRow primary) {
     }
     // Rule S4: enough in-sync standbys must be ready that one of them is certain to have the last
     // commit. For example, if each commit waits for one of three standbys, all three must be ready.
-    if (eligible().size() < inSync.size() - status.acks() + 1) {
+    if (ready().count() < inSync.size() - status.acks() + 1) {
       return Optional.of(
           found(
               ProblemCode.TOO_FEW_SYNC_STANDBYS,
@@ -144,20 +149,33 @@ record Successors(ClusterStatus status, MemberRow primary) {
                   .formatted(primary.member()),
               UnreachableTime.start(status)));
     }
-    long votes =
-        status.members().stream()
-            .filter(member -> member.reachable() && !member.equals(primary))
-            .filter(member -> voters.contains(member.member()))
-            .count();
+    long votes = ready().mapToLong(standby -> votesFor(standby, voters)).max().orElse(0);
     int majority = voters.size() / 2 + 1;
-    return votes < majority
+    if (votes < majority) {
+      return Optional.of(
+          found(
+              ProblemCode.QUORUM_AT_RISK,
+              "only %d of %d voters would be left, and %d must agree"
+                  .formatted(votes, voters.size(), majority),
+              UnreachableTime.start(status)));
+    }
+    return eligible().isEmpty()
         ? Optional.of(
             found(
-                ProblemCode.QUORUM_AT_RISK,
-                "only %d of %d voters would be left, and %d must agree"
-                    .formatted(votes, voters.size(), majority),
-                UnreachableTime.start(status)))
+                ProblemCode.TOO_FEW_SYNC_STANDBYS,
+                "no in-sync standby can record its own election",
+                ""))
         : Optional.empty();
+  }
+
+  /** Counts the voters that could elect this standby without the primary. */
+  private long votesFor(MemberRow standby, List<String> voters) {
+    return status.members().stream()
+        .filter(
+            voter -> voters.contains(voter.member()) && voter.canVote() && !voter.equals(primary))
+        .filter(voter -> !voter.cutOffFrom().contains(standby.member()))
+        .filter(voter -> !standby.cutOffFrom().contains(voter.member()))
+        .count();
   }
 
   /** A single in-sync standby with automatic failover is enough to start an election. */
@@ -185,10 +203,12 @@ record Successors(ClusterStatus status, MemberRow primary) {
   }
 
   private List<String> eligible() {
+    return ready().filter(MemberRow::canVote).map(MemberRow::member).toList();
+  }
+
+  private Stream<MemberRow> ready() {
     return status.members().stream()
-        .filter(member -> member.inSync() && member.isStandby() && member.ready())
-        .map(MemberRow::member)
-        .toList();
+        .filter(member -> member.inSync() && member.isStandby() && member.ready());
   }
 
   private String standbys() {

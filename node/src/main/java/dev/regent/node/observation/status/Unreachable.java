@@ -26,8 +26,7 @@ record Unreachable(ClusterStatus status) {
                         Tone.WARNING,
                         "cannot reach each other, although both are running",
                         "",
-                        "repair the route or the firewall between these two members; regent doctor"
-                            + " names blocked ports. A restart does not help")
+                        "repair the route or the firewall between these two members. A restart does not help")
                     .on(inListOrder(member.member(), other)));
   }
 
@@ -63,7 +62,7 @@ record Unreachable(ClusterStatus status) {
               + " read its log if it exits again";
       case "open" ->
           "it accepts connections, so its node is running but hangs, or its messages are lost or"
-              + " rejected: read its log, and run regent doctor to test the network";
+              + " rejected: read its log, and check the firewalls and the MTU on its network link";
       case "unreachable" ->
           "its machine does not reply to %s, so it is off or the network is down: start the"
                   .formatted(status.answeredBy())

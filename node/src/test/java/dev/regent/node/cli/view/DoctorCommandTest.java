@@ -108,6 +108,19 @@ class DoctorCommandTest {
   }
 
   @Test
+  void aMemberThatAnswersTheDoctorIsNotCalledDown() {
+    answers();
+    inStatus =
+        List.of(
+            Finding.warning(ProblemCode.MEMBER_UNREACHABLE, "does not answer", "start the machine")
+                .on(List.of("s")));
+
+    assertThat(doctor(other.port()).out())
+        .contains("-> it is running, because it answers the doctor")
+        .doesNotContain("start the machine");
+  }
+
+  @Test
   void aHintIsPrintedButIsNoProblem() {
     answers(Finding.hint(ProblemCode.SHARED_BUFFERS_LOW, "shared_buffers is low", "raise it"));
 

@@ -19,8 +19,10 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.status.ReplayStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FaultsTest {
   private static final String CONNECTING =
       "could not connect to the primary server: connection to server at \"10.0.7.1\", port 5432 failed: ";
+
+  private static final Finding CANNOT_VOTE =
+      witnessWriteFailed("cannot write /var/lib/regent/witness/record: Input/output error");
+  private static final Finding DAMAGED =
+      Finding.warning(ProblemCode.POSTGRES_DAMAGED, "PostgreSQL is damaged", "check the disk");
 
   record Fault(String name, Incident incident, String first, String advice) {
     @Override
@@ -90,12 +97,38 @@ class FaultsTest {
             "LINK_BROKEN p a",
             "between these two members"),
         new Fault(
-            "the arbiter's disk fails",
+            "the primary is off, and the arbiter's disk fails",
             new Incident()
+                .down(P, UNREACHABLE)
+                .in(S, "standby", PhaseCode.WAITING_FOR_PRIMARY, "has no primary to follow")
+                .reports(A, CANNOT_VOTE),
+            "WITNESS_WRITE_FAILED a",
+            "check the disk"),
+        new Fault(
+            "the standby is damaged",
+            withoutStandby().reports(S, DAMAGED),
+            "POSTGRES_DAMAGED s",
+            "check the disk"),
+        new Fault(
+            "the primary is damaged",
+            new Incident()
+                .in(P, "primary", PhaseCode.DEGRADED, "lets clients in, but new sessions fail")
+                .reports(P, DAMAGED),
+            "POSTGRES_DAMAGED p",
+            "check the disk"),
+        new Fault(
+            "a query blocks replay",
+            new Incident()
+                .change(
+                    S, it -> it.replay(Optional.of(new ReplayStatus(1 << 25, Optional.empty()))))
                 .reports(
-                    A,
-                    witnessWriteFailed(
-                        "cannot write /var/lib/regent/witness/record: Input/output error")),
+                    S,
+                    Finding.warning(ProblemCode.REPLAY_BLOCKED, "replay waits", "end the query")),
+            "REPLAY_BLOCKED s",
+            "end the query"),
+        new Fault(
+            "the arbiter's disk fails",
+            new Incident().reports(A, CANNOT_VOTE),
             "WITNESS_WRITE_FAILED a",
             "check the disk"));
   }
@@ -119,6 +152,7 @@ class FaultsTest {
             "a firewall rejects replication",
             "Connection to 10.0.7.1:5432 refused. Check that",
             "a firewall rejects"),
+        stream("the route is missing", CONNECTING + "No route to host", "this member's routes"),
         stream(
             "the path loses large packets",
             "terminating walreceiver due to timeout",
@@ -246,7 +280,63 @@ class FaultsTest {
           .filteredOn(row -> row.showsLife())
           .allSatisfy(
               row -> assertThat(text).doesNotContainPattern("start " + row.member() + "\\b"));
+      if (view.members().stream().allMatch(MemberRow::showsLife)) {
+        assertThat(view.findings())
+            .extracting(Finding::remedy)
+            .noneMatch(remedy -> remedy.matches(".*\\bis (down|off|on)\\b.*"));
+      }
     }
+  }
+
+  static List<Incident> missingVotes() {
+    return List.of(
+        new Incident().reports(A, CANNOT_VOTE),
+        new Incident().reports(S, CANNOT_VOTE),
+        new Incident().cut(S, A, UNREACHABLE));
+  }
+
+  @ParameterizedTest
+  @MethodSource("missingVotes")
+  void noFailoverIsPromisedWithoutAVoteThatItNeeds(Incident incident) {
+    ClusterStatus view = incident.seenBy(P);
+
+    assertThat(view.summary().getLast().text())
+        .startsWith("failover is not possible: only 1 of 3 voters");
+    assertThat(view.failoverMillis()).isEmpty();
+    assertThat(view.findings().getLast().causedBy()).contains(view.findings().getFirst().code());
+  }
+
+  @Test
+  void aFailoverNeedsNoVoteOfThePrimary() {
+    assertThat(new Incident().reports(P, CANNOT_VOTE).seenBy(A).failoverMillis()).isPresent();
+  }
+
+  @Test
+  void onlyMembersWithoutASignOfLifeAreToBeStarted() {
+    ClusterStatus view =
+        new Incident()
+            .down(P, OPEN)
+            .in(S, "standby", PhaseCode.AWAITING_FAILOVER, "waits for regent failover")
+            .seenBy(S);
+
+    assertThat(view.summary().getLast().text()).contains("wait until p has recovered");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5432, true", "'7355, 5432', false"})
+  void aFailedStartExplainsOnlyPostgresOwnPort(String ports, boolean isConsequence) {
+    ClusterStatus view = start("", "Address already in use", "").incident().seenBy(A);
+    List<Finding> findings = new ArrayList<>(view.findings());
+    findings.add(
+        Finding.warning(ProblemCode.PORT_UNREACHABLE, "cannot connect to s", "open the port")
+            .withDetails(Map.of("member", "s", "ports", ports))
+            .on(List.of("p")));
+
+    assertThat(RootCauses.first(findings, view))
+        .filteredOn(it -> it.code() == ProblemCode.PORT_UNREACHABLE)
+        .extracting(Finding::causedBy)
+        .containsExactly(
+            Optional.of(ProblemCode.POSTGRES_START_FAILED).filter(it -> isConsequence));
   }
 
   @Test

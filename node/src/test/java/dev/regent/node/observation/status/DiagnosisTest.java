@@ -151,6 +151,27 @@ class DiagnosisTest {
     assertThat(why.remedy()).isEqualTo("start p, t");
   }
 
+  @Test
+  void aStandbyThatCannotWriteItsRecordIsNoSuccessor() {
+    Finding failure = Finding.warning(ProblemCode.WITNESS_WRITE_FAILED, "cannot write", "");
+    MemberRow standby = MemberRowBuilder.from(standby("s")).findings(List.of(failure)).build();
+    ClusterStatus status =
+        status(
+            "p",
+            List.of("s"),
+            1,
+            words("p s a b c"),
+            primary("p"),
+            standby,
+            arbiter("a"),
+            arbiter("b"),
+            arbiter("c"));
+
+    assertThat(lines(status))
+        .contains(
+            "If it fails: failover is not possible: no in-sync standby can record its own election");
+  }
+
   /** The old primary is still rejoining after a switchover, so no standby is in sync. */
   @ParameterizedTest
   @CsvSource({"0, PRIMARY_UNREACHABLE, UNKNOWN", "10, NO_ELIGIBLE_CANDIDATE, BAD"})

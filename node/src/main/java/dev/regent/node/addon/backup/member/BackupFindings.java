@@ -103,7 +103,7 @@ final class BackupFindings {
                     ProblemCode.BACKUP_NOT_RESTORABLE,
                     "no WAL has been archived since %s, so later commits cannot be restored"
                         .formatted(Formats.time(it.since())),
-                    "see regent doctor if archive_command fails; if it hangs, check the"
+                    "if archive_command fails, fix the error in PostgreSQL's log; if it hangs, check the"
                         + " repository's storage, and kill the pgbackrest archive-push process"));
   }
 

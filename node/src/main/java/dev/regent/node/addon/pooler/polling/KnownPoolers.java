@@ -98,7 +98,7 @@ public final class KnownPoolers implements Check {
               ProblemCode.CHECK_FAILED,
               "%s did not finish its test logins within %d s"
                   .formatted(pooler, timeout.toSeconds()),
-              "run regent doctor again; if this repeats, check the load and the log there"));
+              "if this repeats, check the load and the log there"));
     } else if (!poll.get("problem").isEmpty()) {
       findings.add(
           Finding.warning(

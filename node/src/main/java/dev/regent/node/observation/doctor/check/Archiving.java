@@ -89,7 +89,7 @@ public record Archiving(
               archive.discards()
                   ? "archiving fails: WAL accumulates up to archive-push-queue-max, and is then discarded"
                   : "archiving fails: WAL accumulates until the disk is full",
-              "see regent doctor or PostgreSQL's log for the error of archive_command"));
+              "see PostgreSQL's log for the error of archive_command"));
     }
     return archive.waiting() < MAX_WAITING_SEGMENTS
         ? Optional.empty()

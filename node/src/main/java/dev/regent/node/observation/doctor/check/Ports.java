@@ -116,8 +116,7 @@ public record Ports(
     return Finding.warning(
             ProblemCode.PORT_UNREACHABLE,
             "cannot connect to %s (%s), port %s".formatted(to.name(), to.host(), all),
-            "start that member if it is stopped; otherwise open the port in the firewalls"
-                + " between the two members")
+            "open the port in the firewalls between the two members")
         .withDetails(Map.of("member", to.name().name(), "ports", all));
   }
 }
