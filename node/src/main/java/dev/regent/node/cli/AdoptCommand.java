@@ -186,7 +186,7 @@ final class AdoptCommand extends ResultCommand {
       if (!found.unlogged().isEmpty()) {
         remarks.add(unloggedRemark(found.unlogged()));
       }
-      result(settings, false, List.of(), remarks);
+      printJson(new Output(settings.me().name().name(), false, List.of(), remarks, !found.unlogged().isEmpty()));
       return ExitStatus.OK;
     }
     request.mark();
@@ -199,7 +199,7 @@ final class AdoptCommand extends ResultCommand {
                     ? "when it starts, and creates the cluster with it"
                     : "when it starts, instead of cloning the primary, if it matches the"
                         + " primary's timeline history"));
-    result(settings, true, List.of(), found.remarks());
+    printJson(new Output(settings.me().name().name(), true, List.of(), found.remarks(), !found.unlogged().isEmpty()));
     return ExitStatus.OK;
   }
 
@@ -217,15 +217,10 @@ final class AdoptCommand extends ResultCommand {
   }
 
   private int reject(NodeSettings settings, List<String> obstacles, List<String> remarks) {
-    result(settings, false, obstacles, remarks);
+    printJson(new Output(settings.me().name().name(), false, obstacles, remarks, false));
     return notDone(
         "the directory cannot be adopted as it is, and nothing was changed:\n  "
             + String.join("\n  ", obstacles));
-  }
-
-  private void result(
-      NodeSettings settings, boolean marked, List<String> obstacles, List<String> remarks) {
-    printJson(new Output(settings.me().name().name(), marked, obstacles, remarks));
   }
 
   /** Asks the operator to confirm that these UNLOGGED tables may be emptied. */
@@ -241,11 +236,10 @@ final class AdoptCommand extends ResultCommand {
         .equals("yes");
   }
 
-  /** {@code regent setup} searches the remarks for the problem code. */
   private static String unloggedRemark(Names unlogged) {
     return "%s%s [%s]".formatted(EMPTIED, unlogged, ProblemCode.UNLOGGED_TABLES);
   }
 
   /** The output of {@code --json}. */
-  record Output(String member, boolean marked, List<String> obstacles, List<String> remarks) {}
+  record Output(String member, boolean marked, List<String> obstacles, List<String> remarks, boolean emptiesUnlogged) {}
 }

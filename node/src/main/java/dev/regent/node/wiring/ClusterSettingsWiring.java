@@ -1,5 +1,8 @@
 package dev.regent.node.wiring;
 
+import org.apache.pekko.actor.typed.Behavior;
+import java.util.concurrent.CompletableFuture;
+import dev.regent.node.jobs.Poller;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.messaging.AllMembers;
 import dev.regent.node.network.settings.Members;
@@ -28,7 +31,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
  * Connects this member's cluster settings to the other members and to {@link SettingsReload}. No
- * timer runs and no message is sent until there is a cluster setting.
+ * message is sent until there is a cluster setting.
  */
 final class ClusterSettingsWiring {
   private final ActorSystem<?> system;
@@ -38,7 +41,6 @@ final class ClusterSettingsWiring {
   private final Supplier<CompletionStage<MemberStatus>> status;
   private final Members members;
   private final SettingsSpread spread;
-  private final AtomicBoolean ticking = new AtomicBoolean();
 
   ClusterSettingsWiring(
       ActorSystem<?> system,
@@ -55,24 +57,14 @@ final class ClusterSettingsWiring {
     this.spread = new SettingsSpread(replica, this::others, members, this::runBlocking);
   }
 
-  void start() {
-    replica.onChange(
-        () -> {
-          reload.tell(SettingsReload.ApplyClusterSettings.NOW);
-          startTicking();
-        });
-    if (!replica.current().changes().isEmpty()) {
-      startTicking();
-    }
-  }
-
-  private void startTicking() {
-    if (!ticking.getAndSet(true)) {
-      system
-          .scheduler()
-          .scheduleWithFixedDelay(
-              Duration.ZERO, SettingsSpread.PERIOD, spread::tick, system.executionContext());
-    }
+  /** Applies changes from now on, and returns the actor that sends them to other members. */
+  Behavior<Poller.Command> start() {
+    replica.onChange(() -> reload.tell(SettingsReload.ApplyClusterSettings.NOW));
+    return Poller.create(
+        Duration.ZERO,
+        SettingsSpread.PERIOD,
+        () -> CompletableFuture.runAsync(spread::tick, system.executionContext()),
+        (unused, failure) -> {});
   }
 
   private Set<MemberId> others() {

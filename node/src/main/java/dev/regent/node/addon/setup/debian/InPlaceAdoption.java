@@ -60,13 +60,16 @@ public record InPlaceAdoption(
     // The checkpoint updates the catalog files that `regent adopt` reads, and shortens the
     // shutdown.
     postgres.psql(cluster, "checkpoint").orFail();
-    List<String> remarks = dryRun();
+    JsonNode checks = dryRun();
     Lockouts lockouts = new Lockouts(host, cluster);
     List<String> changes = new ArrayList<>(files.changedSettings());
     changes.addAll(lockouts.find(MemberFiles.contents(host.path(settings.secrets())), certificate));
     host.say("Notes on the adoption of %s in %s:", cluster.title(), data);
-    remarks.forEach(remark -> host.say("  %s", remark));
-    if (!emptyUnlogged && String.join("", remarks).contains("[" + ProblemCode.UNLOGGED_TABLES)) {
+    checks.path("remarks").forEach(remark -> host.say("  %s", remark.asText()));
+    if (!cluster.memberSlots().isEmpty()) {
+      host.say("  you need not drop the slots of Patroni's members, because setup does that");
+    }
+    if (!emptyUnlogged && checks.path("emptiesUnlogged").asBoolean()) {
       throw new SetupException(
           "%s keeps running as before: if you do not need the rows of its UNLOGGED tables, run"
               + " this command again with --empty-unlogged",
@@ -76,8 +79,8 @@ public record InPlaceAdoption(
     new Units(host).requireMounts(folders());
   }
 
-  /** Runs the checks of {@code regent adopt}, and returns their remarks. */
-  private List<String> dryRun() throws IOException {
+  /** Runs the checks of {@code regent adopt}, and returns its JSON output. */
+  private JsonNode dryRun() throws IOException {
     String ignore = "--ignore-location=" + subdirectory().isNeeded();
     Programs.Result adopt =
         new PostgresUser(host)
@@ -88,15 +91,7 @@ public record InPlaceAdoption(
               + " this command again",
           adopt.errors().strip().replaceFirst("^regent: ", ""), cluster.title());
     }
-    List<String> remarks = new ArrayList<>();
-    for (JsonNode remark : PlainJson.mapper().readTree(adopt.text()).path("remarks")) {
-      // Setup drops the slots of Patroni's members.
-      if (cluster.memberSlots().stream()
-          .noneMatch(it -> remark.asText().contains(" slot " + it + " "))) {
-        remarks.add(remark.asText());
-      }
-    }
-    return remarks;
+    return PlainJson.mapper().readTree(adopt.text());
   }
 
   /** Returns the data directory and the directories that its symbolic links lead to. */

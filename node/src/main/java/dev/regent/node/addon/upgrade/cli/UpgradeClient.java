@@ -46,7 +46,7 @@ final class UpgradeClient {
   /**
    * Creates the client.
    *
-   * @param progress receives the members' current steps after each poll
+   * @param progress receives the current step of the first member that has not finished
    */
   UpgradeClient(NodeSettings settings, int to, Consumer<String> progress) {
     this.settings = settings;
@@ -131,26 +131,26 @@ final class UpgradeClient {
     MemberClient<UpgradeReport> client =
         MemberHttp.of(settings).client("upgrade", ANSWER_TIMEOUT, UpgradeReport.class);
     Map<String, String> addresses = MemberAddresses.known(settings);
-    List<String> waiting = new ArrayList<>(asked);
-    if (!waiting.isEmpty()) {
-      Deadline.pause(POLL_INTERVAL);
-      deadline.await(
-          POLL_INTERVAL,
-          () -> {
-            waiting.removeIf(
-                member ->
-                    recordAndCheckEnd(
-                        member, client.ask(addresses.getOrDefault(member, "")).join()));
-            reportProgress();
-            return waiting.isEmpty();
-          });
-    }
-    for (String member : waiting) {
-      add(
-          ProblemCode.UPGRADE_CHECK_FAILED,
-          member,
-          "its check did not finish in time",
-          "check again with a longer --timeout");
+    Deadline.pause(POLL_INTERVAL);
+    for (String member : asked) {
+      Optional<String> ended =
+          NodeClient.follow(
+              client,
+              addresses.getOrDefault(member, ""),
+              deadline,
+              POLL_INTERVAL,
+              answer -> {
+                boolean hasEnded = recordAndCheckEnd(member, answer);
+                reportProgress();
+                return hasEnded ? Optional.of(member) : Optional.empty();
+              });
+      if (ended.isEmpty()) {
+        add(
+            ProblemCode.UPGRADE_CHECK_FAILED,
+            member,
+            "its check did not finish in time",
+            "check again with a longer --timeout");
+      }
     }
   }
 
