@@ -137,7 +137,7 @@ final class AdoptCommand extends ResultCommand {
       return notDone(obstacle.get());
     }
     say("The directory has been restored.");
-    result(settings, false, List.of(), List.of());
+    result(settings, false, List.of(), List.of(), Names.NONE);
     return ExitStatus.OK;
   }
 
@@ -186,7 +186,7 @@ final class AdoptCommand extends ResultCommand {
       if (!found.unlogged().isEmpty()) {
         remarks.add(unloggedRemark(found.unlogged()));
       }
-      printJson(new Output(settings.me().name().name(), false, List.of(), remarks, !found.unlogged().isEmpty()));
+      result(settings, false, List.of(), remarks, found.unlogged());
       return ExitStatus.OK;
     }
     request.mark();
@@ -199,7 +199,7 @@ final class AdoptCommand extends ResultCommand {
                     ? "when it starts, and creates the cluster with it"
                     : "when it starts, instead of cloning the primary, if it matches the"
                         + " primary's timeline history"));
-    printJson(new Output(settings.me().name().name(), true, List.of(), found.remarks(), !found.unlogged().isEmpty()));
+    result(settings, true, List.of(), found.remarks(), found.unlogged());
     return ExitStatus.OK;
   }
 
@@ -217,10 +217,20 @@ final class AdoptCommand extends ResultCommand {
   }
 
   private int reject(NodeSettings settings, List<String> obstacles, List<String> remarks) {
-    printJson(new Output(settings.me().name().name(), false, obstacles, remarks, false));
+    result(settings, false, obstacles, remarks, Names.NONE);
     return notDone(
         "the directory cannot be adopted as it is, and nothing was changed:\n  "
             + String.join("\n  ", obstacles));
+  }
+
+  private void result(
+      NodeSettings settings,
+      boolean marked,
+      List<String> obstacles,
+      List<String> remarks,
+      Names unlogged) {
+    printJson(
+        new Output(settings.me().name().name(), marked, obstacles, remarks, !unlogged.isEmpty()));
   }
 
   /** Asks the operator to confirm that these UNLOGGED tables may be emptied. */
@@ -241,5 +251,10 @@ final class AdoptCommand extends ResultCommand {
   }
 
   /** The output of {@code --json}. */
-  record Output(String member, boolean marked, List<String> obstacles, List<String> remarks, boolean emptiesUnlogged) {}
+  record Output(
+      String member,
+      boolean marked,
+      List<String> obstacles,
+      List<String> remarks,
+      boolean emptiesUnlogged) {}
 }

@@ -1,7 +1,5 @@
 package dev.regent.node.wiring;
 
-import org.apache.pekko.actor.typed.Behavior;
-import java.util.concurrent.CompletableFuture;
 import dev.regent.node.jobs.Poller;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.messaging.AllMembers;
@@ -20,13 +18,14 @@ import dev.regent.protocol.values.MemberList;
 import dev.regent.protocol.values.Voters;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**

@@ -10,6 +10,7 @@ import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.database.directory.Placement;
 import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.disk.StartGate;
 import dev.regent.node.disk.StoredFormat;
 import dev.regent.node.network.gossip.Membership;
 import dev.regent.node.network.pekko.ActorSystems;
@@ -134,10 +135,17 @@ public final class Node {
     Threads.platform("last crash", LastCrash::report);
     Node node;
     try {
-      node = start(settings, written, new OwnProcess(settings, addOns));
+      ProcessServices services = new OwnProcess(settings, addOns);
+      StartGate gate = new StartGate(Path.of("/"));
+      NodeSettings current =
+          gate.isClosed() ? WarmUp.before(gate, settings, written, services) : settings;
+      node = start(current, written, services);
     } catch (StartException e) {
       LOG.error("{}", e.getMessage());
       return e.status();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return CANNOT_START;
     }
     Environment.ofProcess().start(settings.witnessDirectory());
     if (settings.me().role() == Role.DATA) {
@@ -157,6 +165,12 @@ public final class Node {
 
   /** Starts a member. Blocks for up to a few seconds. */
   public static Node start(NodeSettings settings, WrittenSettings written, ProcessServices services)
+      throws StartException {
+    return start(settings, written, services, settings.me().role() == Role.DATA);
+  }
+
+  static Node start(
+      NodeSettings settings, WrittenSettings written, ProcessServices services, boolean hasDatabase)
       throws StartException {
     LOG.info(
         "starting member {} of cluster {}: regent {}, Java {}",
@@ -194,14 +208,14 @@ public final class Node {
           "no usable certificates in %s: %s"
               .formatted(settings.tls().folder(), Failures.describeRootCause(e)));
     }
-    if (settings.me().role() == Role.DATA) {
+    if (hasDatabase) {
       KnownSecrets.addFiles(settings.postgres().secrets());
       checkDataDirectory(settings);
     }
     Optional<LocalDatabase> data;
     try {
       data =
-          settings.me().role() == Role.DATA
+          hasDatabase
               ? Optional.of(LocalDatabase.prepare(settings, node.jobs()))
               : Optional.empty();
     } catch (CompletionException e) {

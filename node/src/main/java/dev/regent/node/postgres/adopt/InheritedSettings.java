@@ -13,16 +13,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes over the configuration of an adopted database. Settings that Regent manages are overridden,
  * and all others are kept.
  */
 public record InheritedSettings(DataFolder folder, Configuration configuration, Commands commands) {
-  private static final Logger LOG = LoggerFactory.getLogger(InheritedSettings.class);
-
   /** Returns a temporary copy of the database's configuration files. */
   ConfigurationCopy files() throws IOException, InterruptedException {
     return new ConfigurationCopy(folder.data, commands);
@@ -64,8 +60,6 @@ public record InheritedSettings(DataFolder folder, Configuration configuration, 
               "the configuration of the adopted database cannot be read: "
                   + String.join("; ", files.refused));
         }
-        overridden(files.settings)
-            .forEach(each -> LOG.warn("a setting of the adopted database is overridden: {}", each));
         former.keep(FormerSettings.staying(files.settings));
       }
     }

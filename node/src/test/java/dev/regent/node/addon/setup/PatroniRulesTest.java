@@ -157,9 +157,9 @@ class PatroniRulesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, false", "false, true"})
-  void thePrimaryReturnsOnlyOnceTheOthersAreNoMajority(boolean arbiterRuns, boolean mayReturn)
-      throws IOException {
+  @CsvSource({"true, true, false", "false, true, true", "false, false, false"})
+  void thePrimaryReturnsOnlyOnceTheOthersAreNoMajority(
+      boolean arbiterRuns, boolean machineIsUp, boolean mayReturn) throws IOException {
     String status =
         """
         {"answeredBy": "a", "clusterState": {"witnesses": ["a", "b", "c"]}, "members": [
@@ -168,7 +168,8 @@ class PatroniRulesTest {
             .formatted(arbiterRuns);
 
     List<String> found =
-        ReturnChecks.ofMajority(PlainJson.mapper().readValue(status, ClusterStatus.class));
+        ReturnChecks.ofMajority(
+            PlainJson.mapper().readValue(status, ClusterStatus.class), row -> machineIsUp);
 
     assertThat(found.isEmpty()).isEqualTo(mayReturn);
   }

@@ -13,7 +13,6 @@ import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.database.config.FormerConfiguration;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettings.Certificate;
-import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.nio.file.Files;

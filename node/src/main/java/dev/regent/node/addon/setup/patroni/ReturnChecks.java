@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The states in which handing a server back to Patroni could create a second primary, or leave
@@ -35,13 +36,15 @@ public record ReturnChecks(PatroniAgent agent, PatroniCluster cluster) {
 
   /**
    * Checks that the members that remain cannot elect a primary, even if an operator ends the
-   * maintenance mode.
+   * maintenance mode. A machine that is down may return with its vote.
+   *
+   * @param hasLeft whether a member's machine is up, but runs no node
    */
-  public static List<String> ofMajority(ClusterStatus status) {
+  public static List<String> ofMajority(ClusterStatus status, Predicate<MemberRow> hasLeft) {
     List<String> voters = status.clusterState().map(it -> it.witnesses()).orElse(List.of());
     List<String> remaining =
         status.members().stream()
-            .filter(MemberRow::reachable)
+            .filter(row -> row.reachable() || !hasLeft.test(row))
             .map(MemberRow::member)
             .filter(name -> voters.contains(name) && !name.equals(status.answeredBy()))
             .toList();
@@ -50,7 +53,7 @@ public record ReturnChecks(PatroniAgent agent, PatroniCluster cluster) {
         ? List.of()
         : List.of(
             ("%s could elect a second primary: run this command on an arbiter first, or systemctl"
-                    + " disable --now regent on a standby. Do that on %d of them")
+                    + " disable --now regent on a standby. Do that on %d of them, and start any of their machines that is down")
                 .formatted(String.join(" and ", remaining), surplus));
   }
 

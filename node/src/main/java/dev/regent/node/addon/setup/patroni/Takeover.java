@@ -10,6 +10,7 @@ import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.database.directory.AdoptionMark;
 import dev.regent.node.disk.DataLocation;
+import dev.regent.node.disk.StartGate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,9 +32,17 @@ public record Takeover(Host host, PatroniServer server, int port) {
   /** Returns when the node runs and, on the leader, when it has adopted the database. */
   public void run() throws IOException {
     Units units = new Units(host);
-    if (!server.hasAdoptionBegun() && !hasMoveBegun() && !units.isActive(Units.MEMBER)) {
+    StartGate gate = new StartGate(host.path("/"));
+    if (!server.hasAdoptionBegun()
+        && !hasMoveBegun()
+        && (gate.isClosed() || !units.isActive(Units.MEMBER))) {
       Subdirectory subdirectory = new Subdirectory(host, server.data());
       boolean moves = subdirectory.isNeeded();
+      if (server.primary()) {
+        host.say("Starting the node, which waits while PostgreSQL keeps running.");
+        gate.close();
+        units.control("start", Units.MEMBER);
+      }
       prepare(moves ? subdirectory.path() : server.data());
       host.say("Stopping Patroni and its PostgreSQL, which disconnects the clients.");
       units.control("stop", server.agent().unit());
@@ -42,6 +51,7 @@ public record Takeover(Host host, PatroniServer server, int port) {
         subdirectory.enter();
       }
     }
+    gate.open();
     units.control("start", Units.MEMBER);
     // Enabling takes time, and the node must not start after a crash that precedes the clean stop.
     units.control("enable", Units.MEMBER);

@@ -14,6 +14,7 @@ import dev.regent.node.addon.setup.patroni.ReturnChecks;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -113,7 +114,7 @@ public record ToPatroni(Host host) {
             MemberFiles.contents(host.path(settings.postgres().secrets()))));
     Release release = new Release(host, server);
     if (primary) {
-      obstacles.addAll(ReturnChecks.ofMajority(status.orElseThrow()));
+      obstacles.addAll(ReturnChecks.ofMajority(status.orElseThrow(), this::runsNoNode));
       obstacles.addAll(release.checkSlots(checks, settings.postgres().port()));
     }
     require(obstacles);
@@ -127,6 +128,12 @@ public record ToPatroni(Host host) {
       host.say("Stopping the node and its PostgreSQL, which disconnects the clients.");
     }
     return server.asPrimary(primary);
+  }
+
+  /** Whether the member's machine refuses connections to its management port. */
+  private boolean runsNoNode(MemberRow row) {
+    return !host.network().isBlocked(row.host(), row.managementPort())
+        && !host.network().answers(row.host(), row.managementPort());
   }
 
   private static boolean isPrimary(ClusterStatus status) {

@@ -19,6 +19,7 @@ import dev.regent.node.addon.setup.patroni.Release;
 import dev.regent.node.addon.setup.unlisted.TakenServer;
 import dev.regent.node.database.directory.AdoptionMark;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.StartGate;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import java.io.IOException;
@@ -100,6 +101,7 @@ public record Undo(Host host) {
     Units units = new Units(host);
     if (!host.isContainer()) {
       units.control("disable", "--now", Units.MEMBER);
+      new StartGate(host.path("/")).open();
     }
     retireConfiguration();
     removeFence(Files.exists(host.configuration(FORMER)) ? portOf(FORMER) : ports.postgres());
