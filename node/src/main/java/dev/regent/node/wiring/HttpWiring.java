@@ -51,6 +51,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -116,7 +117,7 @@ final class HttpWiring {
     NodeSettings.Management at = settings.management();
     open(system, at.port(), () -> routes(commands, pages, clusterSettings, appliedSettings));
     if (at.healthPort() != 0 && data.isPresent()) {
-      open(system, at.healthPort(), this::healthRoutes);
+      open(system, at.healthPort(), () -> healthRoutes(observers.state()::isFounding));
     }
   }
 
@@ -134,9 +135,9 @@ final class HttpWiring {
             OPENING_DELAY);
   }
 
-  private Route healthRoutes() {
+  private Route healthRoutes(BooleanSupplier isTakingOver) {
     long maximumLag = settings.replication().maximumLag();
-    return new HealthRoutes(observers.state()::observe, maximumLag).routes();
+    return new HealthRoutes(observers.state()::observe, maximumLag, isTakingOver).routes();
   }
 
   /** Returns the actor that checks the cluster for problems periodically. */
@@ -181,7 +182,7 @@ final class HttpWiring {
         new WebUiRoutes(settings.management(), currentMembers).routes(),
         sites.hidden(
             concat(
-                healthRoutes(),
+                healthRoutes(() -> false),
                 anyOf(addOns.collect(MemberExtension::openRoutes)),
                 PatroniRoutes.member(settings.cluster(), member::observe, this::query),
                 ApiRoutes.routes(),

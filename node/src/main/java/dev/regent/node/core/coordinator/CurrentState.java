@@ -6,6 +6,7 @@ import dev.regent.core.decision.state.ForcedPromotion;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase.HandingOver;
 import dev.regent.core.decision.state.Phase.Promoting;
+import dev.regent.core.decision.state.Phase.Starting;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.State;
 import dev.regent.core.report.Observation;
@@ -17,6 +18,7 @@ import java.util.Optional;
 public final class CurrentState implements Coordinator.Observer {
   private final Rules rules;
   private volatile State state = State.initial(new Moment(System.nanoTime()));
+  private volatile boolean isFounding;
 
   public CurrentState(Rules rules) {
     this.rules = rules;
@@ -25,6 +27,13 @@ public final class CurrentState implements Coordinator.Observer {
   @Override
   public void decided(State before, Event event, State after, long now) {
     state = after;
+    isFounding =
+        after.phase() instanceof Promoting && (isFounding || before.phase() instanceof Starting);
+  }
+
+  /** Whether this member is creating the cluster, so that no other member can be the primary. */
+  public boolean isFounding() {
+    return isFounding;
   }
 
   /**

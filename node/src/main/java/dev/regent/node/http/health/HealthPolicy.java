@@ -36,10 +36,13 @@ public record HealthPolicy(long maximumLag) {
           "liveness",
           "readiness");
 
+  /** The paths that only the primary passes. */
+  static final Set<String> PRIMARY_PATHS = Set.of("", "primary", "master", "read-write", "leader");
+
   /** Whether the check at this path responds with 200 rather than 503. */
   boolean passes(String path, Map<String, String> query, Observation member) {
     return switch (path) {
-      case "", "primary", "master", "read-write", "leader" -> member.serves();
+      case String it when PRIMARY_PATHS.contains(it) -> member.serves();
       case "replica" -> isReplica(query, member);
       case "read-only" -> member.serves() || isReplica(query, member);
       case "sync", "synchronous", "quorum" -> isSynchronous(query, member);

@@ -13,7 +13,9 @@ import static org.apache.pekko.http.javadsl.server.Directives.reject;
 import dev.regent.core.report.Observation;
 import dev.regent.node.api.JsonResponse;
 import dev.regent.node.settings.FormerNames;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -33,14 +35,18 @@ public final class HealthRoutes {
 
   private final Supplier<Observation> member;
   private final HealthPolicy policy;
+  private final BooleanSupplier isTakingOver;
 
   /**
    * Creates the health checks of one member.
    *
    * @param member supplies its current state
    * @param maximumLag the lag in bytes up to which a standby is ready
+   * @param isTakingOver whether the member passes the primary's checks before it accepts clients. A
+   *     load balancer that marked Patroni's leader as down would prolong the migration's outage
    */
-  public HealthRoutes(Supplier<Observation> member, long maximumLag) {
+  public HealthRoutes(Supplier<Observation> member, long maximumLag, BooleanSupplier isTakingOver) {
+    this.isTakingOver = isTakingOver;
     this.member = member;
     this.policy = new HealthPolicy(maximumLag);
   }
@@ -71,6 +77,11 @@ public final class HealthRoutes {
     return mapUnmatchedPath(path -> FormerNames.PATHS.getOrDefault(path, path), () -> all);
   }
 
+  private boolean passes(String check, Map<String, String> query, Observation now) {
+    return policy.passes(check, query, now)
+        || (isTakingOver.getAsBoolean() && HealthPolicy.PRIMARY_PATHS.contains(check));
+  }
+
   private Route answer(String check) {
     return extractMethod(
         method ->
@@ -79,7 +90,7 @@ public final class HealthRoutes {
                     query -> {
                       Observation now = member.get();
                       StatusCode code =
-                          policy.passes(check, query, now)
+                          passes(check, query, now)
                               ? StatusCodes.OK
                               : StatusCodes.SERVICE_UNAVAILABLE;
                       return method.equals(HttpMethods.GET)

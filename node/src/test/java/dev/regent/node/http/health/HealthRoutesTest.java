@@ -22,12 +22,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HealthRoutesTest {
   private static final long MEGABYTE = 1 << 20;
   private static volatile Observation member = Observations.primary(true);
+  private static volatile boolean isTakingOver;
 
   private static Pages pages;
 
   @BeforeAll
   static void start() throws Exception {
-    pages = Pages.open(new HealthRoutes(() -> member, MEGABYTE).routes());
+    pages = Pages.open(new HealthRoutes(() -> member, MEGABYTE, () -> isTakingOver).routes());
   }
 
   @AfterAll
@@ -72,6 +73,18 @@ class HealthRoutesTest {
       String check, int serving, int cutOff, int inSync, int lagging, int arbiter)
       throws Exception {
     assertThat(codes(check)).containsExactly(serving, cutOff, inSync, lagging, arbiter);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/, 200", "/primary, 200", "/replica, 503", "/readiness, 503"})
+  void aMemberThatTakesOverFromPatroniPassesOnlyThePrimarysChecks(String check, int notServing)
+      throws Exception {
+    isTakingOver = true;
+    try {
+      assertThat(codes(check)).element(1).isEqualTo(notServing);
+    } finally {
+      isTakingOver = false;
+    }
   }
 
   private static List<Integer> codes(String check) throws Exception {
