@@ -19,6 +19,7 @@ area_classes() { # area_classes AREA
 result_file() { # result_file AREA
   local unrelated='IT\.java$|^src/test/areas$|^(README|CONTRIBUTING)\.md$|^docs/evidence'
   [ "$1" != core ] || unrelated='^$'
+  [ "$1" != tasks ] || unrelated=${unrelated/README|/} # This area runs commands of the README.
   echo "$results/$1-$({
     area_column "$1" 5
     { git ls-files --cached --others --exclude-standard | grep -vE "$unrelated"; area_classes "$1"; } | sort -u |

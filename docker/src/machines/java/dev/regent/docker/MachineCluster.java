@@ -20,11 +20,12 @@ final class MachineCluster {
   static final Machine SECOND = new Machine("pg-2", 2);
   static final Machine ARBITER = new Machine("arbiter", 3);
   static final Machine THIRD = new Machine("pg-3", 4);
+  static final Machine FOURTH = new Machine("pg-4", 6);
 
   /** The application server, which is not a member. */
   static final Machine WEB = new Machine("web", 5);
 
-  static final List<Machine> ALL = List.of(FIRST, SECOND, ARBITER, THIRD, WEB);
+  static final List<Machine> ALL = List.of(FIRST, SECOND, ARBITER, THIRD, FOURTH, WEB);
 
   static final String JOIN_FIRST = "regent setup --join regent/pg-1.bundle";
 
@@ -44,7 +45,7 @@ final class MachineCluster {
   /** Starts plain machines that have the package file but have not installed it. */
   static MachineCluster begin() throws IOException {
     Machine.createNetwork();
-    boot(Debian.TRIXIE.plain(), ALL.toArray(Machine[]::new));
+    boot(Debian.TRIXIE.plain(), FIRST, SECOND, ARBITER, THIRD, WEB);
     return new MachineCluster();
   }
 

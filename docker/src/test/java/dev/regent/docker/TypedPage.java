@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 record TypedPage(String text) {
   private static final Pattern SECTION = Pattern.compile("(?ms)^## (.+?)$(.*?)(?=^## |\\z)");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```$");
+  private static final Pattern CODE = Pattern.compile("(?ms)^ *```\\w*\n(.*?)^ *```$|`([^`]+)`");
   private static final Pattern MACHINE = Pattern.compile("(?ms)^# On (\\S+):\n(.*?)(?=^# On |\\z)");
 
   static TypedPage read(Path page) {
@@ -51,6 +52,20 @@ record TypedPage(String text) {
   /** Returns the shell code blocks before the first section. */
   List<String> introduction() {
     return blocksIn(SECTION.matcher(text).replaceAll(""));
+  }
+
+  /** Returns the first inline code or code block of any language that matches the pattern. */
+  String code(String pattern) {
+    return CODE.matcher(text)
+        .results()
+        .map(
+            found ->
+                found.group(1) == null
+                    ? found.group(2).replaceAll("\\s+", " ")
+                    : found.group(1).strip())
+        .filter(Pattern.compile(pattern, Pattern.DOTALL).asMatchPredicate())
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("the page has no code that matches " + pattern));
   }
 
   private static List<String> blocksIn(String content) {
