@@ -80,8 +80,9 @@ record Machine(String name, int number) {
                     "--cap-add=SYS_ADMIN",
                     "--cap-add=NET_ADMIN",
                     "--cap-add=SYS_PTRACE",
-                    // This unit would replace the binfmt handlers of the host.
-                    "--env=SYSTEMD_PROC_CMDLINE=systemd.mask=systemd-binfmt.service",
+                    // These units would replace the host's binfmt handlers and kernel parameters.
+                    "--env=SYSTEMD_PROC_CMDLINE=systemd.mask=systemd-binfmt.service"
+                        + " systemd.mask=systemd-sysctl.service",
                     "--tmpfs=/run",
                     "--tmpfs=/run/lock"),
                 Stream.of(others).map(each -> "--add-host=" + each.name + ":" + each.address()),
