@@ -93,13 +93,15 @@ final class TaskPagesIT {
     cluster.awaitRedundant(FIRST, SECOND);
   }
 
-  /** A test that has failed may have left a member stopped or the cluster paused. */
+  /** A failed test may have left a member stopped, the cluster paused or failover manual. */
   @BeforeEach
   void recover() {
     writer = Optional.empty();
     MEMBERS.forEach(each -> each.type("systemctl start regent"));
     ARBITER.type("regent resume");
     cluster.awaitRedundant(FIRST, SECOND);
+    // The result is ignored, because the setting is usually not set.
+    ARBITER.tryToType("regent config unset failover");
   }
 
   @AfterEach
