@@ -30,7 +30,8 @@ final class PatroniInterruptionIT {
   /** Patroni's own layout, in a directory whose parent belongs to root. */
   private static final String PLAIN_LAYOUT =
       "/^  \\(method\\|config_dir\\|create_replica_method\\):\\|^    - pg_clonecluster/d;"
-          + " s,data_dir: .*,data_dir: /srv/patroni,";
+          + " s,data_dir: .*,data_dir: /srv/patroni,;"
+          + " s/^      password: *$/      password: super-pass/";
 
   /** Replaces a program, and kills setup when setup runs a command that matches $STEP. */
   private static final String TRAP =
@@ -44,15 +45,20 @@ final class PatroniInterruptionIT {
       chmod +x trap/systemctl
       for program in runuser mv nft; do cp trap/systemctl trap/$program; done""";
 
-  /** The commands with which the steps of a join begin, up to the start of the node. */
+  private static final String WARMING_UP = "* start regent";
+  private static final String STOPPING = "*pg_ctl * stop *";
+
+  /** The commands with which the steps of a join begin, up to the adoption. */
   private static final List<String> STEPS =
       List.of(
           "* adopt --dry-run *",
+          WARMING_UP,
           "mv *disabled-by-regent",
           "*/regent.adopt",
           "* stop patroni@*",
-          "*pg_ctl * stop *",
-          "* start regent");
+          STOPPING,
+          "* move-data *",
+          "* --property=NRestarts *");
 
   private static final String STARTED = "* enable regent";
   private static final String DROPPING_SLOTS = "* --host=/var/run/postgresql,/tmp *";
@@ -88,6 +94,11 @@ final class PatroniInterruptionIT {
 
   private static String join(Machine machine) {
     return PatroniMachines.commands("Migrate", machine).getLast();
+  }
+
+  /** Only the leader starts its node before it stops Patroni. */
+  private static List<String> stepsOf(Machine machine) {
+    return STEPS.stream().filter(it -> machine.equals(FIRST) || !it.equals(WARMING_UP)).toList();
   }
 
   private static void kill(Machine machine, String command, String step) {
@@ -130,7 +141,7 @@ final class PatroniInterruptionIT {
   @Test
   @Order(2)
   void theReplicasJoinCanBeUndoneAtEachStep() {
-    for (String step : Stream.concat(STEPS.stream(), Stream.of(STARTED)).toList()) {
+    for (String step : Stream.concat(stepsOf(SECOND).stream(), Stream.of(STARTED)).toList()) {
       kill(SECOND, join(SECOND), step);
       SECOND.type(BACK);
       PatroniMachines.awaitReplica(FIRST, SECOND);
@@ -149,7 +160,7 @@ final class PatroniInterruptionIT {
     }
 
     // Without the arbiter, the node waits before it adopts the database.
-    kill(FIRST, join(FIRST), STEPS.getLast());
+    kill(FIRST, join(FIRST), STOPPING);
     ARBITER.type("systemctl stop regent");
     kill(FIRST, join(FIRST), STARTED);
     FIRST.type("regent setup --undo");
@@ -167,9 +178,9 @@ final class PatroniInterruptionIT {
     FIRST.type(CONTROL + "pause --wait");
     ARBITER.type(join(ARBITER));
     for (Machine each : List.of(SECOND, FIRST)) {
-      for (String step : STEPS) {
+      for (String step : stepsOf(each)) {
         kill(each, join(each), step);
-        if (step.contains("pg_ctl")) {
+        if (step.equals(STOPPING)) {
           each.kill();
           each.start();
           CLUSTER.await.until(

@@ -12,7 +12,8 @@ public record Subdirectory(Host host, Path data) {
   /** PG_VERSION moves last, so no server starts on half of the files, and this can be repeated. */
   private static final String MOVE_BACK =
       """
-      cd "$0" && [ ! -e PG_VERSION ] || exit 0
+      cd "$0" || exit 0
+      [ ! -e PG_VERSION ] || { rmdir "$1$2" 2>/dev/null || true; exit 0; }
       for folder in "$1$2" "$1"; do
         [ -e "$folder/PG_VERSION" ] && [ ! -L "$folder" ] || continue
         find "$folder" -mindepth 1 -maxdepth 1 ! -name PG_VERSION -exec mv -n -t . {} +

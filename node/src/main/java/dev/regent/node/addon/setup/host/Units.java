@@ -1,6 +1,7 @@
 package dev.regent.node.addon.setup.host;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +79,9 @@ public record Units(Host host) {
   public void removeDropIns() throws IOException {
     for (String name : List.of(DATABASE, "backup.conf")) {
       Files.deleteIfExists(dropIns(SERVICE).resolve(name));
+    }
+    if (Files.isDirectory(dropIns(SERVICE)) && Folders.list(dropIns(SERVICE)).isEmpty()) {
+      Files.delete(dropIns(SERVICE));
     }
   }
 

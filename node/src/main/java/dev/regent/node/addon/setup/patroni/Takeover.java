@@ -28,14 +28,16 @@ import java.util.stream.Stream;
  */
 public record Takeover(Host host, PatroniServer server, int port) {
   private static final Duration DEADLINE = Duration.ofMinutes(3);
+  private static final String NO_CLIENTS = "listen_addresses=";
 
   /** Returns when the node runs and, on the leader, when it has adopted the database. */
   public void run() throws IOException {
     Units units = new Units(host);
     StartGate gate = new StartGate(host.path("/"));
-    if (!server.hasAdoptionBegun()
-        && !hasMoveBegun()
-        && (gate.isClosed() || !units.isActive(Units.MEMBER))) {
+    if (isUntouched() && !gate.isClosed()) {
+      units.control("stop", Units.MEMBER); // An earlier attempt's node could begin at any moment.
+    }
+    if (isUntouched()) {
       Subdirectory subdirectory = new Subdirectory(host, server.data());
       boolean moves = subdirectory.isNeeded();
       if (server.primary()) {
@@ -51,22 +53,32 @@ public record Takeover(Host host, PatroniServer server, int port) {
         subdirectory.enter();
       }
     }
+    long restarts = restarts();
     gate.open();
     units.control("start", Units.MEMBER);
     // Enabling takes time, and the node must not start after a crash that precedes the clean stop.
     units.control("enable", Units.MEMBER);
     if (server.primary()) {
-      await(() -> server.hasBeenAdopted() || units.run("is-failed", Units.MEMBER).succeeded());
+      await(
+          () ->
+              server.hasBeenAdopted()
+                  || units.run("is-failed", Units.MEMBER).succeeded()
+                  || restarts() > restarts + 1);
       if (!server.hasBeenAdopted()) {
         throw new SetupException("the node has not adopted the database: see journalctl -u regent");
       }
     }
   }
 
-  /** The node completes an interrupted move into the subdirectory. */
-  private boolean hasMoveBegun() {
-    return !server.directory().equals(server.data())
-        || Files.exists(server.data().resolve(DataLocation.SUBDIRECTORY + DataLocation.MOVING));
+  private long restarts() throws IOException {
+    return Long.parseLong("0" + new Units(host).property(Units.MEMBER, "NRestarts"));
+  }
+
+  /** Whether neither the adoption nor a move has begun. The node completes an interrupted move. */
+  private boolean isUntouched() {
+    return !server.hasAdoptionBegun()
+        && server.directory().equals(server.data())
+        && !Files.exists(server.data().resolve(DataLocation.SUBDIRECTORY + DataLocation.MOVING));
   }
 
   private void prepare(Path memberData) throws IOException {
@@ -94,7 +106,7 @@ public record Takeover(Host host, PatroniServer server, int port) {
     }
     if (!control("status").succeeded()) {
       // The machine has crashed, and only a cleanly stopped database can be adopted.
-      control("start", "--log=/dev/null", "--options=-c listen_addresses=").orFail();
+      control("start", "--log=/dev/null", "--options=-c " + NO_CLIENTS).orFail();
     }
     if (!server.primary()) {
       // Nothing would advance these slots, so they would keep WAL on this standby.
@@ -103,6 +115,15 @@ public record Takeover(Host host, PatroniServer server, int port) {
           Stream.concat(server.memberSlots().stream(), server.permanentSlots().stream()).toList());
     }
     control("stop", "--mode=fast").orFail();
+  }
+
+  /** Stops a server that an interrupted takeover has started only for crash recovery. */
+  public void stopRecovery() throws IOException {
+    String options =
+        new PostgresUser(host).read(server.data().resolve("postmaster.opts")).orElse("");
+    if (options.contains('"' + NO_CLIENTS + '"') && control("status").succeeded()) {
+      control("stop", "--mode=fast").orFail();
+    }
   }
 
   /** Waits for the standbys, and then drops the slots that have kept their WAL until now. */

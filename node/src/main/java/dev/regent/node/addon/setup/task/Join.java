@@ -61,7 +61,9 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
         }
       } else if (isInterrupted(content) && PatroniServer.recorded(host).isPresent()) {
         host.say("Continuing the interrupted migration from Patroni.");
-        takeOver(PatroniServer.recorded(host).orElseThrow());
+        PatroniServer server = PatroniServer.recorded(host).orElseThrow();
+        installedJoin().checkAgain(server);
+        takeOver(server);
       } else {
         if (isInterrupted(content) && isRunByPatroni(new MemberFiles(content))) {
           new Undo(host).retireConfiguration(); // That attempt has only written its own files.
@@ -72,12 +74,16 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     }
   }
 
+  static boolean isUnfinished(Host host) {
+    return Files.exists(host.configuration(JOINING));
+  }
+
   private boolean hasJoined(Path content) throws IOException {
     // Versions before 0.4.0 kept no copy of the certificate.
     Path joined =
         host.configuration(Files.exists(host.configuration(JOINED)) ? JOINED : CERTIFICATE);
     return isConfigured()
-        && !Files.exists(host.configuration(JOINING))
+        && !isUnfinished(host)
         && (host.isContainer() || new Units(host).isEnabled(Units.MEMBER))
         && Files.exists(joined)
         && Files.mismatch(joined, content.resolve(CERTIFICATE)) < 0;
@@ -86,7 +92,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
   /** Whether a join with this bundle has begun and has not finished. */
   private boolean isInterrupted(Path content) throws IOException {
     return isConfigured()
-        && Files.exists(host.configuration(JOINING))
+        && isUnfinished(host)
         && Files.mismatch(host.configuration(JOINING), content.resolve(CERTIFICATE)) < 0;
   }
 
@@ -99,7 +105,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
   }
 
   private void requireNoMember() throws IOException {
-    if (isConfigured() && Files.exists(host.configuration(JOINING))) {
+    if (isConfigured() && isUnfinished(host)) {
       throw new SetupException(
           "an earlier setup was interrupted: run %s --undo first", host.setupCommand());
     }
@@ -179,10 +185,15 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
   }
 
   private void takeOver(PatroniServer server) throws IOException {
-    MemberFiles installed = new MemberFiles(host.path(Host.CONFIGURATION));
-    new PatroniJoin(host, installed, installed.settings()).complete(server);
+    PatroniJoin join = installedJoin();
+    join.complete(server);
     finish();
-    host.say("%s is running.", installed.settings().me().name());
+    host.say("%s is running.", join.settings().me().name());
+  }
+
+  private PatroniJoin installedJoin() throws IOException {
+    MemberFiles installed = new MemberFiles(host.path(Host.CONFIGURATION));
+    return new PatroniJoin(host, installed, installed.settings());
   }
 
   private void checkSettings(NodeSettings settings) throws IOException {

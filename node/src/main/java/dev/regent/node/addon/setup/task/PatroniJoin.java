@@ -6,6 +6,7 @@ import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.Network;
 import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.addon.setup.patroni.Obstacles;
 import dev.regent.node.addon.setup.patroni.PatroniAgent;
 import dev.regent.node.addon.setup.patroni.PatroniCluster;
@@ -53,6 +54,21 @@ record PatroniJoin(Host host, MemberFiles files, NodeSettings settings) {
     checks.ofFence();
     checks.ofLogin(server);
     return server;
+  }
+
+  /** Keeps the leader running if another member has gone since the interrupted attempt. */
+  void checkAgain(PatroniServer server) throws IOException {
+    if (!server.primary() || !new Units(host).isActive(server.agent().unit())) {
+      return;
+    }
+    for (Member other : settings.others()) {
+      if (!host.network().answers(other.host(), other.managementPort())) {
+        throw new SetupException(
+            "Patroni keeps running, because %s does not answer on port %d: start that member or"
+                + " join it again, and then run this command again",
+            other.name(), other.managementPort());
+      }
+    }
   }
 
   private boolean knowsCluster(Member other) throws IOException {

@@ -11,6 +11,7 @@ import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.addon.setup.patroni.PatroniServer;
 import dev.regent.node.addon.setup.patroni.Release;
 import dev.regent.node.addon.setup.patroni.ReturnChecks;
+import dev.regent.node.addon.setup.patroni.Takeover;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.ClusterStatus;
@@ -35,7 +36,8 @@ public record ToPatroni(Host host) {
    */
   public void undo(Ports ports) throws IOException {
     Optional<PatroniServer> server = PatroniServer.recorded(host);
-    if (server.isPresent() && (!isMember() || !isAdopted(server.get()))) {
+    if (server.isPresent()
+        && (!isMember() || Join.isUnfinished(host) || !isAdopted(server.get()))) {
       run(ports);
     } else {
       new Undo(host).run(ports);
@@ -64,6 +66,7 @@ public record ToPatroni(Host host) {
       require(checks.ofLeader(server.primary()));
     }
     undo.stop(ports);
+    new Takeover(host, server, ports.postgres()).stopRecovery();
     new Subdirectory(host, server.data()).leave();
     new Release(host, server).clean(undo.formerData());
     Optional<TakenCluster> cluster = TakenCluster.find(host);
@@ -106,7 +109,8 @@ public record ToPatroni(Host host) {
     boolean primary = status.filter(ToPatroni::isPrimary).isPresent();
     List<String> obstacles = new ArrayList<>(checks.ofLeader(primary));
     if (!primary && !obstacles.isEmpty()) {
-      obstacles.add("if this member is the primary, wait until regent status shows that it serves");
+      obstacles.add(
+          "if this member is the primary, run systemctl start regent, and wait until it serves");
     }
     obstacles.addAll(
         checks.ofDatabase(
