@@ -32,7 +32,9 @@ public record Lockouts(Host host, LocalServer cluster) {
 
   private static final String ROLES =
       """
-      select rolname, rolcanlogin, coalesce(rolpassword, '') as verifier from pg_authid
+      select rolname, rolcanlogin, coalesce(rolpassword, '') as verifier,
+        exists (select from pg_database where datname = 'regent_members') as was_member
+      from pg_authid
       where rolcanlogin or rolname in ('app', 'regent', 'replicator', 'rewind')
       order by rolname""";
 
@@ -141,7 +143,7 @@ public record Lockouts(Host host, LocalServer cluster) {
                 .formatted(name));
         continue;
       }
-      ofRole(name, verifier, secrets).ifPresent(found::add);
+      ofRole(name, verifier, role.path("was_member").asBoolean(), secrets).ifPresent(found::add);
       if (verifier.isEmpty() && !name.equals("postgres") && users.contains(name)) {
         found.add(
             "the role %s has no password, and the system user of that name can log in by %s"
@@ -209,11 +211,13 @@ public record Lockouts(Host host, LocalServer cluster) {
         .toList();
   }
 
-  private Optional<String> ofRole(String name, String verifier, Map<String, String> secrets) {
-    // Patroni's role for replication stays in use, with its password.
+  private Optional<String> ofRole(
+      String name, String verifier, boolean wasMember, Map<String, String> secrets) {
+    // Patroni's role for replication stays in use, with its password. A rehearsal of the migration
+    // leaves Regent's own roles.
     boolean isReused =
         !cluster.supervisedMembers().isEmpty()
-            && fits(verifier, name, PasswordText.of(secrets.getOrDefault(name, "")));
+            && (wasMember || fits(verifier, name, PasswordText.of(secrets.getOrDefault(name, ""))));
     if (List.of("regent", "replicator", "rewind").contains(name) && !isReused) {
       return Optional.of(
           "the role %s is reserved for members, so its clients would be rejected: rename it"

@@ -39,7 +39,8 @@ public record ServerFiles(Host host, LocalServer cluster) {
 
   /**
    * Selects the values that the server has loaded. It omits those that this session overrides, and
-   * those of extensions, whose units {@code postgres -C} does not know.
+   * those of extensions, whose units {@code postgres -C} does not know. It also omits a standby's
+   * limits, which Patroni raises on the command line to follow the primary, as Regent does.
    */
   private static final String LOADED =
       """
@@ -48,6 +49,8 @@ public record ServerFiles(Host host, LocalServer cluster) {
           or lower(name) in (select lower(name) from pg_file_settings))
         and source in ('default', 'environment variable', 'configuration file', 'command line')
         and name !~ '[.]' and name not in %s
+        and not (pg_is_in_recovery() and source = 'command line' and name in ('max_connections',
+          'max_locks_per_transaction', 'max_prepared_transactions', 'max_wal_senders', 'max_worker_processes'))
       order by name"""
           .formatted(PLACES);
 
