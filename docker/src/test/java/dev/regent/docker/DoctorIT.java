@@ -108,7 +108,7 @@ final class DoctorIT {
 
   @Test
   void findsEachFaultAndNothingOnAHealthyCluster(Cluster cluster) throws JsonProcessingException {
-    cluster.redundant(REMOTE_APPLY);
+    cluster.fresh(REMOTE_APPLY); // Earlier tests leave findings, such as a lost slot.
     cluster.exec(Member.ARBITER, "regent", "switchover"); // A switchover must leave no findings.
     cluster.awaitRedundant();
     assertThat(findings(whenAllAnswer(cluster), 0)).isEmpty();
