@@ -31,6 +31,11 @@ END
 # Exclude forwarded packets from connection tracking, which has already seen them.
 run('nft -f -', <<"END");
 table ip line {
+  # The fence overrides notrack for PostgreSQL's replies. In another zone, they are not translated before they cross the link.
+  chain before_fence {
+    type filter hook prerouting priority -1001;
+    iifname eth0 ip saddr != $host tcp sport 5432 ct zone set 1
+  }
   chain arriving {
     type filter hook prerouting priority raw;
     iifname eth0 ip saddr != $host meta mark set 1 notrack

@@ -1,8 +1,10 @@
 package dev.regent.node.disk;
 
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
  * A file with which setup keeps a starting node away from the database and the firewall, while the
@@ -11,6 +13,8 @@ import java.nio.file.Path;
  * @param root the root directory of the machine
  */
 public record StartGate(Path root) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
   public Path file() {
     return root.resolve("run/regent-start-gate");
   }
@@ -22,6 +26,10 @@ public record StartGate(Path root) {
   public void close() throws IOException {
     Files.createDirectories(root.resolve("run"));
     Files.writeString(file(), "");
+  }
+
+  public void awaitOpen() throws InterruptedException {
+    Deadline.none().await(POLL_INTERVAL, () -> !isClosed());
   }
 
   public void open() throws IOException {

@@ -7,6 +7,7 @@ import dev.regent.node.addresses.AddressFile;
 import dev.regent.node.api.AddOn;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.core.witness.Witness;
 import dev.regent.node.database.directory.Placement;
 import dev.regent.node.database.values.PostgresException;
@@ -28,10 +29,12 @@ import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.OverriddenSettings;
 import dev.regent.node.settings.SettingsException;
+import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.node.settings.cluster.ClusterSettings;
 import dev.regent.node.settings.cluster.ClusterSettingsFile;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
@@ -69,6 +72,7 @@ public final class Node {
   private static final Duration STOP_RESERVE = Duration.ofSeconds(15);
 
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration WARM_UP_TIMEOUT = Duration.ofSeconds(15);
 
   /**
    * How long a shutdown waits for the event history to be written. That takes milliseconds unless
@@ -137,8 +141,7 @@ public final class Node {
     try {
       ProcessServices services = new OwnProcess(settings, addOns);
       StartGate gate = new StartGate(Path.of("/"));
-      NodeSettings current =
-          gate.isClosed() ? WarmUp.before(gate, settings, written, services) : settings;
+      NodeSettings current = gate.isClosed() ? warmUp(gate, settings, written, services) : settings;
       node = start(current, written, services);
     } catch (StartException e) {
       LOG.error("{}", e.getMessage());
@@ -163,13 +166,39 @@ public final class Node {
     return last.status();
   }
 
+  /**
+   * Shortens the outage of a migration, and blocks until setup opens the gate. Most of a start is
+   * spent loading classes, so the member first starts and stops once without its database. It then
+   * never reports a data directory, so it cannot create the cluster or be elected.
+   *
+   * @return the settings at that time, because setup may have moved the data directory
+   */
+  private static NodeSettings warmUp(
+      StartGate gate, NodeSettings settings, WrittenSettings written, ProcessServices services)
+      throws StartException, InterruptedException {
+    LOG.info("starting once without PostgreSQL, so that the real start is fast");
+    Node trial = start(settings, written, services, false);
+    new NodeClient(settings)
+        .await(WARM_UP_TIMEOUT, status -> status.members().stream().allMatch(MemberRow::reachable));
+    trial.stop();
+    trial.close();
+    trial.awaitPorts();
+    LOG.info(
+        "waiting until regent setup has stopped the former server and removed {}: if setup was"
+            + " interrupted, run it again",
+        gate.file());
+    services.systemd().ready();
+    gate.awaitOpen();
+    return SettingsReader.read(services.withDerived(services.files()));
+  }
+
   /** Starts a member. Blocks for up to a few seconds. */
   public static Node start(NodeSettings settings, WrittenSettings written, ProcessServices services)
       throws StartException {
     return start(settings, written, services, settings.me().role() == Role.DATA);
   }
 
-  static Node start(
+  private static Node start(
       NodeSettings settings, WrittenSettings written, ProcessServices services, boolean hasDatabase)
       throws StartException {
     LOG.info(

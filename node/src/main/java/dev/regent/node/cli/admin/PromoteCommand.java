@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
     name = "promote",
     description = {
       "Forces the promotion of a standby when a majority of the voting members"
-          + " is permanently lost.",
+          + " is destroyed or certainly powered off.",
       "Commits that the lost members acknowledged and this standby has not received are lost."
     },
     mixinStandardHelpOptions = true,

@@ -40,9 +40,6 @@ import java.util.Optional;
  * @param acceptChanges whether the operator accepts lockouts and changed settings
  */
 public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
-  /** This file exists while setup changes the machine. It is then renamed to {@link #JOINED}. */
-  private static final String JOINING = "joining";
-
   /** This copy of the bundle's certificate identifies the bundle, even after a renewal. */
   private static final String JOINED = "joined";
 
@@ -74,16 +71,12 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     }
   }
 
-  static boolean isUnfinished(Host host) {
-    return Files.exists(host.configuration(JOINING));
-  }
-
   private boolean hasJoined(Path content) throws IOException {
     // Versions before 0.4.0 kept no copy of the certificate.
     Path joined =
         host.configuration(Files.exists(host.configuration(JOINED)) ? JOINED : CERTIFICATE);
     return isConfigured()
-        && !isUnfinished(host)
+        && !new Undo(host).isJoinUnfinished()
         && (host.isContainer() || new Units(host).isEnabled(Units.MEMBER))
         && Files.exists(joined)
         && Files.mismatch(joined, content.resolve(CERTIFICATE)) < 0;
@@ -92,8 +85,8 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
   /** Whether a join with this bundle has begun and has not finished. */
   private boolean isInterrupted(Path content) throws IOException {
     return isConfigured()
-        && isUnfinished(host)
-        && Files.mismatch(host.configuration(JOINING), content.resolve(CERTIFICATE)) < 0;
+        && new Undo(host).isJoinUnfinished()
+        && Files.mismatch(host.configuration(Undo.JOINING), content.resolve(CERTIFICATE)) < 0;
   }
 
   private boolean isRunByPatroni(MemberFiles files) throws IOException {
@@ -105,7 +98,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
   }
 
   private void requireNoMember() throws IOException {
-    if (isConfigured() && isUnfinished(host)) {
+    if (isConfigured() && new Undo(host).isJoinUnfinished()) {
       throw new SetupException(
           "an earlier setup was interrupted: run %s --undo first", host.setupCommand());
     }
@@ -259,7 +252,8 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     for (String name : List.of(MemberFiles.TLS, MemberFiles.SECRETS, JOINED, Undo.FORMER)) {
       Durable.deleteTree(folder.resolve(name));
     }
-    Durable.write(folder.resolve(JOINING), Files.readAllBytes(files.folder().resolve(CERTIFICATE)));
+    Durable.write(
+        folder.resolve(Undo.JOINING), Files.readAllBytes(files.folder().resolve(CERTIFICATE)));
     host.copy(files.folder(), folder);
     host.shareWithPostgres(folder);
   }
@@ -267,6 +261,6 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
   private void finish() throws IOException {
     MemberFiles installed = new MemberFiles(host.path(Host.CONFIGURATION));
     SupervisorChecks.ofMember(host, installed.settings(), installed).blockAll();
-    Durable.rename(host.configuration(JOINING), host.configuration(JOINED));
+    Durable.rename(host.configuration(Undo.JOINING), host.configuration(JOINED));
   }
 }

@@ -37,7 +37,7 @@ public record ToPatroni(Host host) {
   public void undo(Ports ports) throws IOException {
     Optional<PatroniServer> server = PatroniServer.recorded(host);
     if (server.isPresent()
-        && (!isMember() || Join.isUnfinished(host) || !isAdopted(server.get()))) {
+        && (!isMember() || new Undo(host).isJoinUnfinished() || !isAdopted(server.get()))) {
       run(ports);
     } else {
       new Undo(host).run(ports);

@@ -35,6 +35,9 @@ public record Undo(Host host) {
   /** The name of the configuration file after the membership has ended. */
   static final String FORMER = ClusterConfiguration.FILE + ".former";
 
+  /** This file exists while a join changes the machine. */
+  static final String JOINING = "joining";
+
   private static final Pattern PORT =
       Pattern.compile("(?m)^[^#\n]*?postgres-port\\h*[=:]\\h*\"?(\\d{1,5})");
 
@@ -111,6 +114,10 @@ public record Undo(Host host) {
       String configuration = "REGENT_CONFIG=" + host.configuration(FORMER);
       new PostgresUser(host).run("env", configuration, "regent", "adopt", "--undo");
     }
+  }
+
+  boolean isJoinUnfinished() {
+    return Files.exists(host.configuration(JOINING));
   }
 
   private void releaseData(Path data) throws IOException {
