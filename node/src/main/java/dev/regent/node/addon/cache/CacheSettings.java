@@ -15,10 +15,6 @@ import java.util.Map;
 record CacheSettings(boolean isWarming, long readRate) {
   private static final long MIN_READ_RATE = 1_000_000;
 
-  static CacheSettings read(Config configuration) {
-    return AddOnSettings.read(configuration, "cache", CacheSettings::from);
-  }
-
   static CacheSettings from(Section section) {
     return new CacheSettings(
         section.flag("warming"),
@@ -26,10 +22,11 @@ record CacheSettings(boolean isWarming, long readRate) {
   }
 
   static CacheSettings of(WrittenSettings written) {
-    return read(
+    Config configuration =
         ConfigFactory.parseMap(
             Map.of(
                 "regent.cache.warming", written.value("cache.warming"),
-                "regent.cache.read-rate", written.value("cache.read-rate"))));
+                "regent.cache.read-rate", written.value("cache.read-rate")));
+    return AddOnSettings.read(configuration, "cache", CacheSettings::from);
   }
 }

@@ -8,9 +8,9 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.LiveCluster;
-import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.Dump;
@@ -104,7 +104,7 @@ public final class BackedUp implements AutoCloseable {
       repository.pgBackRest().run(List.of("stanza-create"));
       return true;
     } catch (BackupException e) {
-      if (PgBackRest.isLocked(e)) {
+      if (Kind.LOCKED.matches(e)) {
         return false;
       }
       throw e;

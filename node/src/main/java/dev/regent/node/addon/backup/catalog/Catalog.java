@@ -158,15 +158,6 @@ public final class Catalog {
     return false;
   }
 
-  /** Returns the highest timeline number in the archive of a system; 0 if it has no files. */
-  public int highestTimeline(String systemId) {
-    return systems.entrySet().stream()
-        .filter(each -> each.getKey().id().equals(systemId))
-        .mapToInt(each -> each.getValue().highestTimeline())
-        .max()
-        .orElse(0);
-  }
-
   /**
    * Whether the newest backup can be replayed to the present. That is impossible if a WAL segment
    * after the backup is missing, if the cluster has been upgraded or restored since the backup, or

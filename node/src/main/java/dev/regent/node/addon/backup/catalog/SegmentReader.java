@@ -73,17 +73,10 @@ public final class SegmentReader {
         || Integer.bitCount(pageSize) != 1
         || pageSize < 1024
         || pageSize > 65_536) {
-      throw new BackupException("the archived WAL segment %s is damaged".formatted(name(segment)));
+      throw new BackupException("the archived WAL segment %s is damaged".formatted(segment.name()));
     }
     page = ByteBuffer.allocate(pageSize).order(ByteOrder.nativeOrder());
     pageOffset = -pageSize;
-  }
-
-  /** Returns a segment's file name. */
-  public static String name(WalSegment segment) {
-    long perNumber = (1L << 32) / segment.size();
-    return "%08X%08X%08X"
-        .formatted(segment.timeline(), segment.number() / perNumber, segment.number() % perNumber);
   }
 
   /**

@@ -71,10 +71,6 @@ final class SystemWal {
     }
   }
 
-  int highestTimeline() {
-    return files.highestTimeline();
-  }
-
   /**
    * Returns one period for each timeline. A period starts at the time of its promotion. If the WAL
    * with the promotion record has expired, the period starts with the oldest backup on that

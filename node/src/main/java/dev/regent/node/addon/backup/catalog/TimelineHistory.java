@@ -75,8 +75,8 @@ public record TimelineHistory(NavigableMap<Integer, Lsn> starts) {
       long number = end(ancestor).orElseThrow().value() / segmentSize;
       int later = timelineOfSegment(number, segmentSize);
       names.put(
-          SegmentReader.name(new WalSegment(ancestor, number, segmentSize)),
-          SegmentReader.name(new WalSegment(later, number, segmentSize)));
+          new WalSegment(ancestor, number, segmentSize).name(),
+          new WalSegment(later, number, segmentSize).name());
     }
     return names;
   }

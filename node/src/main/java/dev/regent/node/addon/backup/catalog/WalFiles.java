@@ -1,10 +1,11 @@
 package dev.regent.node.addon.backup.catalog;
 
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The names of one database system's archived files. Consecutive segments are stored as ranges,
@@ -17,7 +18,7 @@ public final class WalFiles {
    */
   private final NavigableMap<Integer, NavigableMap<Long, Long>> ranges = new TreeMap<>();
 
-  private final NavigableSet<Integer> histories = new TreeSet<>();
+  private final Set<Integer> histories = new HashSet<>();
 
   /** The ID of the first archive that has a file of each timeline. */
   private final NavigableMap<Integer, Integer> archives = new TreeMap<>();
@@ -89,11 +90,5 @@ public final class WalFiles {
   /** Returns the timelines that have segments. */
   NavigableSet<Integer> timelines() {
     return ranges.navigableKeySet();
-  }
-
-  /** Returns the highest timeline number that any file uses. */
-  int highestTimeline() {
-    return Math.max(
-        ranges.isEmpty() ? 0 : ranges.lastKey(), histories.isEmpty() ? 0 : histories.last());
   }
 }

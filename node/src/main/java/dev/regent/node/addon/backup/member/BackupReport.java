@@ -111,8 +111,7 @@ record BackupReport(RepositoryWatch watch, Problems problems) {
                     "last verified %s, restored in %s"
                         .formatted(Formats.time(test.time()), Formats.duration(test.took())))
             .orElse("no restore has been verified");
-    boolean hasFailed =
-        catalog.stanza().lastVerification().flatMap(Backup.Verification::failure).isPresent();
+    boolean hasFailed = catalog.stanza().unresolvedFailure().isPresent();
     return new BackupStatus(
         reach + "; " + (hasFailed ? "the last restore test failed" : tested),
         ranges.stream().findFirst().map(range -> range.from().toString()),

@@ -1,6 +1,5 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.addon.backup.catalog.SegmentReader;
 import dev.regent.node.database.config.ArchiveCommand;
 import dev.regent.node.database.wal.ArchiveStatus;
 import dev.regent.node.database.wal.WalSegment;
@@ -36,9 +35,7 @@ record LiveFiles(Path data) {
   Optional<Lsn> archivedUntil(int timeline, int segmentSize) {
     // List the archived segments first, so that none can move between the lists unseen.
     Optional<Lsn> afterLast =
-        archived(timeline, segmentSize)
-            .map(it -> new Lsn(it.start().value() + segmentSize))
-            .max(Comparator.comparing(Lsn::value));
+        archived(timeline, segmentSize).map(WalSegment::end).max(Comparator.comparing(Lsn::value));
     return oldestWaiting().map(it -> WalSegment.named(it, segmentSize).start()).or(() -> afterLast);
   }
 
@@ -57,7 +54,7 @@ record LiveFiles(Path data) {
       return false;
     }
     for (WalSegment segment : segments) {
-      new ArchiveStatus(data).archiveAgain(SegmentReader.name(segment));
+      new ArchiveStatus(data).archiveAgain(segment.name());
     }
     return true;
   }

@@ -2,8 +2,8 @@ package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Stanza;
-import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
@@ -50,7 +50,7 @@ final class NewTablespaces {
       }
     } catch (BackupException e) {
       // The next read tries again. The failure must not prevent the backup that closes the gap.
-      if (!PgBackRest.isLocked(e)) {
+      if (!Kind.LOCKED.matches(e)) {
         LOG.warn("cannot record the gap after CREATE TABLESPACE: {}", Failures.describe(e));
       }
       return stanza;

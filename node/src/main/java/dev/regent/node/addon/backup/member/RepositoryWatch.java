@@ -1,11 +1,11 @@
 package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.member.Problems.Activity;
-import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.api.ServerContext;
@@ -51,7 +51,7 @@ final class RepositoryWatch {
    */
   private final Backoff polling = new Backoff(Duration.ofSeconds(2), BACKUPS_INTERVAL);
 
-  private final Backoff listing = new Backoff(ARCHIVE_INTERVAL, ARCHIVE_INTERVAL);
+  private final Deadline nextListing = Deadline.expired(ARCHIVE_INTERVAL);
 
   private final NewTablespaces tablespaces = new NewTablespaces();
 
@@ -147,7 +147,7 @@ final class RepositoryWatch {
     }
     if (polling.mayTry()) {
       polling.postpone();
-      read(repository, status, listing.mayTry());
+      read(repository, status, nextListing.hasPassed());
     }
   }
 
@@ -182,7 +182,7 @@ final class RepositoryWatch {
       }
       problems.report(Activity.READING, substitute.get());
     } catch (IOException e) {
-      if (PgBackRest.isLocked(e)) {
+      if (Kind.LOCKED.matches(e)) {
         polling.reset(); // Retry soon, because archive_command holds the lock only for a moment.
       } else {
         problems.report(Activity.READING, StanzaKeeper.unavailable(Failures.describe(e)));
@@ -231,7 +231,7 @@ final class RepositoryWatch {
     Optional<Lsn> archivedUntil =
         isSource ? live.archivedUntil(status.timeline(), size) : Optional.empty();
     Catalog catalog = repository.catalog(stanza);
-    listing.postpone();
+    nextListing.renew();
     Optional<Lsn> reach = catalog.reach();
     // With a limit on the waiting WAL, repeated segments could make pgBackRest discard new ones.
     if (archivedUntil.flatMap(until -> reach.filter(until::isAfter)).isPresent()

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.member.Problems.Activity;
@@ -8,12 +9,12 @@ import dev.regent.node.addon.backup.member.RepositoryWatch.View;
 import dev.regent.node.addon.backup.member.Schedule.DueBackup;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
-import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.TestPostponedException;
 import dev.regent.node.addon.backup.restore.Verifier;
 import dev.regent.node.api.MemberContext;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ClusterStatus;
@@ -59,7 +60,7 @@ final class ScheduledWork {
   private final Backoff newBases = new Backoff(Duration.ofMinutes(1), Duration.ofDays(1));
 
   /** Limits how often a standby asks whether the primary needs an extra backup. */
-  private final Backoff asking = new Backoff(Duration.ofSeconds(20), Duration.ofSeconds(20));
+  private final Deadline nextQuestion = Deadline.expired(Duration.ofSeconds(20));
 
   /** The label of the backup that cannot be replayed to the present, according to the primary. */
   private Optional<String> toReplace = Optional.empty();
@@ -78,12 +79,12 @@ final class ScheduledWork {
   /** Does the work that is due, which may take hours. */
   void run(Repository repository) throws InterruptedException, ExecutionException {
     Optional<View> view = watch.view().filter(View::isOwn);
-    if (view.isEmpty() || !status().ready()) {
+    if (view.isEmpty() || !member.status().ready()) {
       return;
     }
     Catalog catalog = view.get().catalog();
-    if (!status().role().equals("primary") && asking.mayTry()) {
-      asking.postpone();
+    if (!member.status().role().equals("primary") && nextQuestion.hasPassed()) {
+      nextQuestion.renew();
       toReplace = clusterStatus().flatMap(BackupFindings::backupToReplace);
     }
     Optional<Backup> newest = catalog.backups().reversed().stream().findFirst();
@@ -176,7 +177,7 @@ final class ScheduledWork {
   static Optional<Finding> problem(
       IOException failure, Instant dueSince, Instant now, BackupSettings.Schedule schedule) {
     Duration dueFor = Duration.between(dueSince, now);
-    if (PgBackRest.isLocked(failure)) {
+    if (Kind.LOCKED.matches(failure)) {
       return schedule
           .allowedDelay()
           .filter(allowed -> dueFor.compareTo(allowed) > 0)
@@ -188,7 +189,7 @@ final class ScheduledWork {
                           .formatted(Formats.time(dueSince.truncatedTo(ChronoUnit.SECONDS))),
                       "look for pgbackrest processes on all members, and kill the one that hangs"));
     }
-    boolean needsRestart = PgBackRest.isArchivingOff(failure);
+    boolean needsRestart = Kind.ARCHIVING_OFF.matches(failure);
     if (needsRestart && dueFor.compareTo(RESTART_GRACE) < 0) {
       return Optional.empty();
     }
@@ -240,14 +241,14 @@ final class ScheduledWork {
 
   /** Cancels a test while this member clones the primary, which needs the disk space. */
   private void requireNoClone() throws TestPostponedException {
-    if (status().phaseCode() == PhaseCode.CLONING) {
+    if (member.status().phaseCode() == PhaseCode.CLONING) {
       throw new TestPostponedException("this member is cloning the primary");
     }
   }
 
   /** Reads the repository again, because another member may have done the work in the meantime. */
   private Optional<View> current(Repository repository) throws InterruptedException {
-    return watch.read(repository, status(), true).filter(View::isOwn);
+    return watch.read(repository, member.status(), true).filter(View::isOwn);
   }
 
   private Optional<DueBackup> dueBackup(Repository repository, View view) {
@@ -261,7 +262,7 @@ final class ScheduledWork {
   }
 
   private boolean needsNewBase(View view) {
-    MemberStatus status = status();
+    MemberStatus status = member.status();
     List<Backup> all = view.catalog().backups();
     return status.role().equals("primary")
         ? BackupFindings.needForNewBackup(view, status).isPresent()
@@ -278,9 +279,5 @@ final class ScheduledWork {
 
   private boolean isWorker(ClusterStatus cluster) {
     return Schedule.worker(cluster).equals(Optional.of(member.settings().me().name().name()));
-  }
-
-  private MemberStatus status() {
-    return member.status();
   }
 }

@@ -1,9 +1,9 @@
 package dev.regent.node.addon.backup.member;
 
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.member.Problems.Activity;
-import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.database.config.ArchiveCommand;
@@ -172,7 +172,7 @@ final class StanzaKeeper {
       problems.clear(Activity.STANZA);
       return true;
     } catch (IOException e) {
-      if (PgBackRest.isLocked(e)) {
+      if (Kind.LOCKED.matches(e)) {
         throw e;
       }
       problems.report(Activity.STANZA, unavailable(Failures.describe(e)));

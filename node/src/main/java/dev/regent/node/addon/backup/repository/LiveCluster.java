@@ -35,7 +35,6 @@ public final class LiveCluster {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
   private final Repository repository;
-  private final boolean isPrimary;
 
   /**
    * The options that tell pgBackRest how to reach the primary; empty if this member is the primary.
@@ -48,7 +47,6 @@ public final class LiveCluster {
   private LiveCluster(Repository repository, List<String> primary, Optional<MemberRow> delegate) {
     this.delegate = delegate;
     this.repository = repository;
-    this.isPrimary = primary.isEmpty();
     this.primary = primary;
   }
 
@@ -153,7 +151,7 @@ public final class LiveCluster {
         withPrimary(
             "backup",
             "--type=" + type,
-            "--backup-standby=" + (isPrimary ? "n" : "y"),
+            "--backup-standby=" + (primary.isEmpty() ? "n" : "y"),
             "--no-expire-auto");
     try {
       copy(arguments, "UTC", progress);
@@ -170,16 +168,24 @@ public final class LiveCluster {
     // A time counts as restorable only if the archive has a WAL record with that time or a later
     // one. Wait until the backup's first restorable time has passed, and then archive a restore
     // point.
-    Duration untilRestorable = Duration.between(Instant.now(), backup.stop());
-    if (untilRestorable.isPositive() && untilRestorable.toSeconds() <= 1) {
-      Deadline.pause(untilRestorable);
-    }
+    awaitRestorable(backup);
     try {
       archiveNow();
     } catch (BackupException e) {
       progress.accept("The backup is complete, but newer WAL is not archived: " + e.getMessage());
     }
     return backup;
+  }
+
+  /**
+   * Waits until the backup's first restorable time, which is at most a second away. The backup then
+   * covers every later time.
+   */
+  public static void awaitRestorable(Backup backup) throws InterruptedException {
+    Duration left = Duration.between(Instant.now(), backup.stop());
+    if (left.isPositive() && left.toSeconds() <= 1) {
+      Deadline.pause(left);
+    }
   }
 
   private PrimaryTask.State askPrimary(PrimaryTask task, Consumer<String> progress)
@@ -193,14 +199,18 @@ public final class LiveCluster {
     Progress files = new Progress(progress);
     Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     Duration limit = repository.settings().schedule().stallLimit();
+    Deadline stall = Deadline.after(limit);
     repository
         .pgBackRest()
         .with("TZ", zone)
         .copy(
             arguments,
-            percent -> files.report("Copied %d %% of the files.".formatted(percent)),
+            percent -> {
+              stall.renew();
+              files.report("Copied %d %% of the files.".formatted(percent));
+            },
             () -> {
-              if (files.silence().compareTo(limit) > 0) {
+              if (stall.hasPassed()) {
                 throw new BackupException(
                     "the backup that started on %s at %s was canceled, because it copied no file for %s"
                         .formatted(source(), Formats.time(start), Formats.duration(limit)));

@@ -167,7 +167,7 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
       try {
         return operation.run();
       } catch (BackupException e) {
-        if (!isLocked(e)) {
+        if (!Kind.LOCKED.matches(e)) {
           throw e;
         } else if (!waits) {
           onWait.run();
@@ -181,16 +181,6 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
   @FunctionalInterface
   public interface Operation<T> {
     T run() throws IOException, InterruptedException;
-  }
-
-  /** Whether a command failed because another backup holds the cluster's lock. */
-  public static boolean isLocked(IOException failure) {
-    return Kind.LOCKED.matches(failure);
-  }
-
-  /** Whether a command failed because {@code archive_mode} is off on the primary. */
-  public static boolean isArchivingOff(IOException failure) {
-    return Kind.ARCHIVING_OFF.matches(failure);
   }
 
   /** Removes timestamps, line breaks and secrets from pgBackRest's log output. */

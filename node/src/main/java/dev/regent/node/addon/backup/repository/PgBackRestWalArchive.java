@@ -5,6 +5,7 @@ import dev.regent.node.addon.backup.catalog.SegmentReader;
 import dev.regent.node.addon.backup.catalog.SegmentSummary;
 import dev.regent.node.addon.backup.catalog.WalArchive;
 import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.database.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
@@ -37,7 +38,7 @@ final class PgBackRestWalArchive implements WalArchive {
     String history = histories.get(key);
     if (history == null) {
       try (Scratch scratch = new Scratch(folder)) {
-        history = Files.readString(fetch(system, "%08X.history".formatted(timeline), scratch));
+        history = Files.readString(fetch(system, Timelines.nameOf(timeline), scratch));
       }
       remember(histories, key, history);
     }
@@ -48,12 +49,12 @@ final class PgBackRestWalArchive implements WalArchive {
   public SegmentSummary summary(
       DatabaseSystem system, WalSegment segment, Lsn before, Instant target)
       throws IOException, InterruptedException {
-    long end = Math.min(before.value(), segment.start().value() + segment.size());
+    long end = Math.min(before.value(), segment.end().value());
     List<Object> key = List.of(system, segment, end, target);
     SegmentSummary summary = summaries.get(key);
     if (summary == null) {
       try (Scratch scratch = new Scratch(folder)) {
-        Path file = fetch(system, SegmentReader.name(segment), scratch);
+        Path file = fetch(system, segment.name(), scratch);
         summary = SegmentReader.read(file, segment, before, target);
       }
       remember(summaries, key, summary);

@@ -10,20 +10,13 @@ public final class Progress {
 
   private final Consumer<String> listener;
   private final Deadline nextReport = Deadline.after(INTERVAL);
-  private long advancedAt = System.nanoTime();
   private String reported = "";
 
   public Progress(Consumer<String> listener) {
     this.listener = listener;
   }
 
-  /** Returns the time since the last call of {@link #report}, or since the step began. */
-  synchronized Duration silence() {
-    return Duration.ofNanos(System.nanoTime() - advancedAt);
-  }
-
   public synchronized void report(String sentence) {
-    advancedAt = System.nanoTime();
     if (nextReport.hasPassed() && !sentence.equals(reported)) {
       nextReport.renew();
       reported = sentence;

@@ -56,7 +56,7 @@ public record RepositoryWriter(Repository repository, Supplier<Optional<ClusterS
       try {
         repository.pgBackRest().copy(arguments, percent -> {}, () -> {});
       } catch (BackupException e) {
-        if (!PgBackRest.isLocked(e)) { // Otherwise the expiry follows the backup that has the lock.
+        if (!Kind.LOCKED.matches(e)) { // Otherwise the expiry follows the backup that has the lock.
           throw e;
         }
       }

@@ -5,13 +5,11 @@ import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
-import dev.regent.node.runtime.Lines;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
@@ -101,22 +99,15 @@ public record Dump(String database, List<String> tables) {
   private static List<String> partitions(SideClient client, String database, String pattern)
       throws IOException, InterruptedException {
     List<String> partitions = new ArrayList<>();
-    for (String row : psql(client, database, "\\dPt " + literal(pattern))) {
+    for (String row : client.psql(database, "-F\t", "-XAtc", "\\dPt " + literal(pattern))) {
       String[] fields = row.split("\t", -1);
       String query =
           ("select relid from pg_partition_tree(format('%%I.%%I', E%s, E%s)::regclass)"
                   + " where level > 0")
               .formatted(literal(fields[0]), literal(fields[1]));
-      partitions.addAll(psql(client, database, query));
+      partitions.addAll(client.psql(database, "-F\t", "-XAtc", query));
     }
     return partitions;
-  }
-
-  private static List<String> psql(SideClient client, String database, String command)
-      throws IOException, InterruptedException {
-    List<String> rows = new CopyOnWriteArrayList<>();
-    client.run("psql", List.of(database, "-F\t", "-XAtc", command), new Lines(rows::add));
-    return rows;
   }
 
   /** Quotes text for an argument of a psql command, or for an escape string constant in SQL. */

@@ -6,7 +6,6 @@ import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
-import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.programs.LastLines;
 import dev.regent.node.database.programs.Processes;
@@ -61,10 +60,7 @@ public final class KeptCopies {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
-    return Folders.list(folder).stream()
-        .filter(it -> it.toFile().getName().startsWith(PREFIX))
-        .sorted()
-        .toList();
+    return Folders.list(folder, PREFIX + "*").stream().sorted().toList();
   }
 
   /**
@@ -102,9 +98,7 @@ public final class KeptCopies {
       start(binaries, data, home.resolve("server.log"));
     }
     return new Connection(
-        binaries,
-        SideServer.sockets(data),
-        SideClient.connect(binaries, data, HostAuthentication.SUPERVISORS).user());
+        binaries, SideServer.sockets(data), SideClient.connect(binaries, data).user());
   }
 
   private static void start(Path binaries, Path data, Path log)

@@ -41,7 +41,6 @@ final class Recovery {
   private final Path directory;
   private final Path tablespaceLinks;
   private final List<Path> aliases = new ArrayList<>();
-  private List<UnusableDatabase> unusableDatabases = List.of();
   private volatile boolean reachedTarget;
   private volatile boolean createsTablespace;
 
@@ -51,13 +50,8 @@ final class Recovery {
     this.tablespaceLinks = directory.resolve("pg_tblspc");
   }
 
-  /**
-   * Replaces pgBackRest's recovery settings, and provides the history files.
-   *
-   * @param timeline the number of the timeline that begins when recovery ends; 0 for the next free
-   *     number
-   */
-  void prepare(int timeline) throws IOException {
+  /** Replaces pgBackRest's recovery settings, and provides the history files. */
+  void prepare() throws IOException {
     // Write the recovery target to postgresql.auto.conf, which PostgreSQL reads last. On the
     // command line, the target would conflict with the empty recovery_target settings in the
     // backup's configuration.
@@ -74,14 +68,12 @@ final class Recovery {
     }
     Files.deleteIfExists(directory.resolve("standby.signal"));
     Durable.write(directory.resolve("recovery.signal"), "");
-    int target = plan.history().timeline();
     // If recovery ends on an ancestor, PostgreSQL needs that one's history to find the records of
     // prepared transactions.
     NavigableMap<Integer, Lsn> starts = plan.history().starts();
     for (int each : starts.tailMap(1, false).keySet()) {
       Durable.write(historyFile(each), new TimelineHistory(starts.headMap(each, true)).text());
     }
-    new Timelines(directory).reserve(target + 1, timeline - 1);
     // If recovery ends just before a timeline switch, PostgreSQL looks for the records of prepared
     // transactions under the old timeline's name, although it has fetched the new timeline's file.
     for (Map.Entry<String, String> name :
@@ -98,14 +90,18 @@ final class Recovery {
     }
   }
 
-  /** Runs the recovery, and leaves the directory shut down on a new timeline. */
-  TimelineHistory run(
+  /**
+   * Runs the recovery, and leaves the directory shut down on a new timeline. Returns the databases
+   * that rejected a connection at the end.
+   */
+  List<UnusableDatabase> run(
       Path binaries, Map<String, String> settings, LongConsumer replayedSegments, Watchdog watchdog)
       throws IOException, InterruptedException {
+    List<UnusableDatabase> unusable;
     try (SideServer server =
         new SideServer(binaries, directory, settings, line -> read(line, replayedSegments))) {
       server.awaitReady(watchdog);
-      unusableDatabases = UnusableDatabase.find(server.client());
+      unusable = UnusableDatabase.find(server.client());
       server.shutDown();
     } catch (BackupException e) {
       throw createsTablespace ? tablespaceError(e) : e;
@@ -124,7 +120,7 @@ final class Recovery {
     TimelineHistory history =
         TimelineHistory.parse(timeline, Files.readString(historyFile(timeline)));
     Durable.write(historyFile(timeline), history.text());
-    return history;
+    return unusable;
   }
 
   /** Returns the server settings for this recovery. */
@@ -157,11 +153,6 @@ final class Recovery {
     return "case %f in *.history) exit 1;; esac; "
         + fetch.replace("%", "%%")
         + " %f \"%p\" || { test $? = 1 && exit 1; exit 255; }";
-  }
-
-  /** Returns the databases that rejected a connection at the end of {@link #run}. */
-  List<UnusableDatabase> unusableDatabases() {
-    return unusableDatabases;
   }
 
   private void read(String line, LongConsumer replayedSegments) {
@@ -208,6 +199,6 @@ final class Recovery {
   }
 
   private Path historyFile(int timeline) {
-    return directory.resolve("pg_wal").resolve("%08X.history".formatted(timeline));
+    return directory.resolve("pg_wal").resolve(Timelines.nameOf(timeline));
   }
 }

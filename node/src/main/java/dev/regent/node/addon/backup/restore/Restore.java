@@ -5,7 +5,6 @@ import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.catalog.RestorePlan;
-import dev.regent.node.addon.backup.catalog.TimelineHistory;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
 import dev.regent.node.addon.backup.repository.Progress;
 import dev.regent.node.addon.backup.repository.Repository;
@@ -15,6 +14,7 @@ import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.programs.InstalledVersions;
 import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.node.settings.PostgresSettings;
@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Restores a backup into a directory other than the member's data directory, and replays WAL to the
@@ -55,20 +54,14 @@ public final class Restore {
    * @param directory the data directory, which must be absent or empty
    * @param tablespaces the parent of all tablespaces, which must be absent or empty. It is created
    *     only if the backup has tablespaces
-   * @param timeline the number of the timeline that begins when recovery ends; 0 for the next free
-   *     number
    * @param mapped the directories of individual tablespaces, by OID, which are used instead of
    *     {@code tablespaces}. The caller must delete these directories after a failure
    */
-  public record Destination(
-      Path directory, Path tablespaces, int timeline, Map<String, Path> mapped) {
-    public Destination(Path directory, Path tablespaces, int timeline) {
-      this(directory, tablespaces, timeline, Map.of());
-    }
+  public record Destination(Path directory, Path tablespaces, Map<String, Path> mapped) {
 
     /** Returns a destination whose files are all in one folder. */
     public static Destination in(Path folder) {
-      return new Destination(folder.resolve("data"), folder.resolve("tablespaces"), 0);
+      return new Destination(folder.resolve("data"), folder.resolve("tablespaces"), Map.of());
     }
 
     Disks disks() throws IOException {
@@ -140,15 +133,11 @@ public final class Restore {
             diskSpace.check();
           };
       restoreFiles(plan.backup(), destination, scratch, watchdog);
-      Recovery recovery = new Recovery(plan, destination.directory());
-      TimelineHistory history = replay(plan, destination, recovery, watchdog);
+      List<UnusableDatabase> unusable = replay(plan, destination.directory(), watchdog);
       return new Restored(
           destination.directory(),
-          plan.backup(),
-          history.timeline(),
-          history.start(),
           plan.lastCommit(),
-          recovery.unusableDatabases(),
+          unusable,
           Duration.ofNanos(System.nanoTime() - start));
     } catch (Throwable failure) {
       for (Path directory : List.of(destination.directory(), destination.tablespaces())) {
@@ -228,19 +217,20 @@ public final class Restore {
             watchdog);
   }
 
-  private TimelineHistory replay(
-      RestorePlan plan, Destination destination, Recovery recovery, Watchdog watchdog)
+  /** Returns the databases that reject connections after the replay. */
+  private List<UnusableDatabase> replay(RestorePlan plan, Path directory, Watchdog watchdog)
       throws IOException, InterruptedException {
     progress.accept(
         "Replaying WAL to %s on timeline %d."
             .formatted(Formats.time(plan.time()), plan.timeline()));
-    recovery.prepare(destination.timeline());
+    Recovery recovery = new Recovery(plan, directory);
+    recovery.prepare();
     Map<String, String> settings = recovery.settings(repository.pgBackRest());
     // Replay fails if the WAL has more prepared transactions than max_prepared_transactions allows,
     // and that setting may have been raised since the backup.
     String configured = postgres.own().getOrDefault(PREPARED, "").strip();
     if (ParameterValues.integer(configured).orElse(0)
-        > ControlFile.of(destination.directory()).limits().getOrDefault(PREPARED, 0)) {
+        > ControlFile.of(directory).limits().getOrDefault(PREPARED, 0)) {
       settings.put(PREPARED, configured);
     }
     Progress wal = new Progress(progress);
@@ -252,12 +242,8 @@ public final class Restore {
   }
 
   private static void requireEmpty(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> entries = Files.list(directory)) {
-        if (entries.findAny().isPresent()) {
-          throw new BackupException("cannot restore into %s: it is not empty".formatted(directory));
-        }
-      }
+    if (Files.exists(directory) && !Folders.list(directory).isEmpty()) {
+      throw new BackupException("cannot restore into %s: it is not empty".formatted(directory));
     }
   }
 }

@@ -1,8 +1,6 @@
 package dev.regent.node.addon.backup.restore;
 
-import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Formats;
-import dev.regent.protocol.values.Lsn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,16 +10,11 @@ import java.util.Optional;
 /**
  * A restored data directory that is shut down cleanly.
  *
- * @param timeline the new timeline, which has never been archived
- * @param end the position at which recovery ended and the new timeline starts
  * @param lastCommit the time of the last transaction that was replayed; empty if there was none
  *     since the backup
  */
 public record Restored(
     Path directory,
-    Backup backup,
-    int timeline,
-    Lsn end,
     Optional<Instant> lastCommit,
     List<UnusableDatabase> unusableDatabases,
     Duration took) {

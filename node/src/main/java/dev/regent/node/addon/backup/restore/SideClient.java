@@ -3,6 +3,7 @@ package dev.regent.node.addon.backup.restore;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
+import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.programs.ServerSocketFolder;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.runtime.Lines;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Runs PostgreSQL's client programs against a {@link SideServer}.
@@ -33,11 +35,12 @@ record SideClient(Path binaries, Path directory, String user) {
   private static final String CONNECT_TIMEOUT_SECONDS = "120";
 
   /**
-   * Returns a client with the first of these roles that exists. Several roles are tried, because a
+   * Returns a client with the first superuser role that exists. Several roles are tried, because a
    * backup from before Regent adopted the database lacks Regent's own role.
    */
-  static SideClient connect(Path binaries, Path directory, List<String> users)
+  static SideClient connect(Path binaries, Path directory)
       throws IOException, InterruptedException {
+    List<String> users = HostAuthentication.SUPERVISORS;
     for (String user : users.subList(0, users.size() - 1)) {
       SideClient client = new SideClient(binaries, directory, user);
       try {
@@ -50,6 +53,18 @@ record SideClient(Path binaries, Path directory, String user) {
       }
     }
     return new SideClient(binaries, directory, users.getLast());
+  }
+
+  /** Runs a query, and returns its rows. */
+  List<String> query(String database, String query) throws IOException, InterruptedException {
+    return psql("-XAtc", query, database);
+  }
+
+  /** Runs {@code psql}, and returns the lines of its output. */
+  List<String> psql(String... arguments) throws IOException, InterruptedException {
+    List<String> lines = new CopyOnWriteArrayList<>();
+    run("psql", List.of(arguments), new Lines(lines::add));
+    return lines;
   }
 
   /** Runs a program, and fails with its error output. */

@@ -3,7 +3,6 @@ package dev.regent.node.addon.backup.restore;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
-import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.programs.LastLines;
 import dev.regent.node.database.programs.ServerSocketFolder;
@@ -150,7 +149,7 @@ final class SideServer implements AutoCloseable {
 
   /** Returns an object that runs client programs, such as {@code psql}, against this server. */
   SideClient client() throws IOException, InterruptedException {
-    return SideClient.connect(binaries, directory, HostAuthentication.SUPERVISORS);
+    return SideClient.connect(binaries, directory);
   }
 
   /** Shuts the server down, and fails unless that left the directory in a clean state. */

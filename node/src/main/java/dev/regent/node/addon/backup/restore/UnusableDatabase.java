@@ -2,14 +2,12 @@ package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.database.config.HostAuthentication;
-import dev.regent.node.runtime.Lines;
 import dev.regent.protocol.text.PlainText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A database in a restored copy that should accept connections, but does not.
@@ -40,7 +38,7 @@ public record UnusableDatabase(String name, String reason) {
         continue;
       }
       try {
-        var unused = query(client, "postgresql:///" + hex.replaceAll("..", "%$0"), "select 1");
+        var unused = client.query("postgresql:///" + hex.replaceAll("..", "%$0"), "select 1");
       } catch (BackupException e) {
         unusable.add(new UnusableDatabase(name, String.valueOf(e.getMessage())));
       }
@@ -53,19 +51,12 @@ public record UnusableDatabase(String name, String reason) {
       throws IOException, InterruptedException {
     for (String database : List.of(HostAuthentication.MEMBERS_DATABASE, "postgres")) {
       try {
-        return query(client, database, DATABASES);
+        return client.query(database, DATABASES);
       } catch (BackupException e) {
         // The error of the last attempt is reported.
       }
     }
-    return query(client, "template1", DATABASES);
-  }
-
-  private static List<String> query(SideClient client, String database, String query)
-      throws IOException, InterruptedException {
-    List<String> rows = new CopyOnWriteArrayList<>();
-    client.run("psql", List.of("-XAtc", query, database), new Lines(rows::add));
-    return rows;
+    return client.query("template1", DATABASES);
   }
 
   /** Returns a message without a final period. */

@@ -10,7 +10,6 @@ import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
-import dev.regent.node.runtime.Output;
 import dev.regent.protocol.text.BoundedText;
 import dev.regent.protocol.text.PlainText;
 import java.io.IOException;
@@ -151,15 +150,7 @@ public final class Verifier {
   }
 
   private static boolean hasAmcheck(SideClient client) throws IOException, InterruptedException {
-    BoundedText answer = new BoundedText();
-    Output output = in -> in.transferTo(answer);
-    client.run(
-        "psql",
-        List.of(
-            "-XAtc",
-            "select name from pg_available_extensions where name = 'amcheck'",
-            "template1"),
-        output);
-    return !answer.toString().isBlank();
+    String query = "select name from pg_available_extensions where name = 'amcheck'";
+    return client.query("template1", query).contains("amcheck");
   }
 }

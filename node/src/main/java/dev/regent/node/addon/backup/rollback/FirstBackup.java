@@ -2,17 +2,16 @@ package dev.regent.node.addon.backup.rollback;
 
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
-import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.status.ClusterStatus;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -44,7 +43,7 @@ record FirstBackup(Repository repository, ClusterWatch cluster, Dialog dialog) {
       Optional<Backup> backup =
           stanza.backups().stream().filter(it -> it.system().id().equals(systemId)).findFirst();
       if (backup.isPresent()) {
-        awaitRestorable(backup.get());
+        LiveCluster.awaitRestorable(backup.get());
         return Optional.of(backup.get().label());
       }
       if (stanza.current().filter(it -> it.id().equals(systemId)).isPresent()) {
@@ -92,21 +91,10 @@ record FirstBackup(Repository repository, ClusterWatch cluster, Dialog dialog) {
       return Optional.of(
           LiveCluster.of(repository, status).backUp(LiveCluster.FULL_IF_MISSING, dialog::tell));
     } catch (BackupException e) {
-      if (PgBackRest.isLocked(e)) {
+      if (Kind.LOCKED.matches(e)) {
         return Optional.empty();
       }
       throw e;
-    }
-  }
-
-  /**
-   * Waits until the backup's first restorable time, which is at most a second away. The backup then
-   * covers every time after the end of this command.
-   */
-  private static void awaitRestorable(Backup backup) throws InterruptedException {
-    Duration left = Duration.between(Instant.now(), backup.stop());
-    if (left.isPositive() && left.compareTo(POLL_INTERVAL) < 0) {
-      Deadline.pause(left);
     }
   }
 }

@@ -133,8 +133,7 @@ public final class Staging {
       restored =
           engine.run(
               plan,
-              new Restore.Destination(
-                  folder.work, folder.root.resolve("unmapped"), 0, tablespaces));
+              new Restore.Destination(folder.work, folder.root.resolve("unmapped"), tablespaces));
     } catch (IOException | PostgresException e) {
       // The failed restore has deleted the work directory. Create it again, because clear() deletes
       // the restored tablespaces only if that directory exists.

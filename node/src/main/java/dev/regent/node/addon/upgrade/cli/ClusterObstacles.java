@@ -23,7 +23,7 @@ final class ClusterObstacles {
    */
   static List<Finding> of(ClusterStatus status, Optional<Long> downtimeMillis, Duration limit) {
     List<Finding> found = new ArrayList<>();
-    if (status.clusterState().filter(ClusterStatus.RecordedState::paused).isPresent()) {
+    if (status.isPaused()) {
       found.add(
           obstacle(ProblemCode.FAILOVER_PAUSED, "the cluster is paused", "run regent resume"));
     }

@@ -245,21 +245,17 @@ public final class UpgradeCommand extends ResultCommand {
               : "a client wrote at the last moment, so the rollback was cancelled and"
                   + " nothing is lost. To discard those writes, add --accept-data-loss");
     }
-    return after
-        .flatMap(ClusterStatus::servingPrimary)
-        .map(
-            primary -> {
-              print(
-                  json
-                      ? Json.line(new RolledBack(primary.member(), primary.postgres().orElse("")))
-                      : "%s serves clients with PostgreSQL %s and the data from before the upgrade"
-                          .formatted(primary.member(), primary.postgres().orElse("")));
-              return ExitStatus.OK;
-            })
-        .orElseGet(
-            () ->
-                notDone(
-                    "the command was accepted, but no primary serves clients: run regent status to see why"));
+    MemberRow primary = after.flatMap(ClusterStatus::servingPrimary).orElse(null);
+    if (primary == null) {
+      return notDone(
+          "the command was accepted, but no primary serves clients: run regent status to see why");
+    }
+    String version = primary.postgres().orElse("");
+    printJson(new RolledBack(primary.member(), version));
+    say(
+        "%s serves clients with PostgreSQL %s and the data from before the upgrade"
+            .formatted(primary.member(), version));
+    return ExitStatus.OK;
   }
 
   /** Returns the members that keep the data from before the upgrade. */
@@ -277,10 +273,8 @@ public final class UpgradeCommand extends ResultCommand {
     if (failure.isPresent()) {
       return notDone(failure.get());
     }
-    print(
-        json
-            ? Json.line(new Finished(true))
-            : "the members are now deleting the data from before the upgrade");
+    printJson(new Finished(true));
+    say("the members are now deleting the data from before the upgrade");
     return ExitStatus.OK;
   }
 

@@ -11,7 +11,9 @@ import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
+import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.programs.Processes;
+import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.runtime.Lines;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
@@ -25,6 +27,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -165,7 +168,7 @@ class RestoreIT {
   }
 
   @Test
-  void theNewTimelineHasTheRequestedNumberAndDescendsFromTheTargetsTimeline() throws Exception {
+  void theNewTimelineDescendsFromTheTargetsTimeline() throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
       one.backUp();
       Instant time = one.commit("create table sale (id int)");
@@ -179,11 +182,11 @@ class RestoreIT {
           new Restore(one.repository, line -> {})
               .run(
                   one.repository.catalog().plan(time),
-                  new Destination(copy, folder.resolve("tablespaces"), 40));
+                  new Destination(copy, folder.resolve("tablespaces"), Map.of()));
 
-      assertThat(restored.timeline()).isEqualTo(40);
+      String history = Timelines.nameOf(ControlFile.of(copy).timeline());
       assertThat(restored.lastCommit().orElseThrow()).isBefore(time);
-      assertThat(Files.readAllLines(copy.resolve("pg_wal/00000028.history")))
+      assertThat(Files.readAllLines(copy.resolve("pg_wal").resolve(history)))
           .extracting(line -> line.split("\t", 2)[0])
           .containsExactly("1", "2");
     }
