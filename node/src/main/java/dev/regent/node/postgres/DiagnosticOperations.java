@@ -3,7 +3,6 @@ package dev.regent.node.postgres;
 import dev.regent.core.values.Health;
 import dev.regent.node.api.ServerExtension;
 import dev.regent.node.database.config.MainFile;
-import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.postgres.api.Diagnostics;
@@ -149,7 +148,7 @@ final class DiagnosticOperations implements Diagnostics {
 
   private List<List<String>> rows(String query)
       throws SQLException, IOException, InterruptedException {
-    return process.isRunning() ? sql.questions().ask(query, Session.Reader::texts) : List.of();
+    return process.isRunning() ? sql.questions().rows(query) : List.of();
   }
 
   @Override

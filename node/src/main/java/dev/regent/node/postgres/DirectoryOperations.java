@@ -277,12 +277,12 @@ final class DirectoryOperations implements Directory {
 
   @Override
   public String cloneProgress() {
-    return newStandby.progress();
+    return newStandby.cloning().progress();
   }
 
   @Override
   public Optional<Finding> cloneProblem() {
-    return newStandby.problem();
+    return newStandby.cloning().problem();
   }
 
   @Override

@@ -31,6 +31,9 @@ public final class CatalogFile {
   /** The OID of {@code pg_class}. */
   public static final int RELATIONS = 1259;
 
+  /** The OID of {@code pg_database}. */
+  public static final int DATABASES = 1262;
+
   /** The offset of {@code relfilenode} in a row of {@code pg_class}. */
   private static final int FILE = 88;
 

@@ -21,7 +21,6 @@ import java.util.regex.Pattern;
  */
 public record DatabaseLocale(
     char provider, int encoding, String collate, String type, String locale, String version) {
-  private static final int PG_DATABASE_OID = 1262;
   private static final int ENCODING = 72;
   private static final int PROVIDER = 76;
 
@@ -57,7 +56,7 @@ public record DatabaseLocale(
     Map<DatabaseLocale, List<String>> all = new LinkedHashMap<>();
     CatalogFile.read(
         data.resolve("global"),
-        PG_DATABASE_OID,
+        CatalogFile.DATABASES,
         column,
         TEXTS,
         4 + rules,

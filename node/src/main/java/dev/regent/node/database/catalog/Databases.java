@@ -12,7 +12,6 @@ import java.util.Map;
 
 /** Lists the databases of a data directory from its files. */
 public final class Databases {
-  private static final int PG_DATABASE_OID = 1262;
 
   /** The offset of {@code datistemplate} in a row of {@code pg_database} in PostgreSQL 15 to 19. */
   private static final int IS_TEMPLATE_OFFSET = 77;
@@ -30,7 +29,7 @@ public final class Databases {
       places.addAll(ofVersion(space, version));
     }
     Map<String, Path> folders = new LinkedHashMap<>();
-    CatalogFile.names(data.resolve("global"), PG_DATABASE_OID)
+    CatalogFile.names(data.resolve("global"), CatalogFile.DATABASES)
         .forEach(
             (number, name) ->
                 places.stream()
@@ -58,7 +57,7 @@ public final class Databases {
     List<String> templates = new ArrayList<>();
     CatalogFile.read(
         data.resolve("global"),
-        PG_DATABASE_OID,
+        CatalogFile.DATABASES,
         row ->
             (row.get(IS_TEMPLATE_OFFSET) == 0 ? databases : templates)
                 .add(CatalogFile.name(row, 4)));

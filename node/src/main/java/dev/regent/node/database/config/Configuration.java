@@ -454,7 +454,7 @@ public final class Configuration {
     if (runtime(directory).retryInterval().equals(interval) || !isPrimary.holds()) {
       return false;
     }
-    changeRuntime(directory, old -> old.retryingAfter(interval));
+    changeRuntime(directory, old -> old.withRetryInterval(interval));
     return true;
   }
 
@@ -469,7 +469,7 @@ public final class Configuration {
     writeHostAuthentication(directory, clients);
     // The id is written after pg_hba.conf, and PostgreSQL reads the settings before pg_hba.conf. So
     // if a session shows this id, PostgreSQL has also read the new pg_hba.conf.
-    changeRuntime(directory, old -> old.admitting(order));
+    changeRuntime(directory, old -> old.withClients(order));
   }
 
   private void writeHostAuthentication(Path directory, boolean clients) throws IOException {

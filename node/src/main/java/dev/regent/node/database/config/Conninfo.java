@@ -25,14 +25,6 @@ public final class Conninfo {
   private final Supplier<ConnectionTimeouts> timeouts;
 
   /**
-   * Creates connection strings with the default timeouts, for servers that present their member's
-   * certificate.
-   */
-  public Conninfo(Secrets secrets, Tls tls) {
-    this(secrets, tls, () -> false, () -> ConnectionTimeouts.DEFAULT);
-  }
-
-  /**
    * Creates connection strings that follow the current settings.
    *
    * @param hasOperatorCertificate whether the servers present the operator's own certificate

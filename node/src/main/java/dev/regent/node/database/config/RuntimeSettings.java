@@ -132,10 +132,6 @@ public record RuntimeSettings(
         clients);
   }
 
-  public RuntimeSettings delayed(String millis) {
-    return withReplayDelay(millis);
-  }
-
   /**
    * Removes the upstream. {@code synchronous_standby_names} is kept, because clearing it would
    * acknowledge commits that are still waiting for a standby.
@@ -156,18 +152,7 @@ public record RuntimeSettings(
 
   /** Sets the standbys that confirm commits, and their slots. */
   public RuntimeSettings waitingFor(String names, String slots) {
-    return RuntimeSettingsBuilder.from(this)
-        .synchronousStandbyNames(names)
-        .synchronizedStandbySlots(slots)
-        .build();
-  }
-
-  RuntimeSettings retryingAfter(String interval) {
-    return withRetryInterval(interval);
-  }
-
-  public RuntimeSettings admitting(String order) {
-    return withClients(order);
+    return withSynchronousStandbyNames(names).withSynchronizedStandbySlots(slots);
   }
 
   /** Formats a line of a configuration file. */

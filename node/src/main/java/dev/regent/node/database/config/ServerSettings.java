@@ -192,7 +192,7 @@ final class ServerSettings {
     }
     Map<String, String> requested = requested(settings, place);
     new TreeMap<>(place.limits()).forEach((name, limit) -> atLeast(text, name, limit, requested));
-    if (!wantsLogical(requested) && !place.logicalSlots().isEmpty()) {
+    if (isHeldBySlots(settings, place)) {
       text.append(RuntimeSettings.line(WAL_LEVEL, LOGICAL));
     }
     return text.toString();

@@ -133,9 +133,7 @@ public record ControlFile(
     // because pg_resetwal can raise them but not lower them.
     bytes.putInt(48, 1).putInt(52, 1);
     int end = Layout.of(bytes.getInt(VERSION)).checksum();
-    CRC32C crc = new CRC32C();
-    crc.update(bytes.slice(0, end));
-    Durable.write(directory.resolve(PATH), bytes.putInt(end, (int) crc.getValue()).array());
+    Durable.write(directory.resolve(PATH), bytes.putInt(end, checksum(bytes, end)).array());
   }
 
   /** Parses the file; empty if the checksum is wrong. */
@@ -144,9 +142,7 @@ public record ControlFile(
     try {
       Layout layout = Layout.of(bytes.getInt(VERSION));
       int end = layout.checksum();
-      CRC32C crc = new CRC32C();
-      crc.update(bytes.slice(0, end));
-      return (int) crc.getValue() == bytes.getInt(end)
+      return checksum(bytes, end) == bytes.getInt(end)
           ? Optional.of(parse(bytes, layout))
           : Optional.empty();
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
@@ -196,9 +192,13 @@ public record ControlFile(
     // The data block size is stored two fields before the WAL block size.
     bytes.putInt(layout.sizes() - 8, BLOCK).putInt(layout.sizes(), BLOCK);
     bytes.putInt(layout.sizes() + 4, segmentSize);
+    return bytes.putInt(layout.checksum(), checksum(bytes, layout.checksum())).array();
+  }
+
+  private static int checksum(ByteBuffer bytes, int end) {
     CRC32C crc = new CRC32C();
-    crc.update(bytes.slice(0, layout.checksum()));
-    return bytes.putInt(layout.checksum(), (int) crc.getValue()).array();
+    crc.update(bytes.slice(0, end));
+    return (int) crc.getValue();
   }
 
   /** Returns the newest timeline in this file. */

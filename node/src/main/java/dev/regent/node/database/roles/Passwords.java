@@ -62,15 +62,11 @@ public final class Passwords {
   /**
    * Changes the passwords that differ. Existing sessions are not affected. Blocks.
    *
+   * @param allowsWithdrawn whether a withdrawn password may be put back
    * @throws PostgresException if the database is a standby, a file has a password that was
    *     withdrawn, or a password cannot be changed
    * @throws IOException if one of the files cannot be used; nothing was changed then
    */
-  public Outcome apply() throws IOException {
-    return apply(false);
-  }
-
-  /** Like {@link #apply()}, but can also put a withdrawn password back. */
   public Outcome apply(boolean allowsWithdrawn) throws IOException {
     return apply(ROLES, allowsWithdrawn);
   }

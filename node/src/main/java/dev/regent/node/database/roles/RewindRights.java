@@ -27,6 +27,7 @@ public final class RewindRights {
   };
 
   private static final String CHECKPOINT = "pg_checkpoint";
+  private static final String ON_CHECKPOINT = "grant %s to rewind".formatted(CHECKPOINT);
 
   /** The first version in which connections can be reserved for a role. */
   private static final int RESERVED_CONNECTIONS_SINCE = 16;
@@ -63,7 +64,7 @@ public final class RewindRights {
   public static List<String> grants(int majorVersion) {
     List<String> grants =
         new ArrayList<>(Stream.of(FUNCTIONS).map(RewindRights::onFunction).toList());
-    grants.add(onCheckpoint());
+    grants.add(ON_CHECKPOINT);
     grants.add("grant pg_read_all_stats to rewind"); // Needed to read the size of each database.
     if (majorVersion >= RESERVED_CONNECTIONS_SINCE) {
       grants.add("grant pg_use_reserved_connections to rewind");
@@ -95,7 +96,7 @@ public final class RewindRights {
       }
     }
     if (!session.isTrue("select pg_has_role('%s', 'usage')".formatted(CHECKPOINT))) {
-      missing.add(onCheckpoint());
+      missing.add(ON_CHECKPOINT);
     }
     if (!missing.isEmpty()) {
       throw new PostgresException(
@@ -109,9 +110,5 @@ public final class RewindRights {
 
   private static String onFunction(String function) {
     return "grant execute on function %s to rewind".formatted(function);
-  }
-
-  private static String onCheckpoint() {
-    return "grant %s to rewind".formatted(CHECKPOINT);
   }
 }

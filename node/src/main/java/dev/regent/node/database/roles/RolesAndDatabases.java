@@ -124,7 +124,7 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
         LOG.warn(
             "the role {} existed already: its password is now the one in the secrets folder", name);
       }
-      lines.add(roles.contains(name) ? knownRole(name) : newRole(name));
+      lines.add(role(name, roles.contains(name)));
     }
     if (!databases.contains(APP)) {
       lines.add(newDatabase(APP) + template);

@@ -86,28 +86,28 @@ public record SupervisorRole(Sessions sessions, PersistentSession session) {
    */
   public void keep() throws SQLException, IOException, InterruptedException {
     sessions.preferOwnRole();
-    if (isTrue("select exists(%s)".formatted(OPEN))) {
+    if (session.isTrue("select exists(%s)".formatted(OPEN))) {
       sessions.preferUsualDatabase();
     }
-    if (!isTrue(IS_INTACT)) {
+    if (!session.isTrue(IS_INTACT)) {
       repair();
     }
     session.ask(MOVE, ResultSet::next);
-    if (!isTrue(MOVED)) {
+    if (!session.isTrue(MOVED)) {
       session.drop();
     }
   }
 
   private void repair() throws SQLException, IOException, InterruptedException {
-    boolean exists = isTrue(EXISTS);
-    String first = session.ask(FIRST_SUPERUSER, Session.Reader::text);
-    String version = session.ask("show server_version_num", Session.Reader::text);
+    boolean exists = session.isTrue(EXISTS);
+    String first = session.text(FIRST_SUPERUSER);
+    int version = session.use(Session::majorVersion);
     List<String> repair = new ArrayList<>();
-    if (isTrue(POWERLESS)) {
+    if (session.isTrue(POWERLESS)) {
       repair.add("set role " + first);
     }
-    repair.addAll(statements(exists, first, Integer.parseInt(version) / 10_000));
-    if (isTrue(ELSEWHERE)) {
+    repair.addAll(statements(exists, first, version));
+    if (session.isTrue(ELSEWHERE)) {
       repair.removeAll(OWNED);
     }
     repair.add("reset role");
@@ -141,9 +141,5 @@ public record SupervisorRole(Sessions sessions, PersistentSession session) {
     }
     statements.addAll(OWNED);
     return statements;
-  }
-
-  private boolean isTrue(String question) throws SQLException, IOException, InterruptedException {
-    return session.ask(question, Session.Reader::text).equals("t");
   }
 }

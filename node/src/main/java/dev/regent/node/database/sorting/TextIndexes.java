@@ -1,6 +1,7 @@
 package dev.regent.node.database.sorting;
 
 import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.database.sql.AllDatabases;
 import dev.regent.node.database.sql.PersistentSession;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +47,6 @@ public final class TextIndexes {
         where starts_with(each, '%s='))"""
           .formatted(SETTING);
 
-  private static final String DATABASES =
-      "select datname from pg_database where datallowconn and datconnlimit <> -2 order by datname";
-
   private final Path data;
   private final Sessions sessions;
   private final PersistentSession maintenanceSession;
@@ -76,7 +73,7 @@ public final class TextIndexes {
     if (adopted.getAsBoolean()
         && retry.hasPassed()
         && !working.get()
-        && maintenanceSession.ask(REQUESTED, Session.Reader::text).equals("t")
+        && maintenanceSession.isTrue(REQUESTED)
         && working.compareAndSet(false, true)) {
       Threads.virtual("text indexes", this::work);
     }
@@ -93,7 +90,7 @@ public final class TextIndexes {
 
   private void work() {
     try {
-      for (String database : databases()) {
+      for (String database : maintenanceSession.use(AllDatabases::namesIn)) {
         try (Session session = sessions.open(database, TIMEOUT)) {
           open = session;
           new IndexRebuild(session, database, data).run();
@@ -114,11 +111,5 @@ public final class TextIndexes {
     } finally {
       working.set(false);
     }
-  }
-
-  private List<String> databases() throws SQLException, IOException, InterruptedException {
-    return maintenanceSession.ask(DATABASES, Session.Reader::texts).stream()
-        .map(List::getFirst)
-        .toList();
   }
 }

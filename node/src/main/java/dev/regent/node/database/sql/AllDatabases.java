@@ -16,8 +16,13 @@ public record AllDatabases(Sessions sessions) {
   /** Returns the names of the databases. */
   public List<String> names() throws SQLException {
     try (Session session = sessions.open(TIMEOUT)) {
-      return session.column(NAMES);
+      return namesIn(session);
     }
+  }
+
+  /** Like {@link #names}, but uses a session that is already open. */
+  public static List<String> namesIn(Session session) throws SQLException {
+    return session.column(NAMES);
   }
 
   /** Runs a query with one column, and returns the values from all databases. */

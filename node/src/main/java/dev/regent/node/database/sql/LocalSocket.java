@@ -1,5 +1,6 @@
 package dev.regent.node.database.sql;
 
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,6 +13,7 @@ import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -30,14 +32,14 @@ final class LocalSocket extends Socket {
 
   private volatile int timeoutMillis;
 
-  /** The deadline of the current read, by {@link System#nanoTime}. */
-  private long end;
+  /** The deadline of the current read. */
+  private Deadline end = Deadline.none();
 
   private boolean reading;
   private boolean late;
 
   /** When the deadline is checked next. A single timer serves many reads. */
-  private long nextCheck;
+  private Deadline nextCheck = Deadline.none();
 
   private boolean isCheckScheduled;
 
@@ -88,7 +90,7 @@ final class LocalSocket extends Socket {
   private synchronized void begin() {
     if (timeoutMillis > 0) {
       reading = true;
-      end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+      end = Deadline.after(Duration.ofMillis(timeoutMillis));
       scheduleCheck();
     }
   }
@@ -102,25 +104,25 @@ final class LocalSocket extends Socket {
   }
 
   private void scheduleCheck() {
-    if (!isCheckScheduled || nextCheck - end > 0) {
+    if (!isCheckScheduled || nextCheck.remaining().compareTo(end.remaining()) > 0) {
       isCheckScheduled = true;
       nextCheck = end;
       CompletableFuture.delayedExecutor(
-              end - System.nanoTime(), TimeUnit.NANOSECONDS, Runnable::run)
+              end.remaining().toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
           .execute(this::checkDeadline);
     }
   }
 
   private void checkDeadline() {
     synchronized (this) {
-      if (System.nanoTime() - nextCheck < 0) {
+      if (!nextCheck.hasPassed()) {
         return; // A later check will follow.
       }
       isCheckScheduled = false;
       if (!reading) {
         return;
       }
-      if (System.nanoTime() - end < 0) {
+      if (!end.hasPassed()) {
         scheduleCheck();
         return;
       }

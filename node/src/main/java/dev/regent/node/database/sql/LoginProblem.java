@@ -1,5 +1,6 @@
 package dev.regent.node.database.sql;
 
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.sql.SQLException;
@@ -11,34 +12,23 @@ import java.util.Set;
  * Explains to operators why this node cannot log in to its own server. A single failed login on a
  * busy machine is not reported.
  */
-final class LoginProblem {
+record LoginProblem(Deadline report, Optional<Finding> caveat, boolean isOfAllClients) {
   private static final Duration REPORT_AFTER = Duration.ofSeconds(3);
 
   /** The SQLSTATEs that also keep clients from logging in. */
   private static final Set<String> STATES_AFFECTING_CLIENTS = Set.of("53300", "3D000", "55000");
 
-  private final long since;
-  private final Optional<Finding> caveat;
-  private final boolean ofAllClients;
-
-  private LoginProblem(long since, Optional<Finding> caveat, boolean ofAllClients) {
-    this.since = since;
-    this.caveat = caveat;
-    this.ofAllClients = ofAllClients;
-  }
-
-  static final LoginProblem NONE = new LoginProblem(0, Optional.empty(), false);
+  static final LoginProblem NONE = new LoginProblem(Deadline.none(), Optional.empty(), false);
 
   /** Returns the state after another failed login. */
   LoginProblem failed(SQLException failure) {
-    long now = System.nanoTime();
-    if (this == NONE) {
-      return new LoginProblem(now, Optional.empty(), false);
+    if (equals(NONE)) {
+      return new LoginProblem(Deadline.after(REPORT_AFTER), Optional.empty(), false);
     }
-    return now - since < REPORT_AFTER.toNanos()
+    return !report.hasPassed()
         ? this
         : new LoginProblem(
-            since,
+            report,
             Optional.of(caveat(failure)),
             isOfAllClients(String.valueOf(failure.getSQLState())));
   }
@@ -50,14 +40,6 @@ final class LoginProblem {
   /** Whether the login timed out, which usually means that it waits for a catalog lock. */
   private static boolean isSilence(String state) {
     return state.startsWith("08");
-  }
-
-  boolean isOfAllClients() {
-    return ofAllClients;
-  }
-
-  Optional<Finding> caveat() {
-    return caveat;
   }
 
   private static Finding caveat(SQLException failure) {

@@ -3,6 +3,7 @@ package dev.regent.node.database.sql;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,21 @@ public final class PersistentSession {
   public <T> T ask(String sql, Session.Reader<T> reader)
       throws SQLException, IOException, InterruptedException {
     return use(open -> open.ask(sql, reader));
+  }
+
+  /** Returns the first column of the first row, or an empty string for NULL or no rows. */
+  public String text(String sql) throws SQLException, IOException, InterruptedException {
+    return use(open -> open.text(sql));
+  }
+
+  /** Returns all rows, with an empty string for each NULL. */
+  public List<List<String>> rows(String sql)
+      throws SQLException, IOException, InterruptedException {
+    return use(open -> open.rows(sql));
+  }
+
+  public boolean isTrue(String sql) throws SQLException, IOException, InterruptedException {
+    return use(open -> open.isTrue(sql));
   }
 
   /** Runs a frequent query as a prepared statement, so that the server plans it only once. */

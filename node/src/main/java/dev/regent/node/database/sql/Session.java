@@ -1,6 +1,7 @@
 package dev.regent.node.database.sql;
 
 import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -59,7 +60,7 @@ public final class Session implements AutoCloseable {
   }
 
   /** Returns the server's major version without running a query. */
-  int majorVersion() throws SQLException {
+  public int majorVersion() throws SQLException {
     return connection.getMetaData().getDatabaseMajorVersion();
   }
 
@@ -100,13 +101,22 @@ public final class Session implements AutoCloseable {
     return ask(sql, Reader::text);
   }
 
+  /** Returns all rows, with an empty string for each NULL. */
+  public List<List<String>> rows(String sql) throws SQLException {
+    return ask(sql, Reader::texts);
+  }
+
   /** Returns the first column of all rows. */
   public List<String> column(String sql) throws SQLException {
-    return ask(sql, Reader::texts).stream().map(List::getFirst).toList();
+    return rows(sql).stream().map(List::getFirst).toList();
   }
 
   public boolean isTrue(String sql) throws SQLException {
     return text(sql).equals("t");
+  }
+
+  public Lsn lsn(String sql) throws SQLException {
+    return Lsn.parse(text(sql));
   }
 
   public boolean inRecovery() throws SQLException {

@@ -187,8 +187,7 @@ public final class Sessions {
    * whole seconds.
    */
   public Session open(Duration timeout) throws SQLException {
-    Properties properties = properties(timeout);
-    properties.setProperty("options", superusersOptions());
+    Properties properties = ofSuperuser(timeout);
     try {
       Session session = asSupervisor(properties);
       try {
@@ -229,8 +228,7 @@ public final class Sessions {
    * application_name}, so that it is not mistaken for one that has fallen back to this database.
    */
   public Session open(String database, Duration timeout) throws SQLException {
-    Properties properties = properties(timeout);
-    properties.setProperty("options", superusersOptions());
+    Properties properties = ofSuperuser(timeout);
     properties.setProperty(DATABASE, database);
     properties.setProperty("ApplicationName", MAINTENANCE_NAME);
     return local(supervisor, properties);
@@ -254,11 +252,16 @@ public final class Sessions {
 
   /** Opens a session with the local server that accepts replication commands. */
   public Session openReplicating(Duration timeout) throws SQLException {
-    Properties properties = properties(timeout);
-    properties.setProperty("options", superusersOptions());
+    Properties properties = ofSuperuser(timeout);
     properties.setProperty("replication", "database");
     properties.setProperty("preferQueryMode", "simple");
     return asSupervisor(properties);
+  }
+
+  private Properties ofSuperuser(Duration timeout) {
+    Properties properties = properties(timeout);
+    properties.setProperty("options", superusersOptions());
+    return properties;
   }
 
   private String superusersOptions() {
@@ -271,14 +274,10 @@ public final class Sessions {
    * versions reject unknown settings.
    */
   public static String overrides(Path dataDirectory) {
-    return majorVersion(dataDirectory) < LOGIN_TRIGGERS_SINCE
+    // Without a readable PG_VERSION, no server is running.
+    return VersionFile.findMajor(dataDirectory).orElse(0) < LOGIN_TRIGGERS_SINCE
         ? SUPERUSERS_OPTIONS
         : SUPERUSERS_OPTIONS + NEWER_OPTIONS;
-  }
-
-  private static int majorVersion(Path dataDirectory) {
-    // Without a readable PG_VERSION, no server is running.
-    return VersionFile.findMajor(dataDirectory).orElse(0);
   }
 
   /**
@@ -504,7 +503,7 @@ public final class Sessions {
         upstream.host().contains(":")
             ? "[" + InetAddress.getByName(upstream.host()).getHostAddress() + "]"
             : upstream.host();
-    return connect(host, upstream.port(), properties);
+    return new Session(connection(host, upstream.port(), properties), () -> {});
   }
 
   /**
@@ -533,10 +532,6 @@ public final class Sessions {
     properties.setProperty("gssEncMode", "disable");
     properties.setProperty("assumeMinServerVersion", "15");
     return properties;
-  }
-
-  private static Session connect(String host, int port, Properties properties) throws SQLException {
-    return new Session(connection(host, port, properties), () -> {});
   }
 
   private static Connection connection(String host, int port, Properties properties)

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -245,15 +246,22 @@ public final class ServerActuator {
    * the coordinator before it passes on the failure.
    */
   private CompletionStage<Position> startFailed(Throwable failure) {
+    return reportDirectoryAndFail(
+        found -> found instanceof DataDirectory.Absent || found instanceof DataDirectory.Damaged,
+        failure);
+  }
+
+  private <T> CompletionStage<T> reportDirectoryAndFail(
+      Predicate<DataDirectory> isReported, Throwable failure) {
     return postgres
         .directory()
         .inspect()
         .handle(
             (found, another) -> {
-              if (found instanceof DataDirectory.Absent || found instanceof DataDirectory.Damaged) {
+              if (found != null && isReported.test(found)) {
                 coordinator.tell(new Event.DirectoryFound(FoundDirectory.of(found)));
               }
-              return CompletableFuture.<Position>failedStage(failure);
+              return CompletableFuture.<T>failedStage(failure);
             })
         .thenCompose(Function.identity());
   }
@@ -349,17 +357,9 @@ public final class ServerActuator {
    * the directory as usable before it passes on the failure.
    */
   private CompletionStage<DataDirectory.Present> rewindFailed(Throwable failure) {
-    return postgres
-        .directory()
-        .inspect()
-        .handle(
-            (found, another) -> {
-              if (found instanceof DataDirectory.Present present && present.copy().isPresent()) {
-                coordinator.tell(new Event.DirectoryFound(FoundDirectory.of(present)));
-              }
-              return CompletableFuture.<DataDirectory.Present>failedStage(failure);
-            })
-        .thenCompose(Function.identity());
+    return reportDirectoryAndFail(
+        found -> found instanceof DataDirectory.Present present && present.copy().isPresent(),
+        failure);
   }
 
   private void await(CompletionStage<Optional<Position>> stop) {

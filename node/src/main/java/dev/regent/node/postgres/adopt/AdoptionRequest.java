@@ -49,7 +49,6 @@ public final class AdoptionRequest {
   private final Inspection inspection;
   private final AdoptionChecks checks;
   private final InheritedSettings inheritedSettings;
-  private final SingleUser singleUser;
   private final RolesAndDatabases rolesAndDatabases;
 
   /**
@@ -70,9 +69,8 @@ public final class AdoptionRequest {
     this.inheritedSettings =
         new InheritedSettings(folder, new Configuration(me, settings, List.of()), commands);
     this.checks = new AdoptionChecks(data);
-    this.singleUser = new SingleUser(commands);
     this.rolesAndDatabases =
-        new RolesAndDatabases(new Secrets(settings.secrets(), data), singleUser);
+        new RolesAndDatabases(new Secrets(settings.secrets(), data), new SingleUser(commands));
   }
 
   /**
@@ -146,7 +144,7 @@ public final class AdoptionRequest {
     boolean recovers = needsRecovery();
     obstacles.addAll(
         recovers
-            ? AdoptionObstacles.beforeRecovery(folder.data)
+            ? AdoptionObstacles.ofContents(folder.data)
             : runs
                 ? AdoptionObstacles.ofFiles(folder.data)
                 : AdoptionObstacles.obstacles(folder.data, control));
@@ -210,7 +208,7 @@ public final class AdoptionRequest {
     }
     folder.copyFile().forget(); // The backup does not belong to any member yet (S4).
     new PromotionMark(folder.data).remove();
-    singleUser.recover(folder.data);
+    new SingleUser(commands).recover(folder.data);
   }
 
   private String title(ControlFile control) throws IOException {

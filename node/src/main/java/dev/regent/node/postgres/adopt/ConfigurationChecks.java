@@ -151,7 +151,7 @@ record ConfigurationChecks(
       List<String> libraries = FormerSettings.libraries(staying.getOrDefault(name, value));
       List<String> there = new ArrayList<>();
       for (String library : libraries) {
-        if (system.hasLibrary(library)) {
+        if (system.here().hasLibrary(library)) {
           there.add(library);
         } else {
           findings.obstacles.add(

@@ -6,7 +6,6 @@ import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.copy.Cloning;
 import dev.regent.node.postgres.inspection.Inspection;
-import dev.regent.protocol.status.Finding;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -41,19 +40,9 @@ public record NewStandby(DataFolder folder, StandbyAdoption adoption, Cloning cl
     return cloning.from(source, aside, wanted);
   }
 
-  /** Describes the progress of the current clone; empty if there is none. */
-  public String progress() {
-    return cloning.progress();
-  }
-
   /** Cancels the running adoption or clone. May be called from any thread. */
   public void cancel() {
     adoption.cancel();
     cloning.cancel();
-  }
-
-  /** Reports a clone that has made no progress for some minutes. */
-  public Optional<Finding> problem() {
-    return cloning.problem();
   }
 }

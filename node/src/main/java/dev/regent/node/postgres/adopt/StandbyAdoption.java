@@ -119,7 +119,7 @@ public final class StandbyAdoption {
     if (!Configuration.isIn(folder.data)) {
       inheritedSettings.take();
     }
-    Lsn flushed = Lsn.parse(session.text("select pg_current_wal_flush_lsn()"));
+    Lsn flushed = session.lsn("select pg_current_wal_flush_lsn()");
     Lsn behind = RewoundWal.flushed(session, flushed);
     PrimaryWal wal =
         new PrimaryWal(

@@ -88,8 +88,4 @@ record SystemChecks(ScratchServer here, Findings findings) {
           }
         });
   }
-
-  boolean hasLibrary(String name) throws IOException, InterruptedException {
-    return here.hasLibrary(name);
-  }
 }

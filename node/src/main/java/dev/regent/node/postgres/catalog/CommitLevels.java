@@ -30,7 +30,6 @@ public final class CommitLevels {
           List.of("on", "true", "yes", "1"),
           List.of("remote_apply"));
 
-  private static final int PG_DATABASE_OID = 1262;
   private static final int ROLES = 1260;
   private static final int SETTINGS = 2964;
 
@@ -72,21 +71,15 @@ public final class CommitLevels {
   private CommitLevels() {}
 
   static List<Setting> of(Session session) throws SQLException {
-    return session.ask(
-        QUERY,
-        rows -> {
-          List<Setting> all = new ArrayList<>();
-          while (rows.next()) {
-            all.add(new Setting(rows.getString(1), rows.getString(2), rows.getString(3)));
-          }
-          return all;
-        });
+    return session.rows(QUERY).stream()
+        .map(row -> new Setting(row.get(0), row.get(1), row.get(2)))
+        .toList();
   }
 
   /** Reads these settings from a data directory whose server does not run. */
   public static List<Setting> in(Path data) throws IOException {
     Path global = data.resolve("global");
-    Map<String, String> databases = CatalogFile.names(global, PG_DATABASE_OID);
+    Map<String, String> databases = CatalogFile.names(global, CatalogFile.DATABASES);
     Map<String, String> roles = CatalogFile.names(global, ROLES);
     List<Setting> all = new ArrayList<>();
     CatalogFile.read(

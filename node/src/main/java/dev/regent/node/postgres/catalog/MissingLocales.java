@@ -33,7 +33,7 @@ public record MissingLocales(Sessions sessions, PersistentSession session) {
 
   public List<Finding> caveats() throws SQLException, IOException, InterruptedException {
     List<Finding> caveats = new ArrayList<>();
-    for (List<String> each : session.ask(ONE_OF_EACH, Session.Reader::texts)) {
+    for (List<String> each : session.rows(ONE_OF_EACH)) {
       try {
         sessions.open(each.getFirst(), TIMEOUT).close();
       } catch (SQLException e) {

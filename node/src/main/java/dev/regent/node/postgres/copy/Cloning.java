@@ -47,8 +47,6 @@ public final class Cloning {
   private static final long WORTH_COMPARING = 256L << 20;
 
   private static final String CHECKPOINTED = "select timeline_id from pg_control_checkpoint()";
-  private static final String MAJOR_VERSION =
-      "select current_setting('server_version_num')::int / 10000";
   private static final String SIZE =
       "select coalesce(sum(pg_database_size(oid)), 0) from pg_database"
           + " where has_database_privilege(oid, 'connect')"
@@ -101,7 +99,7 @@ public final class Cloning {
     long bytes;
     boolean resumes;
     try (Session session = sessions.forCloneChecks(source, name, TIMEOUT)) {
-      folder.requireBinaries(Integer.parseInt(session.text(MAJOR_VERSION)), source.member());
+      folder.requireBinaries(session.majorVersion(), source.member());
       resumes = !Tablespaces.any(session) && isWorthResuming();
       if (resumes) {
         folder.side.keepInterruptedClone();

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * because it may be the only member that has this WAL. This class runs {@code archive_command}
  * itself, because PostgreSQL does not archive in recovery.
  */
-public final class FinalArchiving {
+public record FinalArchiving(Path data, Commands commands) {
   private static final Logger LOG = LoggerFactory.getLogger(FinalArchiving.class);
 
   /**
@@ -31,22 +31,12 @@ public final class FinalArchiving {
   /** The timeout for the first file. */
   private static final Duration FIRST_FILE_TIMEOUT = Duration.ofSeconds(10);
 
-  private final Path data;
-  private final ArchiveStatus status;
-  private final Commands commands;
-
-  public FinalArchiving(Path data, Commands commands) {
-    this.data = data;
-    this.status = new ArchiveStatus(data);
-    this.commands = commands;
-  }
-
   /**
    * Archives the files. Failures are only logged. The files are not marked as archived, because
    * PostgreSQL would then remove them, and {@code pg_rewind} may still need them.
    */
   public void run() throws IOException, InterruptedException {
-    List<String> waiting = status.waiting();
+    List<String> waiting = new ArchiveStatus(data).waiting();
     if (waiting.isEmpty()) {
       return;
     }
@@ -67,6 +57,7 @@ public final class FinalArchiving {
       throws IOException, InterruptedException {
     Deadline first = Deadline.after(FIRST_FILE_TIMEOUT);
     Deadline all = Deadline.after(TIMEOUT);
+    ArchiveStatus status = new ArchiveStatus(data);
     List<String> archived = new ArrayList<>();
     for (String name : waiting) {
       Path file = Path.of("pg_wal", name);

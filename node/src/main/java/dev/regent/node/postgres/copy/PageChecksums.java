@@ -93,9 +93,8 @@ public final class PageChecksums {
       return true; // The page is new and still empty.
     }
     long written = (long) pages.getInt(at) << 32 | Integer.toUnsignedLong(pages.getInt(at + 4));
-    return !new Lsn(written).isAfter(start)
-        ? Short.toUnsignedInt(pages.getShort(at + CHECKSUM)) == checksum(pages, at, block)
-        : true;
+    return new Lsn(written).isAfter(start)
+        || Short.toUnsignedInt(pages.getShort(at + CHECKSUM)) == checksum(pages, at, block);
   }
 
   static int checksum(ByteBuffer pages, int at, int block) {

@@ -2,7 +2,6 @@ package dev.regent.node.postgres.copy;
 
 import dev.regent.core.values.Retention;
 import dev.regent.node.database.config.AsynchronousMark;
-import dev.regent.node.database.directory.AdoptionMark;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.directory.KeptCopies.Reason;
@@ -10,6 +9,7 @@ import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.database.wal.Timelines;
+import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.wal.SavedWal;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Lsn;
@@ -40,7 +40,7 @@ public record Preservation(DataFolder folder, Sessions sessions) {
       throws SQLException, IOException, InterruptedException {
     boolean absent =
         !Files.exists(folder.data) || (Files.isReadable(folder.data) && folder.isAbsent());
-    if (absent || (new AdoptionMark(folder.data).isSet() && folder.copyFile().read().isEmpty())) {
+    if (absent || new Inspection(folder).isToBeAdopted()) {
       return Optional.empty();
     }
     Optional<String> doubt =

@@ -30,8 +30,6 @@ import org.slf4j.LoggerFactory;
 public final class ProgramBaseBackup implements BaseBackup {
   public static final String PROGRAM = "pg_basebackup";
 
-  private static final String VERSION = "select current_setting('server_version_num')::int / 10000";
-
   private static final Logger LOG = LoggerFactory.getLogger(ProgramBaseBackup.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -74,7 +72,7 @@ public final class ProgramBaseBackup implements BaseBackup {
       throw new PostgresException("cancelled before it began");
     }
     try (Session session = sessions.forCloneChecks(source, name, TIMEOUT)) {
-      major = Integer.parseInt(session.text(VERSION));
+      major = session.majorVersion();
     }
     List<String> command =
         new ArrayList<>(

@@ -144,7 +144,7 @@ public final class Rewinding {
 
   private void rewind(Session session, Upstream primary, Path side, String name)
       throws SQLException, IOException, InterruptedException {
-    Lsn before = Lsn.parse(session.text("select pg_current_wal_flush_lsn()"));
+    Lsn before = session.lsn("select pg_current_wal_flush_lsn()");
     String database = session.text("select current_database()");
     String server = "--source-server=" + conninfo.ofRewind(primary, database, name);
     FormerSlots slots = FormerSlots.of(side);

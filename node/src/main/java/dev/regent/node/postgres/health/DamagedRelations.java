@@ -132,10 +132,9 @@ final class DamagedRelations {
             RELATIONS + "relkind = 'i' and relname = ?::name",
             Session.Reader::texts,
             suspect.index())
-        : session.ask(
+        : session.rows(
             RELATIONS
-                + "oid = pg_filenode_relation(%d, %d)".formatted(suspect.space(), suspect.node()),
-            Session.Reader::texts);
+                + "oid = pg_filenode_relation(%d, %d)".formatted(suspect.space(), suspect.node()));
   }
 
   private Optional<String> damage(List<String> row, long block) throws IOException {

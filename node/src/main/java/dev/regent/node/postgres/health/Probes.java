@@ -8,6 +8,7 @@ import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.ConnectionCheck;
 import dev.regent.node.postgres.process.ConnectionCheck.Outcome;
 import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.runtime.Deadline;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -56,8 +57,8 @@ public final class Probes {
   private SessionCheck current;
   private SessionCheck secondSession;
   private boolean healthy;
-  private long askedAt;
-  private long connectedAt;
+  private final Deadline nextQuery = Deadline.expired(SESSION_INTERVAL);
+  private final Deadline nextConnection = Deadline.expired(CONNECTION_INTERVAL);
 
   public Probes(
       Postmaster postmaster,
@@ -89,7 +90,7 @@ public final class Probes {
         return killWithoutData();
       }
       boolean stopped = postmaster.isStopped();
-      if (healthy && !stopped && !isDue(askedAt, SESSION_INTERVAL)) {
+      if (healthy && !stopped && !nextQuery.hasPassed()) {
         return new Health.Well();
       }
       Health health = ask(stopped);
@@ -125,19 +126,15 @@ public final class Probes {
     }
   }
 
-  private static boolean isDue(long last, Duration interval) {
-    return System.nanoTime() - last >= interval.toNanos();
-  }
-
   private Health ask(boolean stopped) throws InterruptedException {
-    askedAt = System.nanoTime();
-    if (stopped || !healthy || isDue(connectedAt, CONNECTION_INTERVAL)) {
+    nextQuery.renew();
+    if (stopped || !healthy || nextConnection.hasPassed()) {
       if (connection.begin(deadline) == Outcome.UNANSWERED) {
         return stopped && postmaster.isStopped()
             ? new Health.Stopped("its postmaster is suspended (SIGSTOP) and accepts no connections")
             : new Health.Unresponsive("no new connection within " + deadline.toMillis() + " ms");
       }
-      connectedAt = System.nanoTime();
+      nextConnection.renew();
     }
     try {
       if (current.answers(deadline)) {
@@ -180,7 +177,7 @@ public final class Probes {
    * the standby may have replayed a lock from a primary that failed before releasing it.
    */
   private boolean waitsForLock() {
-    return postmaster.titles().stream().anyMatch(title -> WAITS.matcher(title).matches());
+    return postmaster.hasChildTitled(WAITS);
   }
 
   /**

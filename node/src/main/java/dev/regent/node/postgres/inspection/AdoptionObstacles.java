@@ -50,14 +50,6 @@ public final class AdoptionObstacles {
     return obstacles;
   }
 
-  /**
-   * The obstacles that a restored backup would still have after its recovery. They are reported
-   * early, because recovery may take hours.
-   */
-  public static List<String> beforeRecovery(Path data) throws IOException {
-    return ofContents(data);
-  }
-
   private static boolean isShutDown(Path data, ControlFile control) {
     return isForAStandby(data) ? control.shutDownInRecovery() : control.shutDown();
   }
@@ -83,7 +75,11 @@ public final class AdoptionObstacles {
     return obstacles;
   }
 
-  private static List<String> ofContents(Path data) throws IOException {
+  /**
+   * Returns the obstacles that a restored backup would still have after its recovery. They are
+   * reported early, because recovery may take hours.
+   */
+  public static List<String> ofContents(Path data) throws IOException {
     List<String> obstacles = new ArrayList<>();
     if (Files.exists(data.resolve("tablespace_map"))) {
       obstacles.add(

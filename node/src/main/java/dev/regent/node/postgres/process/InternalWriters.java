@@ -42,8 +42,8 @@ public final class InternalWriters {
   private boolean watched;
   private volatile boolean suspended;
 
-  /** The time at which processes start to be suspended, as a value of {@link System#nanoTime}. */
-  private volatile long begin;
+  /** The time at which processes start to be suspended. */
+  private volatile Deadline begin = Deadline.none();
 
   /**
    * Creates an instance that watches the server's child processes.
@@ -71,8 +71,9 @@ public final class InternalWriters {
    * @param delay how long to wait before the first process is suspended
    */
   public synchronized void suspend(Duration delay) {
-    long latest = System.nanoTime() + delay.toNanos();
-    begin = suspended && begin - latest < 0 ? begin : latest;
+    if (!suspended || delay.compareTo(begin.remaining()) < 0) {
+      begin = Deadline.after(delay);
+    }
     suspended = true;
     if (!watched) {
       watched = true;
@@ -99,7 +100,7 @@ public final class InternalWriters {
 
   private void work() {
     try {
-      Deadline.none().await(POLL_INTERVAL, () -> !suspended || hasBegun());
+      Deadline.none().await(POLL_INTERVAL, () -> !suspended || begin.hasPassed());
       watch();
     } catch (IOException e) {
       LOG.error("background workers of PostgreSQL cannot be suspended or resumed", e);
@@ -116,7 +117,7 @@ public final class InternalWriters {
     try (SignalShell signals = SignalShell.start()) {
       do {
         while (suspended) {
-          if (hasBegun()) {
+          if (begin.hasPassed()) {
             stopWriters(signals);
           }
           Deadline.pause(POLL_INTERVAL);
@@ -124,10 +125,6 @@ public final class InternalWriters {
         resumeWriters(signals);
       } while (!isOver());
     }
-  }
-
-  private boolean hasBegun() {
-    return System.nanoTime() - begin >= 0;
   }
 
   private synchronized void end() {

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -333,6 +334,16 @@ public final class Postmaster {
     children()
         .filter(child -> Processes.title(child).filter(it -> !it.startsWith(TITLE)).isPresent())
         .forEach(ProcessHandle::destroy);
+  }
+
+  /** The child processes whose titles match the pattern. */
+  public Stream<ProcessHandle> childrenTitled(Pattern title) {
+    return children()
+        .filter(child -> Processes.title(child).filter(title.asMatchPredicate()).isPresent());
+  }
+
+  public boolean hasChildTitled(Pattern title) {
+    return childrenTitled(title).findAny().isPresent();
   }
 
   /** The titles of the child processes, as {@code ps} shows them. */

@@ -43,7 +43,7 @@ public record AbandonedSlots(Sessions sessions, PersistentSession session) {
 
   /** Clears the {@code xmin} of each such slot. The slots keep their WAL. */
   public void clearXmin() throws Exception {
-    for (List<String> row : session.ask(ABANDONED, Session.Reader::texts)) {
+    for (List<String> row : session.rows(ABANDONED)) {
       clearXmin(row.getFirst());
     }
   }

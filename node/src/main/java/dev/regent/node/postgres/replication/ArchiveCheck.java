@@ -2,7 +2,6 @@ package dev.regent.node.postgres.replication;
 
 import dev.regent.node.database.config.ArchiveCommand;
 import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.settings.SecretSettings;
 import dev.regent.protocol.status.Finding;
@@ -28,7 +27,7 @@ public record ArchiveCheck(PersistentSession session, Supplier<String> command) 
 
   /** The problems that would keep WAL from being archived. */
   public List<Finding> caveats() throws SQLException, IOException, InterruptedException {
-    return session.ask(SETTINGS, Session.Reader::texts).stream()
+    return session.rows(SETTINGS).stream()
         .flatMap(row -> problem(row.get(0), row.get(1)).stream())
         .toList();
   }

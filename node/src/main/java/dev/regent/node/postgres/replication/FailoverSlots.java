@@ -7,6 +7,7 @@ import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.process.Calls;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Lsn;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,12 +65,13 @@ public final class FailoverSlots {
   private final WalReceiver walReceiver;
   private final AtomicBoolean running = new AtomicBoolean();
 
-  private volatile long lastRun = System.nanoTime() - INTERVAL.toNanos();
+  private final Deadline nextRun = Deadline.expired(INTERVAL);
+  private final Deadline nextActiveRun = Deadline.expired(ACTIVE_INTERVAL);
   private volatile Lsn lastPosition = Lsn.ZERO;
   private volatile Optional<Failure> lastFailure = Optional.empty();
 
   /** A failed synchronization. The same attempt is not repeated before the backoff has passed. */
-  private record Failure(Upstream primary, String slots, long at, Duration backoff) {}
+  private record Failure(Upstream primary, String slots, Duration backoff, Deadline retry) {}
 
   public FailoverSlots(
       Path data,
@@ -102,7 +104,7 @@ public final class FailoverSlots {
     Lsn position = view.inRecovery() ? view.replayed() : view.lsn();
     boolean isActive = !position.equals(lastPosition);
     if (!configuration.supportsFailoverSlots()
-        || System.nanoTime() - lastRun < (isActive ? ACTIVE_INTERVAL : INTERVAL).toNanos()
+        || !(isActive ? nextActiveRun : nextRun).hasPassed()
         || !running.compareAndSet(false, true)) {
       return;
     }
@@ -114,7 +116,8 @@ public final class FailoverSlots {
                   if (failure != null) {
                     LOG.debug("{}", failure.getMessage());
                   }
-                  lastRun = System.nanoTime();
+                  nextRun.renew();
+                  nextActiveRun.renew();
                   running.set(false);
                 });
   }
@@ -139,7 +142,7 @@ public final class FailoverSlots {
   private void synchronize(Upstream primary, String slots) {
     Optional<Failure> before =
         lastFailure.filter(it -> it.primary().equals(primary) && it.slots().equals(slots));
-    if (before.filter(it -> System.nanoTime() - it.at() < it.backoff().toNanos()).isPresent()) {
+    if (before.filter(it -> !it.retry().hasPassed()).isPresent()) {
       return;
     }
     try {
@@ -148,7 +151,7 @@ public final class FailoverSlots {
     } catch (Exception e) {
       Duration doubled = before.map(it -> it.backoff().multipliedBy(2)).orElse(FIRST_BACKOFF);
       Duration backoff = doubled.compareTo(LONGEST_BACKOFF) < 0 ? doubled : LONGEST_BACKOFF;
-      lastFailure = Optional.of(new Failure(primary, slots, System.nanoTime(), backoff));
+      lastFailure = Optional.of(new Failure(primary, slots, backoff, Deadline.after(backoff)));
       LOG.info(
           "cannot synchronize the failover slots {} from {}, trying again in {} s: {}",
           slots,

@@ -41,7 +41,7 @@ public record LastBackup(
 
   /** Records a backup of this primary that has ended since the last call. */
   public void keep() throws SQLException, IOException, InterruptedException {
-    String ended = session.ask(NEWER, Session.Reader::text);
+    String ended = session.text(NEWER);
     if (!ended.isEmpty()) {
       // The transaction is registered as one of the node's own. Otherwise, after a major upgrade,
       // it would be mistaken for a client write that a rollback of the upgrade would lose.

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Supports failover slots: logical replication slots that PostgreSQL 17 and later synchronizes to
  * the standbys. Removes obstacles that would stop the synchronization.
  */
-public final class SlotCopies {
+public record SlotCopies(Sessions sessions) {
   private static final Logger LOG = LoggerFactory.getLogger(SlotCopies.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -32,12 +32,6 @@ public final class SlotCopies {
   private static final String SURVIVING =
       "select coalesce(string_agg(slot_name, ','), '') from pg_replication_slots slot"
           + " where to_jsonb(slot)->>'failover' = 'true' and not temporary";
-
-  private final Sessions sessions;
-
-  public SlotCopies(Sessions sessions) {
-    this.sessions = sessions;
-  }
 
   /**
    * Drops the failover slots that this standby still has from its time as primary, if the new

@@ -19,7 +19,7 @@ import java.util.List;
  * looks for new slots only every 30 seconds, and then waits until their consumers have advanced
  * them.
  */
-final class SlotSynchronization {
+record SlotSynchronization(Path data, Sessions sessions) {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -49,14 +49,6 @@ final class SlotSynchronization {
   private static final String STOP_WORKER =
       "select pg_terminate_backend(pid, 3000) from pg_stat_activity"
           + " where backend_type = 'slotsync worker'";
-
-  private final Path data;
-  private final Sessions sessions;
-
-  SlotSynchronization(Path data, Sessions sessions) {
-    this.data = data;
-    this.sessions = sessions;
-  }
 
   /**
    * A slot on the primary.
@@ -110,7 +102,7 @@ final class SlotSynchronization {
   }
 
   private static Lsn replayed(Session local) throws SQLException {
-    return Lsn.parse(local.text("select pg_last_wal_replay_lsn()"));
+    return local.lsn("select pg_last_wal_replay_lsn()");
   }
 
   /**

@@ -211,7 +211,7 @@ public final class Slots {
   }
 
   private static Lsn redo(Session session) throws SQLException {
-    return Lsn.parse(session.text("select redo_lsn from pg_control_checkpoint()"));
+    return session.lsn("select redo_lsn from pg_control_checkpoint()");
   }
 
   private static Optional<Lsn> unarchived(Session session) throws SQLException {
@@ -228,14 +228,11 @@ public final class Slots {
    * The position from which a slot keeps WAL; empty if there is no such slot, or its WAL is lost.
    */
   private static Optional<Lsn> restart(Session session, String name) throws SQLException {
-    String restart =
-        session.ask(
-            "READ_REPLICATION_SLOT \"%s\"".formatted(name),
-            rows -> {
-              String lsn = rows.next() ? rows.getString("restart_lsn") : null;
-              return lsn == null ? "" : lsn;
-            });
-    return restart.isEmpty() ? Optional.empty() : Optional.of(Lsn.parse(restart));
+    return session.ask(
+        "READ_REPLICATION_SLOT \"%s\"".formatted(name),
+        rows ->
+            Optional.ofNullable(rows.next() ? rows.getString("restart_lsn") : null)
+                .map(Lsn::parse));
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
@@ -40,7 +41,7 @@ public final class StreamCheck {
   private final Sessions sessions;
   private final List<Consumer<ProcessFailure>> listeners = new CopyOnWriteArrayList<>();
   private Optional<Upstream> silent = Optional.empty();
-  private long since;
+  private final Deadline nextCheck = Deadline.after(CHECK_INTERVAL);
 
   public StreamCheck(Path data, Sessions sessions) {
     this.data = data;
@@ -59,13 +60,12 @@ public final class StreamCheck {
    * @param upstream the server from which the standby should stream
    */
   public synchronized void seen(ReplicationView view, Optional<Upstream> upstream) {
-    long now = System.nanoTime();
     boolean waits = view.inRecovery() && !view.receiving() && upstream.isPresent();
     if (!waits || !silent.equals(upstream)) {
       silent = waits ? upstream : Optional.empty();
-      since = now;
-    } else if (now - since > CHECK_INTERVAL.toNanos()) {
-      since = now;
+      nextCheck.renew();
+    } else if (nextCheck.hasPassed()) {
+      nextCheck.renew();
       Position end = new Position(view.timeline(), view.lsn());
       Threads.virtual("stream-check", () -> ask(upstream.get(), end).ifPresent(this::tell));
     }

@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
  */
 public record Subscriptions(PersistentSession session, Supplier<String> synchronousCommit) {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
-  private static final String IN_RECOVERY = "select pg_is_in_recovery()";
 
   /**
    * Raises {@code synchronous_commit} of each subscription to the cluster's level. A subscription
@@ -28,7 +27,7 @@ public record Subscriptions(PersistentSession session, Supplier<String> synchron
     String level = synchronousCommit.get();
     List<String> enough = CommitLevels.notBelow(level);
     if (enough.contains("local") // At such a low level, clients do not wait for standbys either.
-        || session.ask(IN_RECOVERY, Session.Reader::text).equals("t")) {
+        || session.use(Session::inRecovery)) {
       return;
     }
     // Changes the catalog directly, because ALTER SUBSCRIPTION works in the subscription's own
@@ -40,7 +39,7 @@ public record Subscriptions(PersistentSession session, Supplier<String> synchron
           where lower(subsynccommit) not in (%s) returning subname)
         select string_agg(subname, ', ') from raised"""
             .formatted(level, enough.stream().collect(Collectors.joining("','", "'", "'")));
-    String raised = session.ask(raise, Session.Reader::text);
+    String raised = session.text(raise);
     if (!raised.isEmpty()) {
       LOG.info(
           "these subscriptions commit with synchronous_commit = {} now, so that a failover"

@@ -4,7 +4,6 @@ import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.config.SynchronousNames;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.WalWrite;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.SupersededException;
@@ -159,7 +158,7 @@ public final class SynchronousStandbys {
    */
   private void awaitWalsenders(InSyncSet list) throws Exception {
     orders.use(WalWrite::flush);
-    String written = orders.ask("select pg_current_wal_flush_lsn()", Session.Reader::text);
+    String written = orders.text("select pg_current_wal_flush_lsn()");
     String names =
         list.copies().stream()
             .map(Copy::applicationName)
@@ -169,7 +168,6 @@ public final class SynchronousStandbys {
                 + " where pg_stat_get_wal_senders.state = 'streaming' and (sent_lsn < '%s'"
                 + " or (sync_priority > 0) <> (application_name in (%s)))")
             .formatted(written, names);
-    Deadline.after(WALSENDER_WAIT)
-        .await(POLL_INTERVAL, () -> orders.ask(late, Session.Reader::text).equals("0"));
+    Deadline.after(WALSENDER_WAIT).await(POLL_INTERVAL, () -> orders.text(late).equals("0"));
   }
 }

@@ -8,7 +8,6 @@ import dev.regent.node.database.directory.AdoptionMark;
 import dev.regent.node.database.directory.CopyFile;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.database.wal.Timelines;
@@ -155,7 +154,7 @@ public final class WalReceiver {
           confirmsFromMemory = fromMemory;
           upstream = source.member().equals(primary.member()) ? "" : source.member().name();
           sourceWithoutSlot = terms.slot() ? Optional.empty() : Optional.of(source);
-          return old.streaming(server, slot).delayed(millis(delay(primary)));
+          return old.streaming(server, slot).withReplayDelay(millis(delay(primary)));
         });
     reload.until("primary_conninfo", server);
   }
@@ -186,7 +185,7 @@ public final class WalReceiver {
           new AdoptionMark(folder.data).remove();
           upstream = PostgresSettings.Remote.ARCHIVE;
           sourceWithoutSlot = Optional.empty();
-          return old.restoring(command).delayed(millis(delay(primary)));
+          return old.restoring(command).withReplayDelay(millis(delay(primary)));
         });
     reload.until("restore_command", command);
   }
@@ -220,7 +219,7 @@ public final class WalReceiver {
     try {
       // Comparing the received and replayed LSNs does not work here, because a broken stream may
       // end with an incomplete record, which is never replayed.
-      return orders.ask(IS_HELD_BACK, Session.Reader::text).equals("t");
+      return orders.isTrue(IS_HELD_BACK);
     } catch (SQLException | IOException | PostgresException e) {
       // If the query fails, assume that WAL is waiting to be replayed. A delayed standby with such
       // a backlog does not have its data directory replaced.
@@ -289,7 +288,9 @@ public final class WalReceiver {
   public void holdBack(Upstream primary, BooleanSupplier newest)
       throws IOException, InterruptedException {
     configuration.changeRuntime(
-        folder.data, newest, old -> old.streams() ? old.delayed(millis(delay(primary))) : old);
+        folder.data,
+        newest,
+        old -> old.streams() ? old.withReplayDelay(millis(delay(primary))) : old);
     reload.request();
   }
 

@@ -1,7 +1,6 @@
 package dev.regent.node.postgres.replication;
 
 import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.database.values.WalUsage.Archive;
 import dev.regent.node.database.values.WalUsage.Slot;
@@ -14,8 +13,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Queries what keeps WAL on the server's disk, and what keeps vacuum from removing rows. */
-public final class WalUsageQuery {
+/**
+ * Queries what keeps WAL on the server's disk, and what keeps vacuum from removing rows.
+ *
+ * @param archivesAgain whether archiving is idempotent
+ */
+public record WalUsageQuery(PersistentSession session, BooleanSupplier archivesAgain) {
   /**
    * Selects the replication slots. On a standby, synchronized slots that were invalidated are
    * omitted, because the primary reports its own slots of the same names.
@@ -72,27 +75,14 @@ public final class WalUsageQuery {
       select datname, age(datfrozenxid), mxid_age(datminmxid) from pg_database
         order by greatest(age(datfrozenxid), mxid_age(datminmxid)) desc, 1 limit 20""";
 
-  private final PersistentSession session;
-  private final BooleanSupplier archivesAgain;
-
-  /**
-   * Creates the query.
-   *
-   * @param archivesAgain whether archiving is idempotent
-   */
-  public WalUsageQuery(PersistentSession session, BooleanSupplier archivesAgain) {
-    this.session = session;
-    this.archivesAgain = archivesAgain;
-  }
-
   public WalUsage ask() throws SQLException, IOException, InterruptedException {
     return new WalUsage(
         session.ask(SLOTS, WalUsageQuery::slots),
         session.ask(ARCHIVE, this::archive),
-        session.ask(HOLDERS, Session.Reader::texts).stream()
+        session.rows(HOLDERS).stream()
             .map(row -> new WalUsage.Holder(row.get(0), row.get(1), Long.parseLong(row.get(2))))
             .toList(),
-        session.ask(OLDEST_DATABASES, Session.Reader::texts).stream()
+        session.rows(OLDEST_DATABASES).stream()
             .map(
                 row ->
                     new WalUsage.DatabaseAge(

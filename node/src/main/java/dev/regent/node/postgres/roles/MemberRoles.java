@@ -2,6 +2,7 @@ package dev.regent.node.postgres.roles;
 
 import static dev.regent.node.database.config.HostAuthentication.MEMBERS_DATABASE;
 
+import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.config.Secrets;
 import dev.regent.node.database.roles.RewindRights;
 import dev.regent.node.database.roles.RolesAndDatabases;
@@ -16,7 +17,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,9 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberRoles {
   private static final Logger LOG = LoggerFactory.getLogger(MemberRoles.class);
-  static final List<String> NAMES = List.of("replicator", "rewind");
 
-  private static final String IN_RECOVERY = "select pg_is_in_recovery()";
   private static final String SOUND =
       """
       select rolname, coalesce(rolpassword, ''),
@@ -90,15 +88,15 @@ public final class MemberRoles {
   /** Checks and repairs the roles. On a standby it only refreshes the password file. */
   public void keep() throws SQLException, IOException, InterruptedException {
     secrets.refreshPasswordFile();
-    if (session.ask(IN_RECOVERY, Session.Reader::text).equals("t")) {
+    if (session.use(Session::inRecovery)) {
       lastMatching.clear();
       return;
     }
     Map<String, Role> roles = session.ask(SOUND, MemberRoles::read);
-    for (String name : NAMES) {
+    for (String name : HostAuthentication.MEMBERS) {
       repair(name, roles.getOrDefault(name, Role.MISSING), roles.containsKey(name));
     }
-    if (!session.ask(RewindRights.IS_INTACT, Session.Reader::text).equals("t")) {
+    if (!session.isTrue(RewindRights.IS_INTACT)) {
       grantPrivileges();
     }
   }
@@ -163,8 +161,7 @@ public final class MemberRoles {
       }
     }
     try (Session there = sessions.open(MEMBERS_DATABASE, REPAIR_TIMEOUT)) {
-      int version = Integer.parseInt(there.text("show server_version_num")) / 10_000;
-      ownTransactions.run(there, RewindRights.grants(version));
+      ownTransactions.run(there, RewindRights.grants(there.majorVersion()));
     }
     if (missing) {
       LOG.info(

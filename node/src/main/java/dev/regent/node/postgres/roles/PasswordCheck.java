@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.roles;
 
+import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.config.Secrets;
 import dev.regent.node.database.roles.RolesAndDatabases;
 import dev.regent.node.database.roles.ScramVerifier;
@@ -17,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Finds the files in the secrets directory whose passwords are not the database's. */
-public final class PasswordCheck {
+public record PasswordCheck(Secrets secrets, Sessions sessions) {
   /** The doctor should not wait long for a primary that is down. */
   private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(1);
 
@@ -36,16 +37,6 @@ public final class PasswordCheck {
   public interface Catalog {
     /** Returns no rows if the server is not running. */
     List<List<String>> ask(String query) throws SQLException, IOException, InterruptedException;
-  }
-
-  private final Secrets secrets;
-  private final Sessions sessions;
-  private final WithdrawnPasswords withdrawn;
-
-  public PasswordCheck(Secrets secrets, Sessions sessions) {
-    this.secrets = secrets;
-    this.sessions = sessions;
-    this.withdrawn = new WithdrawnPasswords(sessions);
   }
 
   /**
@@ -103,7 +94,8 @@ public final class PasswordCheck {
     try {
       return ScramVerifier.isVerifier(stored)
           && !ScramVerifier.fits(stored, secrets.password(RolesAndDatabases.secretOf(role)))
-          && (MemberRoles.NAMES.contains(role) || !withdrawn.of(role).isEmpty());
+          && (HostAuthentication.MEMBERS.contains(role)
+              || !new WithdrawnPasswords(sessions).of(role).isEmpty());
     } catch (IOException e) {
       return false; // A missing file cannot put a wrong password into the database.
     }

@@ -2,7 +2,6 @@ package dev.regent.node.postgres.server;
 
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.process.ProcessWatch;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -56,6 +55,6 @@ public record Checkpointer(PersistentSession session, ProcessWatch process) {
    * call this query reads no catalog.
    */
   private String idlePid() throws SQLException, IOException, InterruptedException {
-    return session.ask(IDLE_CHECKPOINTER, Session.Reader::text);
+    return session.text(IDLE_CHECKPOINTER);
   }
 }

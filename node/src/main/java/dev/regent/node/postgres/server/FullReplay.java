@@ -2,7 +2,6 @@ package dev.regent.node.postgres.server;
 
 import dev.regent.core.values.FetchedWal;
 import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.process.Postmaster;
@@ -58,7 +57,7 @@ public record FullReplay(
   private boolean hasReplayed(Lsn end) throws InterruptedException {
     try {
       String query = "select pg_last_wal_replay_lsn() >= '%s'".formatted(end);
-      return session.ask(query, Session.Reader::text).equals("t");
+      return session.isTrue(query);
     } catch (SQLException | IOException | PostgresException e) {
       return false;
     }

@@ -34,7 +34,7 @@ public final class HbaClientAccess {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  private static final Pattern WAITS =
+  private static final Pattern WAITS_FOR_LOCK =
       Pattern.compile("postgres: (.*: )?%s .* waiting".formatted(HostAuthentication.ANY_CLIENT));
 
   private final DataFolder folder;
@@ -279,15 +279,11 @@ public final class HbaClientAccess {
             POLL_INTERVAL,
             () ->
                 sessions.refuseClients(ANSWER_TIMEOUT)
-                    || waitsForLock()
+                    || postmaster.hasChildTitled(WAITS_FOR_LOCK)
                     || !Processes.any(folder.data))) {
       throw new PostgresException(
           "clients are still admitted: PostgreSQL did not load the new pg_hba.conf, and"
               + " its log says why");
     }
-  }
-
-  private boolean waitsForLock() {
-    return postmaster.titles().stream().anyMatch(title -> WAITS.matcher(title).matches());
   }
 }

@@ -4,7 +4,6 @@ import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.config.LogicalSlots;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
@@ -103,11 +102,7 @@ public final class LowerLimits {
                 limit ->
                     "current_setting('%s')::int < %d".formatted(limit.getKey(), limit.getValue()))
             .collect(Collectors.joining(" or "));
-    if (session
-        .ask(
-            "select pg_is_wal_replay_paused() and (%s)".formatted(isInsufficient),
-            Session.Reader::text)
-        .equals("t")) {
+    if (session.isTrue("select pg_is_wal_replay_paused() and (%s)".formatted(isInsufficient))) {
       LOG.warn(
           "PostgreSQL cannot replay WAL, because the primary has a higher max_connections or"
               + " related limit: restarting it with the primary's values");

@@ -11,8 +11,10 @@ import java.util.regex.Pattern;
 /**
  * Closes this node's own sessions before a shutdown. That shortens the shutdown, during which
  * clients are waiting.
+ *
+ * @param endings one action per session, which closes it unless it is in use
  */
-public final class OwnSessions {
+public record OwnSessions(Sessions sessions, Postmaster postmaster, List<Runnable> endings) {
   /** If no shutdown follows, sessions may be opened again after this time. */
   private static final Duration LOGIN_PAUSE = Duration.ofMillis(500);
 
@@ -25,21 +27,6 @@ public final class OwnSessions {
           "postgres: (.*: )?%s \\S+ \\[local\\](?! idle in transaction).*"
               .formatted(HostAuthentication.SUPERVISOR));
 
-  private final Sessions sessions;
-  private final Postmaster postmaster;
-  private final List<Runnable> endings;
-
-  /**
-   * Creates the helper for one server.
-   *
-   * @param endings one action per session, which closes it unless it is in use
-   */
-  public OwnSessions(Sessions sessions, Postmaster postmaster, List<Runnable> endings) {
-    this.sessions = sessions;
-    this.postmaster = postmaster;
-    this.endings = List.copyOf(endings);
-  }
-
   /** Closes idle sessions and waits briefly for their backends to exit. */
   public void end() throws Exception {
     sessions.pauseLogins(LOGIN_PAUSE);
@@ -48,8 +35,7 @@ public final class OwnSessions {
             POLL_INTERVAL,
             () -> {
               endings.forEach(Runnable::run);
-              return postmaster.titles().stream()
-                  .noneMatch(title -> TITLE.matcher(title).matches());
+              return !postmaster.hasChildTitled(TITLE);
             });
   }
 }

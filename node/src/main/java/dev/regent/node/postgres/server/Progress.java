@@ -2,6 +2,7 @@ package dev.regent.node.postgres.server;
 
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.ProcessWatch;
+import dev.regent.node.runtime.Deadline;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,7 @@ public final class Progress {
   private final ProcessWatch process;
   private final Duration timeout;
   private final long start = System.nanoTime();
-  private long reportAt = start + REPORT.toNanos();
+  private final Deadline nextReport = Deadline.after(REPORT);
 
   /**
    * Starts watching.
@@ -40,10 +41,9 @@ public final class Progress {
           "%s has made no progress for %d s (%s)"
               .formatted(what, timeout.toSeconds(), process.at().orElse("its process has exited")));
     }
-    long now = System.nanoTime();
-    if (now - reportAt >= 0) {
-      reportAt = now + REPORT.toNanos();
-      long seconds = Duration.ofNanos(now - start).toSeconds();
+    if (nextReport.hasPassed()) {
+      nextReport.renew();
+      long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
       LOG.info("{} has taken {} s so far: {}", what, seconds, process.at().orElse(""));
     }
   }

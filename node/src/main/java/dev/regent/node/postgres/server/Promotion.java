@@ -24,34 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Promotes a standby for the epoch for which this member was elected. */
-public final class Promotion {
+public record Promotion(
+    MemberId me,
+    Path data,
+    TriggerFile trigger,
+    Postmaster postmaster,
+    ServerWatch server,
+    Configuration configuration) {
   private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
   private static final Duration IDLE = Duration.ofSeconds(30);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-
-  private final MemberId me;
-  private final Path data;
-  private final TriggerFile trigger;
-  private final Timelines timelines;
-  private final Postmaster postmaster;
-  private final ServerWatch server;
-  private final Configuration configuration;
-
-  public Promotion(
-      MemberId me,
-      Path data,
-      TriggerFile trigger,
-      Postmaster postmaster,
-      ServerWatch server,
-      Configuration configuration) {
-    this.me = me;
-    this.data = data;
-    this.trigger = trigger;
-    this.timelines = new Timelines(data);
-    this.postmaster = postmaster;
-    this.server = server;
-    this.configuration = configuration;
-  }
 
   /**
    * Promotes the server. The promotion does not use a login, because a lock replayed from the old
@@ -77,7 +59,7 @@ public final class Promotion {
       await(server::isPrimary);
     }
     int timeline = ControlFile.of(data).timeline();
-    Lsn began = timelines.startLsns(timeline).get(timeline);
+    Lsn began = new Timelines(data).startLsns(timeline).get(timeline);
     if (began == null) {
       throw new PostgresException("timeline %d has no history file in pg_wal".formatted(timeline));
     }
@@ -97,6 +79,7 @@ public final class Promotion {
    */
   private void prepare(Epoch epoch, int wanted, Position reached)
       throws IOException, InterruptedException {
+    Timelines timelines = new Timelines(data);
     int next = timelines.next(reached.timeline());
 
     // PostgreSQL would use any unreserved number below the history files of another primary.

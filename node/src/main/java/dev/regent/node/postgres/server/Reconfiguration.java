@@ -296,7 +296,7 @@ public final class Reconfiguration {
                       String.join(", ", slots)),
               false));
     }
-    int version = Integer.parseInt(session.text("show server_version_num")) / 10_000;
+    int version = session.majorVersion();
     Map<String, Integer> tooHigh = configuration.limitsToLower(limits);
     for (Map.Entry<String, Integer> limit : tooHigh.entrySet()) {
       pending.add(

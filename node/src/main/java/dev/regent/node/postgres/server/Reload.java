@@ -4,7 +4,6 @@ import dev.regent.node.database.config.OfflineSettings;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.ConnectionCheck;
@@ -66,9 +65,7 @@ public record Reload(
     }
     try {
       return Calls.call(
-              "reading " + setting,
-              TIMEOUT,
-              () -> orders.ask("show " + setting, Session.Reader::text).equals(value))
+              "reading " + setting, TIMEOUT, () -> orders.text("show " + setting).equals(value))
           .get(SESSION_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       return false;

@@ -3,7 +3,6 @@ package dev.regent.node.postgres.server;
 import dev.regent.core.values.ReplicationView;
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessTitles;
@@ -133,10 +132,7 @@ public final class ReplayConflicts {
 
   private void report() throws Exception {
     limits.restartIfInsufficient(session);
-    finding =
-        session.ask(BLOCKERS, Session.Reader::texts).stream()
-            .findFirst()
-            .map(ReplayConflicts::describe);
+    finding = session.rows(BLOCKERS).stream().findFirst().map(ReplayConflicts::describe);
   }
 
   private static Finding describe(List<String> blocker) {
@@ -164,7 +160,7 @@ public final class ReplayConflicts {
           where case when not exists(select from pg_stat_wal_receiver where status = 'streaming')
             then pg_terminate_backend(pid) end"""
             .formatted(BLOCKERS);
-    logTermination(session.ask(query, Session.Reader::text));
+    logTermination(session.text(query));
   }
 
   /** Without a login the blockers are unknown, so every session that is not idle is terminated. */

@@ -3,7 +3,6 @@ package dev.regent.node.postgres.server;
 import dev.regent.core.values.ReplicationView;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.DataFolder;
-import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.values.MissingWalException;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.wal.WalSegment;
@@ -131,10 +130,7 @@ public final class ServerWatch {
    * and a promotion would wait for the worker.
    */
   public void endSlotCopying() {
-    postmaster
-        .children()
-        .filter(child -> Processes.title(child).filter(SLOT_COPYING.asMatchPredicate()).isPresent())
-        .forEach(ProcessHandle::destroy);
+    postmaster.childrenTitled(SLOT_COPYING).forEach(ProcessHandle::destroy);
   }
 
   /**

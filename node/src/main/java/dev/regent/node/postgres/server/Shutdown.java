@@ -6,6 +6,7 @@ import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.wal.WalEnd;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
@@ -56,8 +57,8 @@ public record Shutdown(
     Optional<Position> end = Optional.empty();
     ControlFile.State state = ControlFile.State.IN_PRODUCTION;
     boolean tells = sender.isPresent();
-    long begun = System.nanoTime();
-    long changed = begun;
+    Deadline whole = Deadline.after(limits.whole());
+    Deadline stage = Deadline.after(limits.stage());
     sessions.serverStops();
     postmaster.interrupt();
     walsenders.endClients();
@@ -66,11 +67,12 @@ public record Shutdown(
       boolean sends = sender.filter(Processes::isActive).isPresent();
       ControlFile control = ControlFile.of(folder.data);
       end = end(control);
-      long now = System.nanoTime();
-      changed = control.state() == state ? changed : now;
+      if (control.state() != state) {
+        stage.renew();
+      }
       state = control.state();
-      boolean isOverdue = now - begun > limits.whole().toNanos();
-      if (isOverdue || (end.isEmpty() && now - changed > limits.stage().toNanos())) {
+      boolean isOverdue = whole.hasPassed();
+      if (isOverdue || (end.isEmpty() && stage.hasPassed())) {
         LOG.warn(
             "PostgreSQL has not finished its fast shutdown within {} ms: killing {}",
             (isOverdue ? limits.whole() : limits.stage()).toMillis(),

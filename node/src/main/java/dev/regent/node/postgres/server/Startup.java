@@ -8,7 +8,6 @@ import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.programs.ServerSocketFolder;
 import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.SupersededException;
@@ -132,7 +131,8 @@ public record Startup(
     Durable.delete(data.resolve("recovery.signal"));
     Durable.write(data.resolve("standby.signal"), "");
     Map<String, Integer> limits = ControlFile.of(data).limits();
-    configuration.changeRuntime(data, old -> old.detached().admitting("").delayed(keptDelay(old)));
+    configuration.changeRuntime(
+        data, old -> old.detached().withClients("").withReplayDelay(keptDelay(old)));
     RecoveryTarget.prepare(data);
     sockets.renew();
     List<Path> administrators = prepareSocketFolders();
@@ -207,7 +207,7 @@ public record Startup(
   }
 
   private boolean waitsForWal() throws SQLException, IOException, InterruptedException {
-    return orders.ask(WAITS_FOR_WAL, Session.Reader::text).equals("t");
+    return orders.isTrue(WAITS_FOR_WAL);
   }
 
   private void await(Progress progress) throws InterruptedException {

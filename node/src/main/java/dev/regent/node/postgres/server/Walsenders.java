@@ -38,12 +38,14 @@ public record Walsenders(
 
   /** The WAL sender of this standby. */
   Optional<ProcessHandle> of(Copy standby) {
-    return lastSeen.apply(standby.applicationName()).filter(child -> is(child, ANY));
+    return lastSeen
+        .apply(standby.applicationName())
+        .filter(child -> Processes.title(child).filter(ANY.asMatchPredicate()).isPresent());
   }
 
   /** Ends the WAL senders of clients, because the shutdown would wait for them. */
   void endClients() {
-    postmaster.children().filter(child -> is(child, OF_A_CLIENT)).forEach(ProcessHandle::destroy);
+    postmaster.childrenTitled(OF_A_CLIENT).forEach(ProcessHandle::destroy);
   }
 
   /**
@@ -51,16 +53,12 @@ public record Walsenders(
    * is left.
    */
   public void replace() throws Exception {
-    List<ProcessHandle> old = postmaster.children().filter(child -> is(child, ANY)).toList();
+    List<ProcessHandle> old = postmaster.childrenTitled(ANY).toList();
     old.forEach(ProcessHandle::destroy);
     if (!Deadline.after(TIMEOUT)
         .await(POLL_INTERVAL, () -> old.stream().noneMatch(ProcessHandle::isAlive))) {
       throw new PostgresException(
           "WAL senders with the old synchronous_standby_names did not exit after SIGTERM");
     }
-  }
-
-  private static boolean is(ProcessHandle process, Pattern title) {
-    return Processes.title(process).filter(it -> title.matcher(it).matches()).isPresent();
   }
 }

@@ -52,7 +52,7 @@ public final class RewoundWal {
    */
   public static Lsn flushed(Session session, Lsn end) throws SQLException {
     WalWrite.flush(session);
-    Lsn flushed = Lsn.parse(session.text("select pg_current_wal_flush_lsn()"));
+    Lsn flushed = session.lsn("select pg_current_wal_flush_lsn()");
     if (flushed.compareTo(end) <= 0) {
       throw new PostgresException(
           "the primary has flushed WAL only up to %s, but the rewound copy needs WAL up to %s"

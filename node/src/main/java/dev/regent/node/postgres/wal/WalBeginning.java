@@ -27,10 +27,8 @@ public final class WalBeginning {
             control.segmentSize());
     String ofAnyTimeline = "????????" + first.name().substring(8);
     Path wal = data.resolve("pg_wal");
-    if (Files.isDirectory(wal)) {
-      if (!Folders.list(wal, ofAnyTimeline).isEmpty()) {
-        return Optional.empty();
-      }
+    if (Files.isDirectory(wal) && !Folders.list(wal, ofAnyTimeline).isEmpty()) {
+      return Optional.empty();
     }
     return Optional.of(
         "could not locate required checkpoint record: %s has no segment %s"

@@ -81,7 +81,7 @@ public final class WalCopy {
 
   /** Copies all WAL that is now on the server's disk. */
   public void copyAvailable() throws SQLException, IOException {
-    copyThrough(Lsn.parse(session.text(REACHED)));
+    copyThrough(session.lsn(REACHED));
   }
 
   /** Copies new complete segments, but not more than once a second. */
@@ -89,7 +89,7 @@ public final class WalCopy {
     if (!nextPoll.hasPassed()) {
       return;
     }
-    Lsn reached = Lsn.parse(session.text(REACHED));
+    Lsn reached = session.lsn(REACHED);
     while (next.end().compareTo(reached) <= 0) {
       copyNext();
     }

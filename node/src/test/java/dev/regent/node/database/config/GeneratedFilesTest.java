@@ -111,7 +111,7 @@ class GeneratedFilesTest {
     Files.writeString(folder.resolve("rewind"), "secret");
     Secrets secrets = new Secrets(folder, folder.resolve("it's here"));
 
-    assertThat(new Conninfo(secrets, TLS).of(upstream, "a_0123456789abcdef"))
+    assertThat(conninfo(secrets, TLS).of(upstream, "a_0123456789abcdef"))
         .startsWith(
             "host='10.0.0.2' port=5433 user=replicator passfile='%s/it\\'s here.passfile'"
                     .formatted(folder)
@@ -119,8 +119,7 @@ class GeneratedFilesTest {
         .contains(" sslmode=verify-full sslrootcert='/tls/authority.crt'")
         .endsWith(" options='-c tcp_user_timeout=2min -c wal_sender_timeout=4s'")
         .doesNotContain("secret");
-    assertThat(new Conninfo(secrets, PLAIN).of(upstream, "a_0123456789abcdef"))
-        .doesNotContain("ssl");
+    assertThat(conninfo(secrets, PLAIN).of(upstream, "a_0123456789abcdef")).doesNotContain("ssl");
   }
 
   @Test
@@ -132,7 +131,7 @@ class GeneratedFilesTest {
     AddressBook.ofProcess().restore("b.invalid", new AddressBook.Entry(addresses, false));
 
     String conninfo =
-        new Conninfo(new Secrets(folder, folder.resolve("data")), TLS)
+        conninfo(new Secrets(folder, folder.resolve("data")), TLS)
             .of(new Upstream(new MemberId("b"), "b.invalid", 5433), "a");
 
     assertThat(conninfo)
@@ -559,5 +558,9 @@ class GeneratedFilesTest {
         own,
         tls,
         ConnectionTimeouts.DEFAULT);
+  }
+
+  private static Conninfo conninfo(Secrets secrets, Tls tls) {
+    return new Conninfo(secrets, tls, () -> false, () -> ConnectionTimeouts.DEFAULT);
   }
 }

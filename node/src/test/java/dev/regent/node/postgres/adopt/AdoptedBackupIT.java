@@ -16,6 +16,7 @@ import dev.regent.node.postgres.OddBinaries;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.copy.ProgramBaseBackup;
 import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.Tls;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
@@ -50,7 +51,10 @@ class AdoptedBackupIT {
     command.add(
         "--dbname=%s user=%s"
             .formatted(
-                new Conninfo(secrets, asTheServerHasIt).of(source.upstream(), "backup"), user));
+                new Conninfo(
+                        secrets, asTheServerHasIt, () -> false, () -> ConnectionTimeouts.DEFAULT)
+                    .of(source.upstream(), "backup"),
+                user));
     command.add("--pgdata=" + to.settings.dataDirectory());
     command.add("--checkpoint=fast");
     command.addAll(List.of(options));

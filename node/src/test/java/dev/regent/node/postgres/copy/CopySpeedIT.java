@@ -7,6 +7,7 @@ import dev.regent.node.database.config.Secrets;
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.TestMember;
+import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
@@ -108,7 +109,9 @@ class CopySpeedIT {
     Conninfo conninfo =
         new Conninfo(
             new Secrets(source.settings.secrets(), folder.resolve("alone-secrets")),
-            source.settings.tls());
+            source.settings.tls(),
+            () -> false,
+            () -> ConnectionTimeouts.DEFAULT);
     List<String> command =
         List.of(
             ProgramBaseBackup.PROGRAM,

@@ -174,11 +174,11 @@ class RolesIT {
     try (TestMember one = TestMember.primary("one", folder);
         Connection client = one.app()) {
       Passwords passwords = new Passwords(one.settings);
-      assertThat(passwords.apply().changed()).isEmpty();
+      assertThat(passwords.apply(false).changed()).isEmpty();
       for (String secret : List.of("superuser", "replicator", "rewind", "app")) {
         Files.writeString(one.settings.secrets().resolve(secret), "new " + secret);
       }
-      assertThat(passwords.apply().changed())
+      assertThat(passwords.apply(false).changed())
           .containsExactly("postgres", "replicator", "rewind", "app");
       assertThat(client.isValid(1)).isTrue();
       assertThatThrownBy(one::app).isInstanceOf(SQLException.class);
@@ -196,7 +196,7 @@ class RolesIT {
       throws Exception {
     Path secrets = one.settings.secrets();
     Files.writeString(secrets.resolve("app"), "third app");
-    assertThat(passwords.apply().changed()).containsExactly("app");
+    assertThat(passwords.apply(false).changed()).containsExactly("app");
     Files.writeString(secrets.resolve("replicator"), "third replicator");
     one.ask("keep", one.postgres.runMaintenance()); // The node changes this password on its own.
 
@@ -206,7 +206,8 @@ class RolesIT {
       session.run("alter role replicator nologin");
     }
     one.ask("keep", one.postgres.runMaintenance());
-    assertThatThrownBy(passwords::apply).hasMessageContaining("withdrawn: replicator, app");
+    assertThatThrownBy(() -> passwords.apply(false))
+        .hasMessageContaining("withdrawn: replicator, app");
     assertThat(passwordProblems(one)).endsWith("passwords: app, replicator");
     one.session("app", "app", "third app").close();
 
@@ -249,7 +250,7 @@ class RolesIT {
 
     assertThat(passwords.matching()).contains("replicator");
     Files.writeString(file, "mistyped");
-    assertThatThrownBy(passwords::apply).hasMessageContaining("withdrawn: replicator.");
+    assertThatThrownBy(() -> passwords.apply(false)).hasMessageContaining("withdrawn: replicator.");
   }
 
   private static String passwordProblems(TestMember one) {
@@ -268,7 +269,7 @@ class RolesIT {
       Files.writeString(one.settings.secrets().resolve("app"), "new app");
       Passwords passwords = new Passwords(one.settings);
 
-      assertThat(passwords.apply().changed()).containsExactly("app");
+      assertThat(passwords.apply(false).changed()).containsExactly("app");
       assertThatThrownBy(() -> passwords.awaitStandbys(Duration.ofSeconds(1)))
           .hasMessageContaining("a failover may undo the change");
 
@@ -281,7 +282,7 @@ class RolesIT {
   void aPasswordChangeThatCannotReachTheServerSaysToRepeatIt() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       one.ask("stop", one.postgres.server().stop());
-      assertThatThrownBy(new Passwords(one.settings)::apply)
+      assertThatThrownBy(() -> new Passwords(one.settings).apply(false))
           .hasMessageContaining("run this command again on the current primary");
     }
   }
@@ -293,7 +294,7 @@ class RolesIT {
       Path secrets = one.settings.secrets();
       Files.writeString(secrets.resolve("superuser"), "new superuser\r\n");
       Files.writeString(secrets.resolve("app"), "new app \n");
-      assertThatThrownBy(passwords::apply)
+      assertThatThrownBy(() -> passwords.apply(false))
           .hasMessageContaining(secrets.resolve("app") + " has a space");
       one.app().close();
 
@@ -301,7 +302,7 @@ class RolesIT {
       try (Statement boss = administrator(one)) {
         boss.execute("alter role replicator rename to copier");
       }
-      Passwords.Outcome outcome = passwords.apply();
+      Passwords.Outcome outcome = passwords.apply(false);
       assertThat(outcome.changed()).containsExactly("postgres", "app");
       assertThat(outcome.missing()).containsExactly("replicator");
       one.session("app", "app", "new app").close();
