@@ -17,7 +17,6 @@ import dev.regent.playground.screen.Screen.Tone;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Runs the demo: starts a cluster and a writer, causes a fault, shows the failover and the old
@@ -163,7 +162,7 @@ record Demo(Plan plan, Fault fault, boolean keep, boolean open, Screen screen) {
   }
 
   private void showConnectionDetails(Cluster cluster) {
-    Optional<Member> first = cluster.dataMembers().stream().findFirst();
+
     screen.plain("");
     screen.bold("The cluster is still running");
     String hosts =
@@ -180,11 +179,9 @@ record Demo(Plan plan, Fault fault, boolean keep, boolean open, Screen screen) {
             member ->
                 screen.plain(
                     "  %-10s  http://%s/".formatted(member.name(), member.managementAddress())));
-    first.ifPresent(
-        member ->
-            screen.plain(
-                "  status      REGENT_CONFIG=%s REGENT_MEMBER=%s ./regent status"
-                    .formatted(cluster.configuration(), member.name())));
+    screen.plain(
+        "  status      REGENT_CONFIG=%s REGENT_MEMBER=%s ./regent status"
+            .formatted(cluster.configuration(), cluster.dataMembers().getFirst().name()));
     screen.plain("  to stop     ./regent demo --clean");
   }
 }

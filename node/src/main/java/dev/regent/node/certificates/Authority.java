@@ -42,7 +42,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
  * certificate. The key is needed only to issue certificates, not to run a node.
  */
 public record Authority(X509Certificate certificate, PrivateKey key) {
-  private static final String NAME = "authority";
+
   private static final int SUFFIX_BYTES = 4;
   private static final int SERIAL_BITS = 127;
 
@@ -63,8 +63,8 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
   /** Reads the CA from this directory, or creates one if there is none. Blocks. */
   public static Authority in(Path folder, Instant now)
       throws IOException, GeneralSecurityException {
-    Path certificate = folder.resolve(NAME + ".crt");
-    Path key = folder.resolve(NAME + ".key");
+    Path certificate = folder.resolve(Credentials.AUTHORITY);
+    Path key = folder.resolve("authority.key");
     if (Files.exists(certificate)) {
       return new Authority(Pem.certificates(certificate).getFirst(), Pem.privateKey(key, "EC"));
     }
@@ -153,9 +153,9 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
         new GeneralNames(names.toArray(GeneralName[]::new)));
     X509Certificate issued = signed(form, key);
     OwnerOnly.makeFolder(folder);
-    Durable.write(folder.resolve(NAME + ".crt"), Pem.text(certificate));
-    Durable.write(folder.resolve("member.key"), Pem.text(pair.getPrivate()));
-    Durable.write(folder.resolve("member.crt"), Pem.text(issued));
+    Durable.write(folder.resolve(Credentials.AUTHORITY), Pem.text(certificate));
+    Durable.write(folder.resolve(Credentials.KEY), Pem.text(pair.getPrivate()));
+    Durable.write(folder.resolve(Credentials.CERTIFICATE), Pem.text(issued));
   }
 
   private static X509v3CertificateBuilder form(

@@ -1,6 +1,7 @@
 package dev.regent.node.http;
 
 import dev.regent.core.report.Change;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
@@ -14,11 +15,9 @@ import java.util.stream.Collectors;
  * own, because the CLI retries a command until it is accepted.
  */
 public final class CommandAudit {
-  private static final long REPEAT_WINDOW_NANOS = Duration.ofSeconds(10).toNanos();
-
   private final Consumer<Change> history;
+  private final Deadline repeatWindow = Deadline.expired(Duration.ofSeconds(10));
   private String last = "";
-  private long at;
 
   public CommandAudit(Consumer<Change> history) {
     this.history = history;
@@ -30,7 +29,7 @@ public final class CommandAudit {
 
   void add(String command, Operator operator) {
     String sentence = "command: %s (%s)".formatted(command, operator);
-    if (!recordAndCheckRepeat(sentence, System.nanoTime())) {
+    if (!recordAndCheckRepeat(sentence)) {
       history.accept(
           new Change(
               Change.Kind.ORDER,
@@ -42,10 +41,10 @@ public final class CommandAudit {
     }
   }
 
-  private synchronized boolean recordAndCheckRepeat(String sentence, long now) {
-    boolean repeated = sentence.equals(last) && now - at < REPEAT_WINDOW_NANOS;
+  private synchronized boolean recordAndCheckRepeat(String sentence) {
+    boolean repeated = sentence.equals(last) && !repeatWindow.hasPassed();
     last = sentence;
-    at = now;
+    repeatWindow.renew();
     return repeated;
   }
 

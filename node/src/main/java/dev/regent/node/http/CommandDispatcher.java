@@ -10,7 +10,6 @@ import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -79,12 +78,7 @@ public record CommandDispatcher(
             answer ->
                 answer instanceof Answer.Accepted
                     ? CompletableFuture.completedStage(answer)
-                    : members
-                        .ask(
-                            members.includingSelf(),
-                            new Request.ExecuteCommand(command),
-                            COMMAND_TIMEOUT)
-                        .thenApply(all -> best(all, answer)));
+                    : askAll(members.includingSelf(), command).thenApply(all -> best(all, answer)));
   }
 
   private CompletionStage<Answer> askInSync(MemberStatus status, OperatorCommand command) {
@@ -97,8 +91,7 @@ public record CommandDispatcher(
       return declined("no standby is in sync, so none can take over without losing commits");
     }
     Answer silence = new Answer.Declined("no in-sync standby answers", true);
-    return members
-        .ask(inSync, new Request.ExecuteCommand(command), COMMAND_TIMEOUT)
+    return askAll(inSync, command)
         .thenApply(all -> best(all, all.values().stream().findFirst().orElse(silence)));
   }
 
@@ -130,13 +123,13 @@ public record CommandDispatcher(
   }
 
   private CompletionStage<Answer> ask(MemberId member, OperatorCommand command) {
-    return members
-        .ask(Set.of(member), new Request.ExecuteCommand(command), COMMAND_TIMEOUT)
-        .thenCompose(
-            answers ->
-                Optional.ofNullable(answers.get(member))
-                    .map(CompletableFuture::completedStage)
-                    .orElse(declined("%s does not answer".formatted(member))));
+    Answer silence = new Answer.Declined("%s does not answer".formatted(member), true);
+    return askAll(Set.of(member), command).thenApply(all -> all.getOrDefault(member, silence));
+  }
+
+  private CompletionStage<Map<MemberId, Answer>> askAll(
+      Set<MemberId> recipients, OperatorCommand command) {
+    return members.ask(recipients, new Request.ExecuteCommand(command), COMMAND_TIMEOUT);
   }
 
   private static CompletionStage<Answer> declined(String reason) {

@@ -5,7 +5,9 @@ import static org.apache.pekko.http.javadsl.server.Directives.onComplete;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.api.Endpoints;
 import dev.regent.node.api.JsonResponse;
+import dev.regent.node.observation.SharedCall;
 import dev.regent.node.runtime.Threads;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -17,8 +19,11 @@ import org.apache.pekko.http.javadsl.server.Route;
  * one member, for example through a tunnel.
  */
 public final class TimeLineRoutes {
-  private final Supplier<TimeLine> reader;
-  private CompletableFuture<TimeLine> reading = CompletableFuture.completedFuture(null);
+  /**
+   * Concurrent requests share one read, so that unauthenticated clients cannot overload the
+   * members.
+   */
+  private final SharedCall<TimeLine> reading;
 
   /**
    * The merged history.
@@ -30,7 +35,12 @@ public final class TimeLineRoutes {
 
   /** Creates the routes. The reader may block for several seconds. */
   public TimeLineRoutes(Supplier<TimeLine> reader) {
-    this.reader = reader;
+    this.reading =
+        new SharedCall<>(
+            Duration.ZERO,
+            () ->
+                CompletableFuture.supplyAsync(
+                    reader, Threads.virtualPerTask("history of all members")));
   }
 
   public Route routes() {
@@ -38,23 +48,11 @@ public final class TimeLineRoutes {
         "histories",
         () ->
             onComplete(
-                read(),
+                reading.request(),
                 answer ->
                     answer.isSuccess()
                         ? JsonResponse.of(StatusCodes.OK, answer.get())
                         : JsonResponse.unavailable(
                             "cannot read the members' histories; try again")));
-  }
-
-  /**
-   * Reads the histories. Concurrent requests share one read, so that unauthenticated clients cannot
-   * overload the members.
-   */
-  private synchronized CompletableFuture<TimeLine> read() {
-    if (reading.isDone()) {
-      reading =
-          CompletableFuture.supplyAsync(reader, Threads.virtualPerTask("history of all members"));
-    }
-    return reading;
   }
 }

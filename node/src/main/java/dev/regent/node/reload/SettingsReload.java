@@ -1,6 +1,7 @@
 package dev.regent.node.reload;
 
 import com.typesafe.config.Config;
+import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.node.network.messaging.PendingReplies;
@@ -27,7 +28,6 @@ import dev.regent.protocol.messages.SettingChange.Result;
 import dev.regent.protocol.status.Finding;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,6 @@ import org.slf4j.LoggerFactory;
 public final class SettingsReload {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsReload.class);
   private static final String LEVEL = "replication.synchronous-commit";
-  private static final String POSTGRES_PREFIX = "postgres.settings.";
 
   /** How often to retry enabling {@code remote_write} while other members are not ready for it. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
@@ -187,7 +186,7 @@ public final class SettingsReload {
     if (answer instanceof Answer.Declined declined) {
       sources.failed(declined.reason());
       Duration delay = applyDelay;
-      applyDelay = Collections.min(List.of(delay.plus(delay), MAX_APPLY_DELAY));
+      applyDelay = Durations.min(delay.plus(delay), MAX_APPLY_DELAY);
       return Optional.of(delay);
     }
     LOG.info("cluster settings applied: {}", describe(answer));
@@ -245,7 +244,7 @@ public final class SettingsReload {
       Map<String, PendingSetting> pending = new HashMap<>();
       if (postgres.isPresent()) {
         apply(next, postgres.get())
-            .forEach(each -> pending.put(POSTGRES_PREFIX + each.name(), each));
+            .forEach(each -> pending.put(SettingKeys.POSTGRES + each.name(), each));
         applyCommitLevel(next.postgres().synchronousCommit());
       }
       member.setTiming().accept(next);

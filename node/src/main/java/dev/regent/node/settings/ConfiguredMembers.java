@@ -51,31 +51,17 @@ final class ConfiguredMembers {
 
   private final Section regent;
   private final List<Member> members;
-  private final Map<MemberId, String> published;
-  private final Map<MemberId, String> pages;
+  private final Map<MemberId, String> published = new LinkedHashMap<>();
+  private final Map<MemberId, String> pages = new LinkedHashMap<>();
   private final String ownName;
 
-  private ConfiguredMembers(
-      Section regent,
-      List<Member> members,
-      Map<MemberId, String> published,
-      Map<MemberId, String> pages,
-      String ownName) {
+  ConfiguredMembers(Section regent) {
     this.regent = regent;
-    this.members = members;
-    this.published = published;
-    this.pages = pages;
-    this.ownName = ownName;
-  }
-
-  static ConfiguredMembers read(Section regent) {
-    Map<MemberId, String> published = new LinkedHashMap<>();
-    Map<MemberId, String> pages = new LinkedHashMap<>();
-    List<Member> members =
+    this.members =
         regent.sections("members").stream()
             .map(section -> member(section, published, pages))
             .toList();
-    return new ConfiguredMembers(regent, members, published, pages, regent.text("member"));
+    this.ownName = regent.text("member");
   }
 
   /** Reads a single member in the format of the member list. */
@@ -109,11 +95,14 @@ final class ConfiguredMembers {
           "members", "a list of {name, role, host} is expected, the same on every member");
       return;
     }
-    List<Member> founding = membersIn(firstSite());
+    // The cluster is created in the site of the first data member. The members of that site must
+    // form a valid cluster without the other sites.
+    Optional<Member> founder =
+        members.stream().filter(member -> member.role() == Role.DATA).findFirst();
+    String site = founder.map(Member::site).orElse("");
+    List<Member> founding = members.stream().filter(member -> member.site().equals(site)).toList();
     String where =
-        firstSite().isEmpty()
-            ? ""
-            : "in site %s, where the cluster is created, ".formatted(firstSite());
+        site.isEmpty() ? "" : "in site %s, where the cluster is created, ".formatted(site);
     long withData = founding.stream().filter(member -> member.role() == Role.DATA).count();
     if (withData == 0) {
       regent.reportError(
@@ -135,34 +124,13 @@ final class ConfiguredMembers {
       regent.reportError(
           "fewer than two members could become primary: remove nofailover or nosync from a data member");
     }
-    if (withData > 0
-        && !founding.stream()
-            .filter(s -> s.role() == Role.DATA)
-            .findFirst()
-            .orElseThrow()
-            .promotable()) {
+    if (founder.isPresent() && !founder.get().promotable()) {
       regent.reportError(
           "the first member with role = data creates the cluster, so it cannot have"
               + " nofailover or nosync");
     }
     checkDuplicates();
     checkMe();
-  }
-
-  /**
-   * Returns the site in which the cluster is created. Its members must form a valid cluster without
-   * the other sites.
-   */
-  private String firstSite() {
-    return members.stream()
-        .filter(member -> member.role() == Role.DATA)
-        .findFirst()
-        .map(Member::site)
-        .orElse("");
-  }
-
-  private List<Member> membersIn(String site) {
-    return members.stream().filter(member -> member.site().equals(site)).toList();
   }
 
   private void checkMe() {

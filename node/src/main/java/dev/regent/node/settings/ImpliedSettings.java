@@ -12,8 +12,6 @@ import java.util.Map;
  * @param maxStandbyDelay how long replay on a standby waits for a conflicting query
  */
 record ImpliedSettings(Duration maxStandbyDelay) {
-  /** The longest value that PostgreSQL accepts for {@code max_standby_streaming_delay}. */
-  static final Duration LONGEST_STANDBY_DELAY = Duration.ofDays(24);
 
   /**
    * The default of {@code max-standby-delay}. If the operator sets a longer delay, Regent replaces

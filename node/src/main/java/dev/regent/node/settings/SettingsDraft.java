@@ -1,6 +1,7 @@
 package dev.regent.node.settings;
 
 import com.typesafe.config.Config;
+import dev.regent.core.decision.state.Durations;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.settings.NodeSettings.Fence;
 import dev.regent.node.settings.NodeSettings.Hooks;
@@ -12,7 +13,6 @@ import dev.regent.node.settings.syntax.SingleQuotes;
 import dev.regent.protocol.values.Member;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -51,7 +51,10 @@ final class SettingsDraft {
   private static final String DELAY = "delay";
   private static final String UPSTREAM = "upstream";
 
-  /** PostgreSQL's {@code recovery_min_apply_delay} is limited to just under 25 days. */
+  /**
+   * PostgreSQL limits {@code recovery_min_apply_delay} and {@code max_standby_streaming_delay} to
+   * just under 25 days.
+   */
   private static final Duration MAX_DELAY = Duration.ofDays(24);
 
   /** A lease must outlive two lost heartbeats. */
@@ -75,7 +78,7 @@ final class SettingsDraft {
   SettingsDraft(Config config, Problems problems) {
     Section regent = Section.of(FormerNames.replaced(config), problems).section("regent");
     problems.warnings().addAll(MisreadValues.in(config));
-    members = ConfiguredMembers.read(regent);
+    members = new ConfiguredMembers(regent);
     derivesRestoreCommand = regent.has(REPOSITORY) && !regent.isDefault(REPOSITORY);
     String cluster = cluster(regent);
     regent.text(
@@ -193,25 +196,20 @@ final class SettingsDraft {
 
   private static Map<String, Duration> delays(Section section) {
     Map<String, Duration> delays = section.durations(DELAY);
-    delays.forEach(
-        (member, delay) -> {
-          if (delay.compareTo(MAX_DELAY) > 0) {
-            section.reportError(
-                DELAY, "a delay of at most %dd is expected".formatted(MAX_DELAY.toDays()));
-          }
-        });
+    delays.values().forEach(delay -> checkDelay(section, DELAY, delay));
     return delays;
   }
 
   private static Duration maxStandbyDelay(Section section) {
     Duration delay = section.duration("max-standby-delay");
-    if (delay.compareTo(ImpliedSettings.LONGEST_STANDBY_DELAY) > 0) {
-      section.reportError(
-          "max-standby-delay",
-          "a delay of at most %dd is expected"
-              .formatted(ImpliedSettings.LONGEST_STANDBY_DELAY.toDays()));
-    }
+    checkDelay(section, "max-standby-delay", delay);
     return delay;
+  }
+
+  private static void checkDelay(Section section, String key, Duration delay) {
+    if (delay.compareTo(MAX_DELAY) > 0) {
+      section.reportError(key, "a delay of at most %dd is expected".formatted(MAX_DELAY.toDays()));
+    }
   }
 
   private static Replication replication(Section section) {
@@ -417,6 +415,6 @@ final class SettingsDraft {
 
   /** Commits must stop waiting for replay before the standby would leave the in-sync set. */
   private static Duration replayPatience(Duration dropAfter) {
-    return Collections.min(List.of(dropAfter.dividedBy(2), Duration.ofMillis(500)));
+    return Durations.min(dropAfter.dividedBy(2), Duration.ofMillis(500));
   }
 }

@@ -38,26 +38,12 @@ public final class SettingsReader {
   private SettingsReader() {}
 
   /**
-   * Loads the file named by the system property {@code config.file}, with the defaults of Regent
-   * and of all libraries.
-   *
-   * @throws SettingsException if the file cannot be read
-   */
-  public static Config load() {
-    try {
-      return plainWithoutCertificates(ConfigFactory.load());
-    } catch (ConfigException e) {
-      throw new SettingsException(List.of(ConfigurationText.explain(e)));
-    }
-  }
-
-  /**
    * Reads the configuration file from disk. This method skips the libraries' defaults, because
    * loading them would slow down every command.
    *
-   * <p>This method does not change the configuration that {@link #load} has cached. Gossip uses the
-   * cached configuration when it restarts. Gossip can therefore restart even if the file has become
-   * invalid since the node started.
+   * <p>This method does not change the configuration that {@link ConfigFactory#load()} has cached.
+   * Gossip uses the cached configuration when it restarts. Gossip can therefore restart even if the
+   * file has become invalid since the node started.
    *
    * @throws SettingsException if the file cannot be read
    */
@@ -234,7 +220,7 @@ public final class SettingsReader {
   /**
    * Reads and validates the settings as a node does at startup, which tolerates {@link #warnings}.
    *
-   * @param config a resolved configuration with defaults, as {@link #load} returns it
+   * @param config a resolved configuration with defaults, as {@link #loadOwn()} returns it
    * @throws SettingsException listing every unknown key and invalid value or, if there are none,
    *     every conflict between values
    */
@@ -287,7 +273,7 @@ public final class SettingsReader {
   public static Map<MemberId, String> published(Config config) {
     Problems problems = new Problems();
     Map<MemberId, String> published =
-        ConfiguredMembers.read(Section.of(config, problems).section("regent")).published();
+        new ConfiguredMembers(Section.of(config, problems).section("regent")).published();
     problems.throwIfInvalid();
     return published;
   }

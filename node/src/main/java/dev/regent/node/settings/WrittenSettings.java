@@ -61,8 +61,7 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
     SortedMap<String, String> environment = new TreeMap<>();
     for (Map.Entry<String, ConfigValue> entry :
         FormerNames.replaced(config).getConfig("regent").entrySet()) {
-      String written = String.join(".", ConfigUtil.splitPath(entry.getKey()));
-      String key = written.startsWith(SERVER) ? written.toLowerCase(Locale.ROOT) : written;
+      String key = keyOf(entry.getKey());
       ConfigValue value = entry.getValue();
       values.put(key, KEYWORDS.contains(key) ? text(value).toLowerCase(Locale.ROOT) : text(value));
       String origin = value.origin().description();
@@ -76,6 +75,12 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
       }
     }
     return new WrittenSettings(values, environment);
+  }
+
+  /** Returns the key for a path below {@code regent}. */
+  public static String keyOf(String path) {
+    String key = String.join(".", ConfigUtil.splitPath(path));
+    return key.startsWith(SERVER) ? key.toLowerCase(Locale.ROOT) : key;
   }
 
   private static String text(ConfigValue value) {

@@ -45,6 +45,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -96,8 +97,7 @@ record LocalDatabase(
    */
   static LocalDatabase prepare(NodeSettings settings, JobHealth jobs) {
     List<Upstream> dataPeers =
-        settings.others().stream()
-            .filter(member -> member.role() == Role.DATA)
+        otherData(settings)
             .map(it -> new Upstream(it.name(), it.host(), it.postgresPort()))
             .toList();
     JdbcPostgres postgres;
@@ -136,12 +136,13 @@ record LocalDatabase(
               settings.fence().nft(),
               settings.me().postgresPort(),
               settings.fence().primaryPort(),
-              settings.others().stream()
-                  .filter(member -> member.role() == Role.DATA)
-                  .map(member -> peer(member, Marking.USUAL))
-                  .toList(),
+              otherData(settings).map(member -> peer(member, Marking.USUAL)).toList(),
               lease);
     };
+  }
+
+  private static Stream<Member> otherData(NodeSettings settings) {
+    return settings.others().stream().filter(member -> member.role() == Role.DATA);
   }
 
   private static Fence.Peer peer(Member member, Marking marking) {

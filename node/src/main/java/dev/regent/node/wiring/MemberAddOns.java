@@ -15,12 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** The extensions of one member. Each add-on contributes one {@code MemberExtension}. */
-final class MemberAddOns {
-  private final List<MemberExtension> all;
-
-  MemberAddOns(List<MemberExtension> all) {
-    this.all = List.copyOf(all);
-  }
+record MemberAddOns(List<MemberExtension> all) {
 
   /**
    * Creates each add-on's extension for this member. On a data member, it also registers the

@@ -433,7 +433,8 @@ class SettingsReaderTest {
   @Test
   void commandsSeeTheSettingsThatTheNodeSees() {
     assertThat(SettingsReader.loadOwn().getConfig("regent"))
-        .isEqualTo(SettingsReader.load().getConfig("regent"));
+        .isEqualTo(
+            SettingsReader.plainWithoutCertificates(ConfigFactory.load()).getConfig("regent"));
   }
 
   @Test

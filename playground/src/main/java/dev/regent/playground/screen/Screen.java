@@ -64,7 +64,7 @@ public final class Screen {
     long now = System.currentTimeMillis();
     incidents.push(now);
     out.println();
-    show(now, "", text, Tone.STRIKING);
+    at(now, "", text, Tone.STRIKING);
   }
 
   /** Prints an event with the current time. */
@@ -78,10 +78,6 @@ public final class Screen {
    * @param millis epoch milliseconds by this machine's clock
    */
   public synchronized void at(long millis, String who, String what, Tone tone) {
-    show(millis, who, what, tone);
-  }
-
-  private void show(long millis, String who, String what, Tone tone) {
     // A line that arrives late may be from before the latest incident.
     Optional<Long> incident = incidents.stream().filter(moment -> moment <= millis).findFirst();
     double seconds = (millis - incident.orElse(beganMillis)) / 1e3;

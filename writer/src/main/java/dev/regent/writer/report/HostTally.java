@@ -1,6 +1,8 @@
 package dev.regent.writer.report;
 
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * The rows that one host acknowledged. If two hosts acknowledged rows during the same period, the
@@ -17,15 +19,7 @@ public record HostTally(
     return new HostTally(
         host,
         acknowledged + other.acknowledged,
-        min(firstAcknowledgedAt, other.firstAcknowledgedAt),
-        max(lastAcknowledgedAt, other.lastAcknowledgedAt));
-  }
-
-  private static Instant min(Instant left, Instant right) {
-    return left.isBefore(right) ? left : right;
-  }
-
-  private static Instant max(Instant left, Instant right) {
-    return left.isBefore(right) ? right : left;
+        Collections.min(List.of(firstAcknowledgedAt, other.firstAcknowledgedAt)),
+        Collections.max(List.of(lastAcknowledgedAt, other.lastAcknowledgedAt)));
   }
 }

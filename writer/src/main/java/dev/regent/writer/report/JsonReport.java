@@ -7,7 +7,6 @@ import dev.regent.writer.ledger.LedgerResult;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -73,8 +72,8 @@ public final class JsonReport {
       this(
           tally.host(),
           tally.acknowledged(),
-          epochMillis(tally.firstAcknowledgedAt()),
-          epochMillis(tally.lastAcknowledgedAt()));
+          tally.firstAcknowledgedAt().toEpochMilli(),
+          tally.lastAcknowledgedAt().toEpochMilli());
     }
   }
 
@@ -86,10 +85,12 @@ public final class JsonReport {
     GapSummary(Outages outages) {
       this(
           millis(outages.longest().length()),
-          outages.longest().length().isPositive() ? epochMillis(outages.longest().beganAt()) : null,
+          outages.longest().length().isPositive()
+              ? outages.longest().beganAt().toEpochMilli()
+              : null,
           outages.notable(),
           outages.listed().stream()
-              .map(gap -> new ListedGap(epochMillis(gap.beganAt()), millis(gap.length())))
+              .map(gap -> new ListedGap(gap.beganAt().toEpochMilli(), millis(gap.length())))
               .toList());
     }
   }
@@ -139,8 +140,8 @@ public final class JsonReport {
           host.reads(),
           host.rows(),
           host.behind(),
-          epochMillis(host.firstServedAt()),
-          epochMillis(host.lastServedAt()));
+          host.firstServedAt().toEpochMilli(),
+          host.lastServedAt().toEpochMilli());
     }
   }
 
@@ -153,7 +154,7 @@ public final class JsonReport {
       BigDecimal longestGapMillis) {
     ListedFault(ReadFault fault) {
       this(
-          epochMillis(fault.beganAt()),
+          fault.beganAt().toEpochMilli(),
           JsonReport.millis(fault.length()),
           fault.reads(),
           fault.failed(),
@@ -175,9 +176,5 @@ public final class JsonReport {
 
   private static BigDecimal rounded(double number) {
     return BigDecimal.valueOf(number).setScale(3, RoundingMode.HALF_UP);
-  }
-
-  private static long epochMillis(Instant at) {
-    return at.toEpochMilli();
   }
 }

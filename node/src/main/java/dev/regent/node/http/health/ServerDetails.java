@@ -1,12 +1,11 @@
 package dev.regent.node.http.health;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.regent.node.observation.SharedCall;
 import dev.regent.node.observation.doctor.check.PendingRestart;
-import dev.regent.node.runtime.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -29,10 +28,7 @@ final class ServerDetails {
           case when pg_is_in_recovery() then pg_is_wal_replay_paused() else false end"""
           .formatted(PendingRestart.NAMES);
 
-  private final Function<String, CompletionStage<List<List<String>>>> postgres;
-  private CompletableFuture<Optional<Values>> last =
-      CompletableFuture.completedFuture(Optional.empty());
-  private final Deadline nextStart = Deadline.expired(INTERVAL);
+  private final SharedCall<Optional<Values>> query;
 
   /** The values of Patroni's keys {@code pending_restart} and {@code xlog}. */
   record Values(boolean pendingRestart, Xlog xlog) {}
@@ -49,21 +45,20 @@ final class ServerDetails {
       implements Xlog {}
 
   ServerDetails(Function<String, CompletionStage<List<List<String>>>> postgres) {
-    this.postgres = postgres;
+    this.query =
+        new SharedCall<>(
+            INTERVAL,
+            () ->
+                postgres
+                    .apply(QUERY)
+                    .thenApply(rows -> rows.stream().findFirst().map(ServerDetails::values))
+                    .exceptionally(failure -> Optional.empty()));
   }
 
   /** Returns the values, or empty if PostgreSQL does not answer in time. Never fails. */
-  synchronized CompletionStage<Optional<Values>> get() {
-    if (last.isDone() && nextStart.hasPassed()) {
-      nextStart.renew();
-      last =
-          postgres
-              .apply(QUERY)
-              .thenApply(rows -> rows.stream().findFirst().map(ServerDetails::values))
-              .exceptionally(failure -> Optional.empty())
-              .toCompletableFuture();
-    }
-    return last.copy()
+  CompletionStage<Optional<Values>> get() {
+    return query
+        .request()
         .completeOnTimeout(Optional.empty(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 

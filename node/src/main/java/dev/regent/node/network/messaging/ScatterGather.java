@@ -74,15 +74,11 @@ public final class ScatterGather extends AbstractMatchingBehavior<ScatterGather.
   @Override
   public Behavior<Command> onMessage(Command command) {
     switch (command) {
-      case Send(
-              Set<MemberId> members,
-              Request request,
-              Duration within,
-              CompletableFuture<Map<MemberId, Answer>> answers) -> {
+      case Send send -> {
         long nonce = ++nonces;
-        open.put(nonce, new Open(members, new HashMap<>(), answers));
-        members.forEach(member -> peers.send(member, request, nonce, replyTo));
-        timers.startSingleTimer(nonce, new TimedOut(nonce), within);
+        open.put(nonce, new Open(send.members(), new HashMap<>(), send.answers()));
+        send.members().forEach(member -> peers.send(member, send.request(), nonce, replyTo));
+        timers.startSingleTimer(nonce, new TimedOut(nonce), send.within());
         closeIfComplete(nonce);
       }
       case Replied(Reply reply) -> {

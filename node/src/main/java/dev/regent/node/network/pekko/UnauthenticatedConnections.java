@@ -1,11 +1,12 @@
 package dev.regent.node.network.pekko;
 
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.OncePerMinute;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.actor.ActorCell;
@@ -39,7 +40,7 @@ public final class UnauthenticatedConnections {
 
   private final Deque<Connection> connections = new ArrayDeque<>();
   private final OncePerMinute<Integer> logLimit = new OncePerMinute<>();
-  private long countedSince = System.nanoTime();
+  private final Deadline currentSecond = Deadline.after(Duration.ofSeconds(1));
   private int counted;
 
   /**
@@ -83,15 +84,15 @@ public final class UnauthenticatedConnections {
       }
     }
     connections.addLast(latest);
-    if (countAndCheckBurst(System.nanoTime())) {
+    if (countAndCheckBurst()) {
       EventLoop.expectBurst();
     }
   }
 
   /** Counts a new connection, and returns whether there were too many in the current second. */
-  private boolean countAndCheckBurst(long now) {
-    if (now - countedSince > TimeUnit.SECONDS.toNanos(1)) {
-      countedSince = now;
+  private boolean countAndCheckBurst() {
+    if (currentSecond.hasPassed()) {
+      currentSecond.renew();
       counted = 0;
     }
     return ++counted > MAX_CALM_PER_SECOND;

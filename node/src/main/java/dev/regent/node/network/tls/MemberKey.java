@@ -2,21 +2,38 @@ package dev.regent.node.network.tls;
 
 import dev.regent.node.certificates.Credentials;
 import java.net.Socket;
+import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /** A key manager that always offers the member's single certificate. */
 final class MemberKey extends X509ExtendedKeyManager {
+  static final String PROTOCOL = "TLSv1.3";
+
   private static final String ALIAS = "member";
 
   private final Credentials credentials;
 
   MemberKey(Credentials credentials) {
     this.credentials = credentials;
+  }
+
+  /** Creates a TLS context that presents these credentials. */
+  static SSLContext context(Credentials credentials, TrustManager trust) {
+    try {
+      SSLContext context = SSLContext.getInstance(PROTOCOL);
+      context.init(new KeyManager[] {new MemberKey(credentials)}, new TrustManager[] {trust}, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   private @Nullable String aliasFor(String... keyTypes) {

@@ -5,15 +5,12 @@ import dev.regent.node.network.pekko.UnauthenticatedConnections;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
-import java.security.GeneralSecurityException;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.TrustManager;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
@@ -22,7 +19,7 @@ import scala.Option;
  * the member list names for that address.
  */
 public final class MemberTls implements SSLEngineProvider {
-  private static final String[] PROTOCOLS = {"TLSv1.3"};
+  private static final String[] PROTOCOLS = {MemberKey.PROTOCOL};
 
   /**
    * The cipher suites in order of preference. The file node.options disables the JVM's C2 compiler,
@@ -71,19 +68,12 @@ public final class MemberTls implements SSLEngineProvider {
    */
   private SSLEngine engine(Function<String, Optional<String>> objection) {
     Credentials now = credentials.current();
-    try {
-      SSLContext context = SSLContext.getInstance(PROTOCOLS[0]);
-      context.init(
-          new KeyManager[] {new MemberKey(now)},
-          new TrustManager[] {new MemberTrust(now.authority(), objection, rejected)},
-          null);
-      SSLEngine engine = new LimitedEngine(context.createSSLEngine());
-      engine.setEnabledProtocols(PROTOCOLS);
-      engine.setEnabledCipherSuites(CIPHERS);
-      return engine;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(e);
-    }
+    SSLContext context =
+        MemberKey.context(now, new MemberTrust(now.authority(), objection, rejected));
+    SSLEngine engine = new LimitedEngine(context.createSSLEngine());
+    engine.setEnabledProtocols(PROTOCOLS);
+    engine.setEnabledCipherSuites(CIPHERS);
+    return engine;
   }
 
   private Optional<String> objectionToClient(String name) {

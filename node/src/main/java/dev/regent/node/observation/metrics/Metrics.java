@@ -2,7 +2,7 @@ package dev.regent.node.observation.metrics;
 
 import dev.regent.core.report.Observation;
 import dev.regent.node.database.values.WalUsage;
-import dev.regent.node.runtime.Deadline;
+import dev.regent.node.observation.SharedCall;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ClusterStatus;
@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -54,16 +53,15 @@ public final class Metrics {
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final ExpositionFormats formats = ExpositionFormats.init();
   private final Supplier<Observation> member;
-  private final Supplier<CompletionStage<WalUsage>> wal;
+  private final SharedCall<WalUsage> wal;
   private volatile WalUsage usage = WalUsage.NONE;
-  private CompletableFuture<WalUsage> asked = CompletableFuture.completedFuture(usage);
-  private final Deadline cacheExpiry = Deadline.expired(CACHE_LIFETIME);
 
   /** Registers the metrics that every member has. */
   public Metrics(
       Supplier<Observation> member, Supplier<CompletionStage<WalUsage>> wal, Tally tally) {
     this.member = member;
-    this.wal = wal;
+    this.wal =
+        new SharedCall<>(CACHE_LIFETIME, () -> wal.get().exceptionally(failure -> WalUsage.NONE));
     tally.register(registry);
     addMemberMetrics();
     addLeaseMetrics(tally);
@@ -204,7 +202,7 @@ public final class Metrics {
 
   /** Collects and formats the current metrics. */
   public CompletionStage<Page> scrape(String accept) {
-    return ask()
+    return wal.request()
         .completeOnTimeout(usage, QUERY_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .thenApplyAsync(
             now -> {
@@ -212,18 +210,6 @@ public final class Metrics {
               return write(formats.findWriter(accept));
             },
             Threads.virtualPerTask("metrics")); // Formatting takes too long for the actors' thread.
-  }
-
-  /**
-   * Returns the result of the current query, or starts a new query if the last result is too old.
-   * At most one query runs at a time, however often the metrics are scraped.
-   */
-  private synchronized CompletableFuture<WalUsage> ask() {
-    if (asked.isDone() && cacheExpiry.hasPassed()) {
-      cacheExpiry.renew();
-      asked = wal.get().exceptionally(failure -> WalUsage.NONE).toCompletableFuture();
-    }
-    return asked.copy();
   }
 
   private Page write(ExpositionFormatWriter writer) {

@@ -9,6 +9,7 @@ import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Counts events as they happen, for metrics that cannot be read at scrape time. */
 public final class Tally {
@@ -73,13 +74,8 @@ public final class Tally {
   }
 
   void register(PrometheusRegistry registry) {
-    registry.register(promotions);
-    registry.register(withheld);
-    registry.register(stages);
-    registry.register(changes);
-    registry.register(holds);
-    registry.register(refused);
-    registry.register(rejected);
+    Stream.of(promotions, withheld, stages, changes, holds, refused, rejected)
+        .forEach(registry::register);
   }
 
   /** Returns how long a majority took to acknowledge the last heartbeat; 0 before the first. */

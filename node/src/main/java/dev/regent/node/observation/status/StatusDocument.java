@@ -118,17 +118,13 @@ public final class StatusDocument {
    * none, uses the report of any other member.
    */
   private Optional<BackupStatus> backups() {
-    return clusterState
-        .flatMap(known -> answerOf(known.primary()))
+    return primary()
         .flatMap(MemberStatus::backups)
         .or(() -> answers.stream().flatMap(answer -> answer.backups().stream()).findFirst());
   }
 
   private Optional<Long> longerLease() {
-    return clusterState
-        .flatMap(known -> answerOf(known.primary()))
-        .flatMap(MemberStatus::longerLease)
-        .map(LongerLease::millis);
+    return primary().flatMap(MemberStatus::longerLease).map(LongerLease::millis);
   }
 
   private static RecordedState recorded(ClusterState clusterState) {
@@ -273,7 +269,7 @@ public final class StatusDocument {
    * connections, the one that has confirmed more WAL is used.
    */
   private Optional<Long> asSeenByPrimary(MemberId member, Function<Standby, Long> what) {
-    return clusterState.flatMap(known -> answerOf(known.primary())).stream()
+    return primary().stream()
         .flatMap(primary -> primary.standbys().stream())
         .filter(standby -> standby.member().equals(member))
         .max(Comparator.comparing(Standby::confirmed))
@@ -286,9 +282,7 @@ public final class StatusDocument {
         .filter(answer -> !answer.upstream().isEmpty())
         .flatMap(
             standby ->
-                clusterState
-                    .flatMap(known -> answerOf(known.primary()))
-                    .map(primary -> Math.max(0, primary.lsn().bytesAfter(standby.lsn()))));
+                primary().map(primary -> Math.max(0, primary.lsn().bytesAfter(standby.lsn()))));
   }
 
   /**
@@ -297,6 +291,10 @@ public final class StatusDocument {
    */
   private Optional<String> recorded(MemberId member) {
     return clusterState.flatMap(known -> known.inSync().copyOf(member)).map(Copy::id);
+  }
+
+  private Optional<MemberStatus> primary() {
+    return clusterState.flatMap(known -> answerOf(known.primary()));
   }
 
   private Optional<MemberStatus> answerOf(MemberId member) {

@@ -109,62 +109,52 @@ record Successors(ClusterStatus status, MemberRow primary) {
   /** Returns why no member could take over, if that is the case. */
   Optional<Finding> obstacle() {
     if (status.isPaused()) {
-      return Optional.of(
-          found(
-                  ProblemCode.FAILOVER_PAUSED,
-                  "the cluster is paused",
-                  "run regent resume to enable failover again")
-              .withCommand("regent resume"));
+      return found(
+              ProblemCode.FAILOVER_PAUSED,
+              "the cluster is paused",
+              "run regent resume to enable failover again")
+          .map(it -> it.withCommand("regent resume"));
     }
     List<String> inSync = status.inSync();
     if (isAloneInItsSite()) {
-      return Optional.of(
-          found(
-              ProblemCode.NO_STANDBY_IN_SITE,
-              primary.member() + " is the only data member in its site",
-              "switch over to another site, or add a standby and an arbiter to this site"));
+      return found(
+          ProblemCode.NO_STANDBY_IN_SITE,
+          primary.member() + " is the only data member in its site",
+          "switch over to another site, or add a standby and an arbiter to this site");
     }
     if (inSync.isEmpty()) {
-      return Optional.of(
-          found(
-              ProblemCode.NO_SYNC_STANDBY,
-              "no standby is in sync" + standbys(),
-              UnreachableTime.start(status)));
+      return found(
+          ProblemCode.NO_SYNC_STANDBY,
+          "no standby is in sync" + standbys(),
+          UnreachableTime.start(status));
     }
     // Rule S4: enough in-sync standbys must be ready that one of them is certain to have the last
     // commit. For example, if each commit waits for one of three standbys, all three must be ready.
     if (ready().count() < inSync.size() - status.acks() + 1) {
-      return Optional.of(
-          found(
-              ProblemCode.TOO_FEW_SYNC_STANDBYS,
-              "too few in-sync standbys are ready" + standbys(),
-              UnreachableTime.start(status)));
+      return found(
+          ProblemCode.TOO_FEW_SYNC_STANDBYS,
+          "too few in-sync standbys are ready" + standbys(),
+          UnreachableTime.start(status));
     }
     List<String> voters = status.clusterState().map(RecordedState::witnesses).orElse(List.of());
     if (voters.equals(List.of(primary.member()))) {
-      return Optional.of(
-          found(
-              ProblemCode.QUORUM_AT_RISK,
-              "only %s votes, because fewer than three members were left"
-                  .formatted(primary.member()),
-              UnreachableTime.start(status)));
+      return found(
+          ProblemCode.QUORUM_AT_RISK,
+          "only %s votes, because fewer than three members were left".formatted(primary.member()),
+          UnreachableTime.start(status));
     }
     long votes = ready().mapToLong(standby -> votesFor(standby, voters)).max().orElse(0);
     int majority = voters.size() / 2 + 1;
     if (votes < majority) {
-      return Optional.of(
-          found(
-              ProblemCode.QUORUM_AT_RISK,
-              "only %d of %d voters would be left, and %d must agree"
-                  .formatted(votes, voters.size(), majority),
-              UnreachableTime.start(status)));
+      return found(
+          ProblemCode.QUORUM_AT_RISK,
+          "only %d of %d voters would be left, and %d must agree"
+              .formatted(votes, voters.size(), majority),
+          UnreachableTime.start(status));
     }
     return eligible().isEmpty()
-        ? Optional.of(
-            found(
-                ProblemCode.TOO_FEW_SYNC_STANDBYS,
-                "no in-sync standby can record its own election",
-                ""))
+        ? found(
+            ProblemCode.TOO_FEW_SYNC_STANDBYS, "no in-sync standby can record its own election", "")
         : Optional.empty();
   }
 
@@ -193,13 +183,9 @@ record Successors(ClusterStatus status, MemberRow primary) {
     return !others.isEmpty() && others.stream().allMatch(status::isRemote);
   }
 
-  private Finding found(ProblemCode code, String problem, String remedy) {
-    return Finding.of(
-        code,
-        Tone.WARNING,
-        problem,
-        "if %s fails, no standby can take over".formatted(primary.member()),
-        remedy);
+  private Optional<Finding> found(ProblemCode code, String problem, String remedy) {
+    String meaning = "if %s fails, no standby can take over".formatted(primary.member());
+    return Optional.of(Finding.of(code, Tone.WARNING, problem, meaning, remedy));
   }
 
   private List<String> eligible() {

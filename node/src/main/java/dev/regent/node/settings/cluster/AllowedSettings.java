@@ -79,7 +79,10 @@ public final class AllowedSettings {
 
   private static Optional<String> ofPostgres(String name) {
     if (!name.contains(".")) {
-      return reason(name);
+      return POSTGRES_RULES.stream()
+          .filter(rule -> rule.names().matcher(name).matches())
+          .findFirst()
+          .map(rule -> name + " " + rule.reason());
     }
     if (HARMLESS_EXTENSION.matcher(name).matches()) {
       return Optional.empty();
@@ -89,13 +92,6 @@ public final class AllowedSettings {
         suggestion.isEmpty()
             ? name + " is a custom parameter, which may run code or contain a secret" + USE_FILE
             : name + " is not a setting" + suggestion);
-  }
-
-  private static Optional<String> reason(String name) {
-    return POSTGRES_RULES.stream()
-        .filter(rule -> rule.names().matcher(name).matches())
-        .findFirst()
-        .map(rule -> name + " " + rule.reason());
   }
 
   private static Optional<String> ofValue(String key, String value) {

@@ -56,7 +56,7 @@ public final class Overlay {
     Config config = files;
     // The file may spell the name of a PostgreSQL parameter with capitals or as nested blocks.
     for (Map.Entry<String, ConfigValue> entry : files.getConfig("regent").entrySet()) {
-      if (allowed.containsKey(SettingKeys.ofPath(entry.getKey()))) {
+      if (allowed.containsKey(WrittenSettings.keyOf(entry.getKey()))) {
         config = config.withoutPath("regent." + entry.getKey());
       }
     }
@@ -107,7 +107,7 @@ public final class Overlay {
     FormerNames.replaced(config)
         .getConfig("regent")
         .entrySet()
-        .forEach(entry -> values.put(SettingKeys.ofPath(entry.getKey()), entry.getValue()));
+        .forEach(entry -> values.put(WrittenSettings.keyOf(entry.getKey()), entry.getValue()));
     return values;
   }
 

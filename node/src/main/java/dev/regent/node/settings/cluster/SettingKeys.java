@@ -130,10 +130,4 @@ public final class SettingKeys {
         ? ROOT + POSTGRES + ConfigUtil.quoteString(key.substring(POSTGRES.length()))
         : ROOT + key;
   }
-
-  /** Returns the key for a path below {@code regent}, in the form of {@link WrittenSettings}. */
-  static String ofPath(String path) {
-    String key = String.join(".", ConfigUtil.splitPath(path));
-    return key.startsWith(POSTGRES) ? key.toLowerCase(Locale.ROOT) : key;
-  }
 }

@@ -4,7 +4,6 @@ import dev.regent.node.api.Check;
 import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
-import dev.regent.protocol.text.Names;
 import java.util.List;
 
 /**
@@ -24,16 +23,12 @@ public record PreloadedLibraries(Queries postgres) implements Check {
 
   @Override
   public List<Finding> findings() {
-    Names missing = Names.of(postgres.column(MISSING));
-    return missing.isEmpty()
-        ? List.of()
-        : List.of(
-            Finding.warning(
-                ProblemCode.LIBRARY_MISSING,
-                "PostgreSQL would not start again: shared_preload_libraries names libraries that are"
-                    + " missing here: "
-                    + missing,
-                "install their packages on every data member, or remove the names from"
-                    + " postgres.settings in application.conf"));
+    return postgres.warnIfAny(
+        MISSING,
+        ProblemCode.LIBRARY_MISSING,
+        "PostgreSQL would not start again: shared_preload_libraries names libraries that are"
+            + " missing here: ",
+        "install their packages on every data member, or remove the names from"
+            + " postgres.settings in application.conf");
   }
 }

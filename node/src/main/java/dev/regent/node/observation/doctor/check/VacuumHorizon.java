@@ -4,7 +4,6 @@ import dev.regent.node.api.Check;
 import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
-import dev.regent.protocol.text.Names;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -64,26 +63,20 @@ public record VacuumHorizon(Queries postgres) implements Check {
   @Override
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
-    Names holders = Names.of(postgres.column(HOLDERS));
-    if (!holders.isEmpty()) {
-      findings.add(
-          Finding.warning(
-              ProblemCode.VACUUM_HELD_BACK,
-              "vacuum cannot remove dead rows, so tables grow. The xmin horizon is held back by: "
-                  + holders,
-              "end the session with pg_terminate_backend(), commit or roll back the prepared"
-                  + " transaction, or start the slot's consumer or drop the slot"));
-    }
-    Names databases = Names.of(postgres.column(OLD_DATABASES));
-    if (!databases.isEmpty()) {
-      findings.add(
-          Finding.warning(
-              ProblemCode.WRAPAROUND_APPROACHING,
-              "these databases are over halfway to transaction ID wraparound, at which PostgreSQL"
-                  + " stops accepting writes: "
-                  + databases,
-              "remove whatever holds back the xmin horizon, then run VACUUM in each database"));
-    }
+    findings.addAll(
+        postgres.warnIfAny(
+            HOLDERS,
+            ProblemCode.VACUUM_HELD_BACK,
+            "vacuum cannot remove dead rows, so tables grow. The xmin horizon is held back by: ",
+            "end the session with pg_terminate_backend(), commit or roll back the prepared"
+                + " transaction, or start the slot's consumer or drop the slot"));
+    findings.addAll(
+        postgres.warnIfAny(
+            OLD_DATABASES,
+            ProblemCode.WRAPAROUND_APPROACHING,
+            "these databases are over halfway to transaction ID wraparound, at which PostgreSQL"
+                + " stops accepting writes: ",
+            "remove whatever holds back the xmin horizon, then run VACUUM in each database"));
     return findings;
   }
 }

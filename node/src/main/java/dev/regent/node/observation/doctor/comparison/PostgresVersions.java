@@ -1,5 +1,6 @@
 package dev.regent.node.observation.doctor.comparison;
 
+import dev.regent.node.observation.doctor.Report;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
@@ -9,22 +10,20 @@ import java.util.stream.Collectors;
 public final class PostgresVersions implements Comparison {
   @Override
   public List<Finding> findings(List<Answer> answers) {
-    List<Answer> data =
-        answers.stream().filter(answer -> !answer.report().postgres().isEmpty()).toList();
-    if (data.stream().map(answer -> answer.report().postgres()).distinct().count() < 2) {
+    List<Report> data =
+        answers.stream().map(Answer::report).filter(it -> !it.postgres().isEmpty()).toList();
+    if (data.stream().map(Report::postgres).distinct().count() < 2) {
       return List.of();
     }
     String versions =
         data.stream()
-            .map(
-                answer ->
-                    "%s on %s".formatted(answer.report().postgres(), answer.report().member()))
+            .map(report -> "%s on %s".formatted(report.postgres(), report.member()))
             .collect(Collectors.joining(", "));
     return List.of(
         Finding.warning(
                 ProblemCode.POSTGRES_VERSIONS_DIFFER,
                 "PostgreSQL's version differs: " + versions,
                 "update the packages on the member with the older version, then restart that member with regent restart")
-            .on(data.stream().map(answer -> answer.report().member()).toList()));
+            .on(data.stream().map(Report::member).toList()));
   }
 }

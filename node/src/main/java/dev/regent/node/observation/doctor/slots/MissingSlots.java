@@ -4,7 +4,6 @@ import dev.regent.node.api.Check;
 import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
-import dev.regent.protocol.text.Names;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -44,39 +43,30 @@ public record MissingSlots(Queries postgres) implements Check {
   @Override
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
-    Names lost = Names.of(postgres.column(LOST));
-    if (!lost.isEmpty()) {
-      findings.add(
-          Finding.warning(
-              ProblemCode.SLOT_LOST,
-              "these logical replication slots were lost or invalidated, so their"
-                  + " consumers have missed changes: "
-                  + lost,
-              "resynchronize the consumers, then acknowledge the loss on the primary: alter role"
-                  + " regent reset regent.lost_slots"));
-    }
-    Names diverged = Names.of(postgres.column(DIVERGED));
-    if (!diverged.isEmpty()) {
-      findings.add(
-          Finding.warning(
-              ProblemCode.SLOT_DIVERGED,
-              "the consumers of these logical replication slots may have commits that a forced"
-                  + " promotion has lost, and may have skipped later ones: "
-                  + diverged,
-              "resynchronize the consumers unless no commit was lost, then run on the primary:"
-                  + " alter role regent reset regent.diverged_slots"));
-    }
-    Names waiting = Names.of(postgres.column(NOT_SYNCHRONIZED));
-    if (!waiting.isEmpty()) {
-      findings.add(
-          Finding.warning(
-              ProblemCode.SLOT_NOT_SYNCHRONIZED,
-              "this standby has no copy of these failover slots, so a failover to it would lose"
-                  + " them: "
-                  + waiting,
-              "if this lasts for more than a minute, look for the reason in this member's log,"
-                  + " and make sure that hot_standby_feedback is not set to off"));
-    }
+    findings.addAll(
+        postgres.warnIfAny(
+            LOST,
+            ProblemCode.SLOT_LOST,
+            "these logical replication slots were lost or invalidated, so their"
+                + " consumers have missed changes: ",
+            "resynchronize the consumers, then acknowledge the loss on the primary: alter role"
+                + " regent reset regent.lost_slots"));
+    findings.addAll(
+        postgres.warnIfAny(
+            DIVERGED,
+            ProblemCode.SLOT_DIVERGED,
+            "the consumers of these logical replication slots may have commits that a forced"
+                + " promotion has lost, and may have skipped later ones: ",
+            "resynchronize the consumers unless no commit was lost, then run on the primary:"
+                + " alter role regent reset regent.diverged_slots"));
+    findings.addAll(
+        postgres.warnIfAny(
+            NOT_SYNCHRONIZED,
+            ProblemCode.SLOT_NOT_SYNCHRONIZED,
+            "this standby has no copy of these failover slots, so a failover to it would lose"
+                + " them: ",
+            "if this lasts for more than a minute, look for the reason in this member's log,"
+                + " and make sure that hot_standby_feedback is not set to off"));
     return findings;
   }
 }

@@ -4,7 +4,6 @@ import dev.regent.node.api.Check;
 import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
-import dev.regent.protocol.text.Names;
 import java.util.List;
 
 /**
@@ -27,15 +26,11 @@ public record UnreadSlots(Queries postgres) implements Check {
 
   @Override
   public List<Finding> findings() {
-    Names unread = Names.of(postgres.column(UNREAD));
-    return unread.isEmpty()
-        ? List.of()
-        : List.of(
-            Finding.warning(
-                ProblemCode.SLOT_INACTIVE,
-                "these logical replication slots have no consumer, and retain WAL and dead"
-                    + " rows in the system catalogs: "
-                    + unread,
-                "start their consumers, or drop the slots: select pg_drop_replication_slot(…)"));
+    return postgres.warnIfAny(
+        UNREAD,
+        ProblemCode.SLOT_INACTIVE,
+        "these logical replication slots have no consumer, and retain WAL and dead"
+            + " rows in the system catalogs: ",
+        "start their consumers, or drop the slots: select pg_drop_replication_slot(…)");
   }
 }
