@@ -99,7 +99,7 @@ final class AdoptCommand extends ResultCommand {
     if (settings.me().role() != Role.DATA) {
       return notDone("%s is an arbiter and has no database".formatted(settings.me().name()));
     }
-    if (isRunning(settings)) {
+    if (new NodeClient(settings).ownStatus().isPresent()) {
       return notDone("the node of %s is running: stop it first".formatted(settings.me().name()));
     }
     AdoptionRequest request = request(settings);
@@ -108,18 +108,6 @@ final class AdoptCommand extends ResultCommand {
     } catch (PostgresException | IOException e) {
       return notDone(Failures.describe(e));
     }
-  }
-
-  /**
-   * Whether this member's node is running. The cluster name and the member name in the response are
-   * compared too, because a member of another cluster may be using the same port.
-   */
-  private static boolean isRunning(NodeSettings settings) {
-    return new NodeClient(settings)
-        .status()
-        .filter(status -> status.cluster().equals(settings.cluster()))
-        .filter(status -> status.answeredBy().equals(settings.me().name().name()))
-        .isPresent();
   }
 
   private static AdoptionRequest request(NodeSettings settings) {

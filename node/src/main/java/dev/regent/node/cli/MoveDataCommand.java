@@ -53,10 +53,7 @@ final class MoveDataCommand extends ResultCommand {
     if (settings.me().role() != Role.DATA) {
       return notDone("%s is an arbiter and has no database".formatted(me));
     }
-    Optional<ClusterStatus> status =
-        new NodeClient(settings)
-            .status()
-            .filter(it -> it.cluster().equals(settings.cluster()) && it.answeredBy().equals(me));
+    Optional<ClusterStatus> status = new NodeClient(settings).ownStatus();
     if (status.isPresent()) {
       return notDone(
           status.get().member(me).filter(MemberRow::isPrimary).isPresent()

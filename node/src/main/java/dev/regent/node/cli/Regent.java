@@ -101,15 +101,10 @@ public final class Regent {
     return commands;
   }
 
-  /** Builds the command line with all subcommands. The configuration is read only when needed. */
-  public static CommandLine commandLine(
-      NodeEntry node, List<AddOn> addOns, Supplier<Config> configuration) {
-    return commandLine("", node, addOns, configuration);
-  }
-
   /**
    * Builds the command line for a given first argument. If that argument names a subcommand, only
-   * that one is added, because picocli is slow to inspect all of them.
+   * that one is added, because picocli is slow to inspect all of them. The configuration is read
+   * only when needed.
    */
   public static CommandLine commandLine(
       String first, NodeEntry node, List<AddOn> addOns, Supplier<Config> configuration) {
@@ -158,7 +153,7 @@ public final class Regent {
 
   /** Builds a command line that is only used to describe the commands. It cannot start a node. */
   public static CommandLine forHelp(List<AddOn> addOns) {
-    return commandLine((settings, written) -> ExitStatus.USAGE, addOns, ConfigFactory::empty);
+    return commandLine("", (settings, written) -> ExitStatus.USAGE, addOns, ConfigFactory::empty);
   }
 
   /** Returns the output of {@code --version}. */

@@ -391,7 +391,7 @@ class RegentTest {
   /** Every command has JSON output, except long-running ones, picocli's own, and setup. */
   @Test
   void everyCommandExceptTheListedOnesHasAJsonOption() {
-    assertThat(Regent.commandLine(node, Main.addOns(), () -> config).getSubcommands())
+    assertThat(Regent.commandLine("", node, Main.addOns(), () -> config).getSubcommands())
         .allSatisfy(
             (name, command) ->
                 assertThat(command.getCommandSpec().optionsMap().containsKey("--json"))

@@ -13,7 +13,7 @@ public record TypedCommand(int status, String out, String err) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int status =
-        Regent.commandLine(node, Main.addOns(), () -> config)
+        Regent.commandLine("", node, Main.addOns(), () -> config)
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err))
             .execute(words);

@@ -213,8 +213,7 @@ final class SetupCommand implements Callable<Integer> {
       run(Host.local(addOns, line -> CommandOutput.line(spec, line)));
       return ExitStatus.OK;
     } catch (SetupException | SettingsException | IOException e) {
-      spec.commandLine().getErr().println("regent setup: " + Failures.describe(e));
-      spec.commandLine().getErr().flush();
+      CommandOutput.error(spec, "regent setup: " + Failures.describe(e));
       return ExitStatus.NOT_DONE;
     }
   }

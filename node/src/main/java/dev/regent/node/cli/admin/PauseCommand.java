@@ -2,7 +2,6 @@ package dev.regent.node.cli.admin;
 
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ExitStatus;
-import dev.regent.node.cli.command.Json;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
@@ -88,14 +87,13 @@ public final class PauseCommand extends ResultCommand {
     if (failure.isPresent()) {
       return notDone(failure.get());
     }
-    print(
-        json
-            ? Json.line(new Output(pause))
-            : pause
-                ? "paused: no automatic failover until regent resume"
-                : settings.failover() == NodeSettings.Failover.MANUAL
-                    ? "resumed: failover stays manual"
-                    : "resumed: failover is automatic again");
+    printJson(new Output(pause));
+    say(
+        pause
+            ? "paused: no automatic failover until regent resume"
+            : settings.failover() == NodeSettings.Failover.MANUAL
+                ? "resumed: failover stays manual"
+                : "resumed: failover is automatic again");
     return ExitStatus.OK;
   }
 

@@ -104,24 +104,20 @@ public final class RestartCommand extends ResultCommand {
       }
       due.removeIf(row -> !waiting.contains(row.member()));
     }
-    if (due.isEmpty() && !json) {
-      print("no setting requires a restart");
+    if (due.isEmpty()) {
+      say("no setting requires a restart");
     }
     List<String> names;
     try {
       names =
           new RollingRestart(
-                  node,
-                  new RestartCheck(settings),
-                  Duration.ofSeconds(timeout),
-                  warmUp,
-                  json ? line -> {} : this::print)
+                  node, new RestartCheck(settings), Duration.ofSeconds(timeout), warmUp, this::say)
               .run(due);
     } catch (RollingRestart.Failure e) {
       return notDone(String.valueOf(e.getMessage()));
     }
     if (json) {
-      print(Json.pretty(new Output(List.copyOf(names))));
+      print(Json.pretty(new Output(names)));
     }
     return ExitStatus.OK;
   }

@@ -116,41 +116,43 @@ public final class SwitchoverCommand extends ResultCommand {
       StartTime.await(begin);
     }
     NodeClient node = new NodeClient(settings);
-    Optional<ClusterStatus> status = node.status();
-    Optional<PrimaryTerm> before = status.map(SwitchoverCommand::promotion);
-    if (before.isEmpty()) {
+    Optional<ClusterStatus> first = node.status();
+    if (first.isEmpty()) {
       return nodeDoesNotAnswer(settings);
     }
-    if (isSuccessorSilent(status.get())) {
+    ClusterStatus status = first.get();
+    PrimaryTerm before = promotion(status);
+    if (isSuccessorSilent(status)) {
       // One late answer must neither reject the command nor hide the successor's delay.
-      Optional<ClusterStatus> answered =
-          node.await(SUCCESSOR_TIMEOUT, now -> !isSuccessorSilent(now));
-      status = answered.isPresent() ? answered : Optional.of(node.status().orElse(status.get()));
+      status =
+          node.await(SUCCESSOR_TIMEOUT, now -> !isSuccessorSilent(now))
+              .or(node::status)
+              .orElse(status);
     }
     if (site != null) {
       Site chosen = new Site(site);
-      to = chosen.standby(status.get()).orElse(null);
+      to = chosen.standby(status).orElse(null);
       if (to == null) {
-        return notDone(chosen.objection(status.get()));
+        return notDone(chosen.objection(status));
       }
     }
     // The request names the epoch from before this wait, so a failover meanwhile cancels it.
-    warmUp.await(node, status.get(), Optional.ofNullable(to), this::say);
+    warmUp.await(node, status, Optional.ofNullable(to), this::say);
     Cancellation cancellation = new Cancellation(settings);
     delayed =
         Optional.ofNullable(to)
-            .flatMap(status.get()::member)
+            .flatMap(status::member)
             .filter(row -> row.replayDelayMillis().isPresent() || row.upstream().isPresent())
             .map(row -> new DelayedSuccessor(row, node));
     Outcome outcome =
         delayed.isPresent()
-            ? delayed.get().request(switchover(before.get()), this::say)
-            : node.sendWithRetries(switchover(before.get()), TIMEOUT);
+            ? delayed.get().request(switchover(before), this::say)
+            : node.sendWithRetries(switchover(before), TIMEOUT);
     return switch (outcome) {
       case Outcome.Declined declined -> fail(declined.reason());
       case Outcome.Accepted(String sentence, var document) -> {
         say(sentence);
-        yield await(node, before.get(), cancellation);
+        yield await(node, before, cancellation);
       }
     };
   }

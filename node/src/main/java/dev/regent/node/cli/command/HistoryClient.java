@@ -108,14 +108,12 @@ public final class HistoryClient {
   private void follow(String address, long known, Consumer<JsonNode> entries) {
     long last = known;
     while (!Thread.currentThread().isInterrupted()) {
-      try {
-        try (BoundedLines lines = events(address, last)) {
-          for (String line = lines.next(); line != null; line = lines.next()) {
-            if (line.startsWith(DATA) && line.length() > DATA.length()) {
-              JsonNode entry = json.readTree(line.substring(DATA.length()));
-              last = entry.path("number").asLong();
-              entries.accept(entry);
-            }
+      try (BoundedLines lines = events(address, last)) {
+        for (String line = lines.next(); line != null; line = lines.next()) {
+          if (line.startsWith(DATA) && line.length() > DATA.length()) {
+            JsonNode entry = json.readTree(line.substring(DATA.length()));
+            last = entry.path("number").asLong();
+            entries.accept(entry);
           }
         }
       } catch (JsonProcessingException e) {

@@ -39,11 +39,9 @@ public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSL
    * authentication rejects such requests.
    */
   public static MemberHttp of(NodeSettings settings) {
-    boolean authenticates = settings.management().reading() == Reading.TOKEN;
-    return new MemberHttp(
-        ownAddress(settings),
-        authenticates ? token(settings) : Optional.empty(),
-        authenticates && settings.tls().enabled() ? tls(settings) : Optional.empty());
+    return settings.management().reading() == Reading.TOKEN
+        ? ofOperator(settings)
+        : new MemberHttp(ownAddress(settings), Optional.empty(), Optional.empty());
   }
 
   /** Like {@link #of}, but only for the local node, so that no certificate has to be read. */

@@ -63,8 +63,7 @@ public final class MoveRequest {
                     .flatMap(row -> row.managementAddress().stream()))
         .orElseGet(
             () ->
-                settings.members().stream()
-                    .filter(member -> !member.name().name().equals(me))
+                settings.others().stream()
                     .map(member -> MemberRow.address(member.host(), member.managementPort())));
   }
 

@@ -80,6 +80,16 @@ public final class NodeClient {
   }
 
   /**
+   * Returns the status only if this member's own node answers, because a member of another cluster
+   * may be using the same port.
+   */
+  public Optional<ClusterStatus> ownStatus() {
+    return status()
+        .filter(status -> status.cluster().equals(settings.cluster()))
+        .filter(status -> status.answeredBy().equals(settings.me().name().name()));
+  }
+
+  /**
    * Polls the status until the follower has a result. It asks at least once, and may overrun the
    * deadline by a few seconds.
    *

@@ -3,8 +3,8 @@ package dev.regent.node.cli.explain;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
+import dev.regent.node.cli.command.Table;
 import dev.regent.protocol.text.PlainText;
-import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -82,12 +82,8 @@ public final class ExplainCommand implements Callable<Integer> {
   }
 
   private static String list(List<Section> all) {
-    int width = all.stream().mapToInt(section -> section.code().length()).max().orElse(0);
     return String.join(
-        "\n",
-        all.stream()
-            .map(it -> it.code() + " ".repeat(width - it.code().length() + 2) + it.summary())
-            .toList());
+        "\n", Table.lines(all.stream().map(it -> List.of(it.code(), it.summary())).toList()));
   }
 
   private static Output output(Section section) {
@@ -109,16 +105,14 @@ public final class ExplainCommand implements Callable<Integer> {
             .sorted(Comparator.comparingInt(it -> editDistance(it, wanted)))
             .limit(MAX_SUGGESTIONS)
             .toList();
-    PrintWriter err = spec.commandLine().getErr();
-    err.println("regent: there is no problem code '%s'".formatted(wanted));
+    ExitStatus.notDone(spec, "there is no problem code '%s'".formatted(wanted));
     if (!similar.isEmpty()) {
-      err.println("Did you mean %s?".formatted(String.join(" or ", similar)));
+      CommandOutput.error(spec, "Did you mean %s?".formatted(String.join(" or ", similar)));
     }
     if (wanted.matches("\\d[0-9A-Z]{4}")) {
-      err.println("For other errors of PostgreSQL, see docs/runbook.md.");
+      CommandOutput.error(spec, "For other errors of PostgreSQL, see docs/runbook.md.");
     }
-    err.println("Run regent explain to list all codes.");
-    err.flush();
+    CommandOutput.error(spec, "Run regent explain to list all codes.");
     return ExitStatus.USAGE;
   }
 

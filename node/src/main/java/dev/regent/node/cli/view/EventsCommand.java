@@ -6,7 +6,6 @@ import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.HistoryClient;
 import dev.regent.node.http.TimeLineRoutes.TimeLine;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
@@ -35,18 +34,14 @@ public final class EventsCommand extends ConfiguredCommand {
     HistoryClient client = new HistoryClient(settingsIgnoringErrors());
     TimeLine known = client.read();
     List<JsonNode> all = known.entries();
-    all.subList(Math.max(0, all.size() - DEFAULT_COUNT), all.size()).forEach(this::print);
+    all.subList(Math.max(0, all.size() - DEFAULT_COUNT), all.size()).forEach(this::show);
     if (follow) {
-      client.follow(known, this::print);
+      client.follow(known, this::show);
     }
     return ExitStatus.OK;
   }
 
-  private void print(JsonNode entry) {
-    PrintWriter out = spec.commandLine().getOut();
-    synchronized (out) {
-      out.println(json ? entry.toString() : HistoryLine.of(entry));
-      out.flush();
-    }
+  private void show(JsonNode entry) {
+    print(json ? entry : HistoryLine.of(entry));
   }
 }

@@ -1,12 +1,10 @@
 package dev.regent.node.cli.view;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.HistoryClient;
 import dev.regent.node.http.TimeLineRoutes.TimeLine;
-import java.io.PrintWriter;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,11 +27,7 @@ public final class HistoryCommand extends ConfiguredCommand {
   @Override
   public Integer call() {
     TimeLine all = HistoryClient.ofMembers(settingsIgnoringErrors()).read();
-    PrintWriter out = spec.commandLine().getOut();
-    for (JsonNode entry : all.entries()) {
-      out.println(json ? entry.toString() : HistoryLine.opened(entry));
-    }
-    out.flush();
+    all.entries().forEach(entry -> print(json ? entry : HistoryLine.opened(entry)));
     return all.silent().isEmpty()
         ? ExitStatus.OK
         : notDone("no answer from " + String.join(", ", all.silent()));

@@ -1,6 +1,5 @@
 package dev.regent.node.cli.view;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -210,8 +209,8 @@ enum Library {
           keepalives_count: %d
         """
             .formatted(
-                joined(urls.hosts().stream().map(Library::hostOf).toList()),
-                joined(urls.hosts().stream().map(Library::portOf).toList()),
+                urls.hosts().stream().map(Library::hostOf).collect(Collectors.joining(",")),
+                urls.hosts().stream().map(Library::portOf).collect(Collectors.joining(",")),
                 urls.database(),
                 urls.user(),
                 urls.proxied() ? "any" : "read-write", // The proxy's port selects the server.
@@ -223,10 +222,6 @@ enum Library {
             ? ""
             : "  tcp_user_timeout: %d\n".formatted(urls.userTimeoutSeconds() * 1000))
         + (urls.encrypted() ? "  sslmode: %s\n%s".formatted(mode, authority) : "");
-  }
-
-  private static String joined(List<String> words) {
-    return String.join(",", words);
   }
 
   private static String quoted(String text) {

@@ -116,8 +116,7 @@ final class ReportArchive {
   }
 
   private void addLog(String name, JsonNode lines) {
-    List<String> text = new ArrayList<>();
-    lines.forEach(line -> text.add(line.asText()));
+    List<String> text = lines.valueStream().map(JsonNode::asText).toList();
     if (!text.isEmpty()) {
       add(name, String.join("\n", text));
     }

@@ -1,6 +1,7 @@
 package dev.regent.node.cli.view;
 
 import com.typesafe.config.Config;
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ConfiguredCommand;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.MemberAddresses;
@@ -117,7 +118,6 @@ public class StatusCommand extends ConfiguredCommand {
 
   private int show(Answer<ClusterStatus> answer) {
     PrintWriter out = spec.commandLine().getOut();
-    PrintWriter err = spec.commandLine().getErr();
     return switch (answer) {
       case Answer.Received<ClusterStatus>(String text, ClusterStatus status) -> {
         out.print(json ? text : new StatusTable(status, colours.wanted()).render());
@@ -127,19 +127,19 @@ public class StatusCommand extends ConfiguredCommand {
             && !served
             && !status.summary().isEmpty()) { // Without --json, the summary already says this.
           SummaryLine last = status.summary().getLast();
-          err.println(
+          CommandOutput.error(
+              spec,
               (last.tone() == Tone.BAD
                       ? "No primary accepts clients. "
                       : "This member cannot tell whether a primary accepts clients. ")
                   + last.text());
         }
-        err.flush();
         yield served ? ExitStatus.OK : ExitStatus.NO_PRIMARY;
       }
       case Answer.Missing<ClusterStatus>(String why, boolean isSlow) -> {
-        err.println("regent: no member answers: " + why);
-        err.println("Start the members if they are stopped; otherwise check their logs.");
-        err.flush();
+        CommandOutput.error(spec, "regent: no member answers: " + why);
+        CommandOutput.error(
+            spec, "Start the members if they are stopped; otherwise check their logs.");
         yield ExitStatus.NO_PRIMARY;
       }
     };

@@ -1,9 +1,11 @@
 package dev.regent.node.cli.view;
 
 import dev.regent.node.cli.command.FindingText;
+import dev.regent.node.cli.command.Table;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
+import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ReplayStatus;
 import dev.regent.protocol.values.Epoch;
@@ -28,7 +30,6 @@ final class StatusTable {
           "IN-SYNC",
           "LEASE",
           "FENCE");
-  private static final int STATE = HEAD.indexOf("STATE");
   private static final String NONE = "-";
 
   private static final List<String> SLOT_HEAD =
@@ -36,11 +37,6 @@ final class StatusTable {
 
   /** The maximum number of slots that are listed. */
   private static final int SLOTS = 10;
-
-  private static final String GREEN = "\u001b[32m";
-  private static final String YELLOW = "\u001b[33m";
-  private static final String RED = "\u001b[31m";
-  private static final String PLAIN = "\u001b[0m";
 
   private final ClusterStatus status;
   private final boolean colours;
@@ -57,7 +53,6 @@ final class StatusTable {
     rows.add(sites.with("SITE", HEAD));
     List<MemberRow> members = status.members();
     members.forEach(member -> rows.add(sites.with(member.site(), row(member))));
-    int[] widths = widths(rows);
     StringBuilder text = new StringBuilder();
     status.summary().forEach(line -> text.append(line(line)));
     status
@@ -80,10 +75,8 @@ final class StatusTable {
       text.append(line("Problems", rootCauses() + "; see below"));
     }
     text.append('\n');
-    for (int i = 0; i < rows.size(); i++) {
-      text.append(line(rows.get(i), widths, i == 0 ? PLAIN : colour(members.get(i - 1))));
-    }
-    slots().forEach(text::append);
+    Table.lines(rows).forEach(line -> text.append(line).append('\n'));
+    slots().forEach(line -> text.append(line).append('\n'));
     text.append('\n').append(clusterState()).append('\n');
     sites.lags().forEach(lag -> text.append(lag).append('\n'));
     CacheLines.of(status).forEach(line -> text.append(line).append('\n'));
@@ -124,26 +117,15 @@ final class StatusTable {
     if (rows.isEmpty()) {
       return List.of();
     }
-    List<String> lines = new ArrayList<>(List.of("\n"));
+    List<String> lines = new ArrayList<>(List.of(""));
     int more = rows.size() - SLOTS;
     List<List<String>> shown = new ArrayList<>(List.of(SLOT_HEAD));
     shown.addAll(more > 0 ? rows.subList(0, SLOTS) : rows);
-    int[] widths = widths(shown);
-    shown.forEach(row -> lines.add(line(row, widths, PLAIN)));
+    lines.addAll(Table.lines(shown));
     if (more > 0) {
-      lines.add("and %d more%n".formatted(more));
+      lines.add("and %d more".formatted(more));
     }
     return lines;
-  }
-
-  private static int[] widths(List<List<String>> rows) {
-    int[] widths = new int[rows.getFirst().size()];
-    for (List<String> row : rows) {
-      for (int column = 0; column < widths.length; column++) {
-        widths[column] = Math.max(widths[column], row.get(column).length());
-      }
-    }
-    return widths;
   }
 
   private static String line(SummaryLine line) {
@@ -154,26 +136,14 @@ final class StatusTable {
     return "%-13s %s%n".formatted(title + ":", text);
   }
 
-  private String line(List<String> cells, int[] widths, String colour) {
-    StringBuilder line = new StringBuilder();
-    for (int column = 0; column < widths.length; column++) {
-      String cell = cells.get(column);
-      boolean coloured =
-          colours && column == STATE + (sites.areSeveral() ? 1 : 0) && !colour.equals(PLAIN);
-      line.append(coloured ? colour + cell + PLAIN : cell)
-          .append(" ".repeat(widths[column] - cell.length() + 2));
-    }
-    return line.toString().stripTrailing() + "\n";
-  }
-
-  private static List<String> row(MemberRow member) {
+  private List<String> row(MemberRow member) {
     boolean primary = member.isPrimary();
     boolean data = primary || member.copy().isPresent() || member.inSync();
     return List.of(
         member.member(),
         // The role of an unreachable member is unknown: it may be the primary.
         member.reachable() ? member.role() : NONE,
-        state(member),
+        colours ? Table.coloured(state(member), tone(member)) : state(member),
         shown(member.epoch().map(Epoch::new)),
         shown(member.timeline()),
         shown(member.lsn()),
@@ -204,8 +174,8 @@ final class StatusTable {
     return member.reachable() ? (member.ready() ? "ready: " : "not ready: ") + phase : phase;
   }
 
-  private static String colour(MemberRow member) {
-    return member.ready() ? GREEN : member.reachable() ? YELLOW : RED;
+  private static Tone tone(MemberRow member) {
+    return member.ready() ? Tone.GOOD : member.reachable() ? Tone.WARNING : Tone.BAD;
   }
 
   private String clusterState() {

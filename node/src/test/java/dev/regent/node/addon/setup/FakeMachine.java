@@ -5,7 +5,9 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalPrograms;
 import dev.regent.node.addon.setup.host.Network;
 import dev.regent.node.addon.setup.host.Programs;
+import dev.regent.node.addresses.PathProbe;
 import dev.regent.node.runtime.AddressBook;
+import dev.regent.node.runtime.Deadline;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -167,8 +168,11 @@ public final class FakeMachine implements Programs, Network {
   }
 
   @Override
-  public boolean isBlocked(String host, int port) {
-    return blocked.contains(host + ":" + port);
+  public PathProbe.Port probe(String host, int port) {
+    if (blocked.contains(host + ":" + port)) {
+      return PathProbe.Port.UNREACHABLE;
+    }
+    return answers(host, port) ? PathProbe.Port.OPEN : PathProbe.Port.REFUSED;
   }
 
   @Override
@@ -192,7 +196,12 @@ public final class FakeMachine implements Programs, Network {
   }
 
   @Override
-  public <T> Optional<T> retry(Duration limit, Supplier<Optional<T>> attempt) {
-    return attempt.get();
+  public <T> Optional<T> retry(Duration limit, Deadline.Attempt<T, IOException> attempt)
+      throws IOException {
+    try {
+      return attempt.run();
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.node.addon.fleet.clusters;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import dev.regent.node.settings.FormerNames;
@@ -73,6 +74,13 @@ final class ArbiterSettings {
       }
     }
     return part;
+  }
+
+  /** Returns the text of a cluster's file with these settings. */
+  static String render(Config settings) {
+    return settings
+        .root()
+        .render(ConfigRenderOptions.defaults().setOriginComments(false).setJson(false));
   }
 
   /**

@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigRenderOptions;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
@@ -37,7 +36,7 @@ public record Bundle(Map<String, byte[]> files) {
 
   private static final String TLS = "tls/";
 
-  private static final List<String> CERTIFICATES =
+  static final List<String> CERTIFICATES =
       List.of(Credentials.AUTHORITY, Credentials.CERTIFICATE, Credentials.KEY);
 
   private static final int BLOCK = 512;
@@ -116,24 +115,20 @@ public record Bundle(Map<String, byte[]> files) {
       throw new SettingsException(
           "a cluster named %s already exists: choose another name with --name".formatted(called));
     }
-    Optional<String> moving = Optional.ofNullable(folder.moving().get(called));
+    String moving = folder.moving().get(called);
     // A cluster of this name is being moved away, and its arbiter may already run at the
     // destination. Two arbiters must never vote as the same member.
-    if (moving.isPresent()) {
+    if (moving != null) {
       throw new SettingsException(
           ("%s is being moved to %2$s: complete that move first with regent arbiter"
                   + " move %1$s --to %2$s")
-              .formatted(called, moving.get()));
+              .formatted(called, moving));
     }
     Path home = folder.home(called);
     Path draft = folder.path().resolve(called + ".new");
     boolean known = Files.exists(home);
     try {
-      Durable.write(
-          draft,
-          config
-              .root()
-              .render(ConfigRenderOptions.defaults().setOriginComments(false).setJson(false)));
+      Durable.write(draft, ArbiterSettings.render(config));
       ClusterFile added = ClusterFile.read(called, draft, home);
       Optional<String> conflict = folder.conflictOf(added);
       if (conflict.isPresent()) {

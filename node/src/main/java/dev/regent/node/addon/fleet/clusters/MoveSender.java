@@ -2,11 +2,9 @@ package dev.regent.node.addon.fleet.clusters;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import dev.regent.node.addon.fleet.journal.JournaledRecord;
-import dev.regent.node.certificates.Credentials;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.runtime.Deadline;
@@ -140,8 +138,7 @@ public record MoveSender(
         part = part.withValue(listening, ConfigValueFactory.fromAnyRef(host.orElse(address)));
       }
     }
-    return part.root()
-        .render(ConfigRenderOptions.defaults().setOriginComments(false).setJson(false));
+    return ArbiterSettings.render(part);
   }
 
   private ConfigValue at(ConfigObject member, Member me) {
@@ -159,7 +156,7 @@ public record MoveSender(
       }
     }
     if (file.settings().tls().enabled()) {
-      for (String name : List.of(Credentials.AUTHORITY, Credentials.CERTIFICATE, Credentials.KEY)) {
+      for (String name : Bundle.CERTIFICATES) {
         files.put("tls/" + name, Files.readAllBytes(file.settings().tls().folder().resolve(name)));
       }
     }

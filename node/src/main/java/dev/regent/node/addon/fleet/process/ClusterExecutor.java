@@ -1,7 +1,9 @@
 package dev.regent.node.addon.fleet.process;
 
 import dev.regent.node.runtime.ClusterLog;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.EventLoop;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -18,7 +20,7 @@ public final class ClusterExecutor implements Executor {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterExecutor.class);
 
   /** The length of a turn. Most tasks take only a few microseconds. */
-  private static final long TURN_NANOS = 500_000;
+  private static final Duration TURN = Duration.ofNanos(500_000);
 
   private final ClusterLog log;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -49,11 +51,11 @@ public final class ClusterExecutor implements Executor {
     @Override
     public void run() {
       EventLoop.beforeBlocking(this::end);
-      long end = System.nanoTime() + TURN_NANOS;
+      Deadline deadline = Deadline.after(TURN);
       Runnable task = tasks.poll();
       while (task != null) {
         run(task);
-        task = over || System.nanoTime() > end ? null : tasks.poll();
+        task = over || deadline.hasPassed() ? null : tasks.poll();
       }
       EventLoop.beforeBlocking(() -> {});
       end();

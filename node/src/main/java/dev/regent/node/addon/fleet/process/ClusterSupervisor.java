@@ -164,14 +164,14 @@ final class ClusterSupervisor {
   }
 
   private synchronized void onStarted(Node started) {
-    long since = System.nanoTime();
+    Deadline stable = Deadline.after(MAX_RESTART_DELAY);
     starting = false;
     node = started;
     trouble = "";
     started
         .ended()
         .thenAcceptAsync(
-            exit -> log.wrap(() -> ended(started, exit, since)).run(),
+            exit -> log.wrap(() -> ended(started, exit, stable)).run(),
             Threads.virtualPerTask("arbiter ended"));
     if (!wanted) {
       started.stop();
@@ -191,14 +191,14 @@ final class ClusterSupervisor {
     }
   }
 
-  private void ended(Node ending, Effect.Exit exit, long since) {
+  private void ended(Node ending, Effect.Exit exit, Deadline stable) {
     ending.close();
     ending.awaitPorts();
     unlock();
     synchronized (this) {
       node = null;
       trouble = exit.sentence();
-      if (System.nanoTime() - since > MAX_RESTART_DELAY.toNanos()) {
+      if (stable.hasPassed()) {
         restartDelay = MIN_RESTART_DELAY;
       }
       scheduleRestart();

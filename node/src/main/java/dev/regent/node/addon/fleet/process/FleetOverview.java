@@ -35,7 +35,7 @@ final class FleetOverview {
    * The pause between the status requests for two clusters. If all requests were sent at once, the
    * last answers would miss their deadline.
    */
-  private static final long REQUEST_SPACING_NANOS = 1_000_000;
+  private static final Duration REQUEST_SPACING = Duration.ofMillis(1);
 
   private static final long REFRESH_NANOS = 60_000_000_000L;
 
@@ -107,7 +107,7 @@ final class FleetOverview {
     for (ClusterSupervisor supervisor : supervisors.get()) {
       troubles.remove(supervisor.cluster().name());
       asked.add(line(supervisor));
-      Deadline.park(Duration.ofNanos(REQUEST_SPACING_NANOS));
+      Deadline.park(REQUEST_SPACING);
     }
     List<Line> lines = new ArrayList<>(asked.stream().map(CompletableFuture::join).toList());
     troubles.forEach((name, reason) -> lines.add(ClusterSummaries.withoutArbiter(name, reason)));

@@ -11,7 +11,6 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -85,53 +84,46 @@ public final class FleetServer implements AutoCloseable {
     try (exchange) {
       String path = exchange.getRequestURI().getPath();
       if (!exchange.getRequestMethod().equals("GET")) {
-        send(exchange, 405, "text/plain", text("This server is read-only.\n"));
+        send(exchange, 405, "text/plain", "This server is read-only.\n");
       } else if (!hasLocalHostHeader(exchange)) {
         send(
             exchange,
             403,
             "text/plain",
-            text("Use the host's IP address or unqualified name in the URL.\n"));
+            "Use the host's IP address or unqualified name in the URL.\n");
       } else if (path.equals("/regent/clusters")) {
-        send(exchange, 200, "application/json", text(json()));
+        String json = JSON.valueToTree(status.get()).toPrettyString();
+        send(exchange, 200, "application/json", json + "\n");
       } else if (path.equals("/metrics")) {
         String accept = exchange.getRequestHeaders().getFirst("Accept");
         FleetMetrics.Page page = metrics.scrape(accept == null ? "" : accept);
-        send(exchange, 200, page.contentType(), text(page.content()));
+        send(exchange, 200, page.contentType(), page.content());
       } else if (FILES.containsKey(path)) {
         send(exchange, 200, FILES.getOrDefault(path, HTML), file(path));
       } else {
-        send(exchange, 404, "text/plain", text("There is no such page.\n"));
+        send(exchange, 404, "text/plain", "There is no such page.\n");
       }
     }
   }
 
   private static boolean hasLocalHostHeader(HttpExchange exchange) {
-    return Optional.ofNullable(exchange.getRequestHeaders().getFirst("Host"))
-        .filter(host -> !LOCAL_HOST_HEADER.matcher(host).matches())
-        .isEmpty();
+    String host = exchange.getRequestHeaders().getFirst("Host");
+    return host == null || LOCAL_HOST_HEADER.matcher(host).matches();
   }
 
-  private String json() {
-    return JSON.valueToTree(status.get()).toPrettyString() + "\n";
-  }
-
-  private static byte[] text(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static byte[] file(String path) throws IOException {
+  private static String file(String path) throws IOException {
     String name = path.equals("/") ? "/page/fleet.html" : path;
     try (InputStream in = FleetServer.class.getResourceAsStream(name)) {
       if (in == null) {
         throw new IOException("no resource " + name);
       }
-      return in.readAllBytes();
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
-  private static void send(HttpExchange exchange, int code, String type, byte[] content)
+  private static void send(HttpExchange exchange, int code, String type, String text)
       throws IOException {
+    byte[] content = text.getBytes(StandardCharsets.UTF_8);
     var headers = exchange.getResponseHeaders();
     headers.set("Content-Type", type);
     headers.set("Cache-Control", "no-store");

@@ -10,6 +10,7 @@ import dev.regent.node.certificates.Authority;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.runtime.AddressBook;
+import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,13 +83,8 @@ public record ClusterFolder(Host host, Path path) {
         members.stream().map(ListedMember::line).collect(Collectors.joining()));
   }
 
-  /** Packs a member's configuration and credentials. The first call also creates the CA. */
-  public void packMember(ListedMember member) throws IOException {
-    packMember(member, Optional.empty());
-  }
-
   /**
-   * Packs a member's configuration and credentials.
+   * Packs a member's configuration and credentials. The first call also creates the CA.
    *
    * @param earlier a bundle of the same member, whose certificate is kept if it is from this CA. A
    *     machine that has joined with that bundle recognizes the new one by the certificate
@@ -170,7 +166,7 @@ public record ClusterFolder(Host host, Path path) {
           content.resolve(MEMBERS),
           members.stream()
               .filter(ListedMember::isData)
-              .map(it -> "%s:%d:%d\n".formatted(it.hostInAddress(), ports.postgres(), ports.http()))
+              .map(it -> MemberRow.address(it.host(), ports.postgres()) + ":" + ports.http() + "\n")
               .collect(Collectors.joining()));
       pack(temporary.path(), POOLER);
     }

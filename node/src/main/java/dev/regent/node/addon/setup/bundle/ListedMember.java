@@ -36,11 +36,6 @@ public record ListedMember(String role, String name, String host) {
     return role.equals(DATA);
   }
 
-  /** Returns the host as it is written before a port. */
-  public String hostInAddress() {
-    return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
-  }
-
   String line() {
     return "%s %s %s\n".formatted(role, name, host);
   }

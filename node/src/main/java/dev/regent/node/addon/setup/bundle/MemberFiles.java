@@ -2,6 +2,7 @@ package dev.regent.node.addon.setup.bundle;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.api.AddOn;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.settings.NodeSettings;
@@ -26,6 +27,16 @@ public record MemberFiles(Path folder) {
 
   /** The file with the slots of Patroni's members, which its DCS forgets once they have stopped. */
   public static final String PATRONI_SLOTS = "patroni-slots";
+
+  /** Returns the files with which this machine's node runs. */
+  public static MemberFiles installed(Host host) {
+    return new MemberFiles(host.path(Host.CONFIGURATION));
+  }
+
+  /** Whether this machine has a member's configuration. */
+  public static boolean areInstalled(Host host) {
+    return Files.exists(installed(host).configurationFile());
+  }
 
   public Set<String> adoptedSystemIds() throws IOException {
     return Set.copyOf(lines(SYSTEM_ID));

@@ -131,7 +131,7 @@ public record InPlaceAdoption(
   /** Waits for the node, which adopts the database as soon as the other members have answered. */
   public void await() throws IOException {
     Path kept = directory().resolve(FormerConfiguration.FOLDER);
-    if (host.network().retry(DEADLINE, () -> Optional.of(kept).filter(Files::exists)).isEmpty()) {
+    if (!host.network().await(DEADLINE, () -> Files.exists(kept))) {
       throw new SetupException(
           "the database was not adopted within %d s: check that the other members can reach this"
               + " machine, and see journalctl -u regent",

@@ -42,8 +42,7 @@ public record TakenCluster(Host host, String version, String name) {
    * @param memberData the data directory that the member will use
    */
   public static void take(Host host, DebianCluster cluster, Path memberData) throws IOException {
-    TakenCluster taken = new TakenCluster(host, cluster.version(), cluster.name());
-    Durable.write(host.configuration(RECORD), cluster.version() + " " + cluster.name() + "\n");
+    TakenCluster taken = record(host, cluster);
     Units units = new Units(host);
     units.control("stop", taken.unit());
     taken.replaceStartMode("auto", "disabled");
@@ -57,10 +56,14 @@ public record TakenCluster(Host host, String version, String name) {
 
   /** Hides a cluster whose server Patroni runs, and leaves that server running. */
   public static void hide(Host host, DebianCluster cluster, Path memberData) throws IOException {
-    TakenCluster taken = new TakenCluster(host, cluster.version(), cluster.name());
-    Durable.write(host.configuration(RECORD), cluster.version() + " " + cluster.name() + "\n");
+    TakenCluster taken = record(host, cluster);
     taken.replaceStartMode("auto", "manual");
     taken.protect(memberData);
+  }
+
+  private static TakenCluster record(Host host, DebianCluster cluster) throws IOException {
+    Durable.write(host.configuration(RECORD), cluster.version() + " " + cluster.name() + "\n");
+    return new TakenCluster(host, cluster.version(), cluster.name());
   }
 
   /** Reverts {@link #hide}. The start mode stays manual, as Patroni needs it. */

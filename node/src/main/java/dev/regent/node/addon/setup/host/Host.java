@@ -1,8 +1,10 @@
 package dev.regent.node.addon.setup.host;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.api.AddOn;
 import dev.regent.node.disk.Durable;
 import dev.regent.protocol.KnownVersions;
+import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +80,12 @@ public record Host(
   /** Whether the program is on the search path. */
   public boolean has(String program) throws IOException {
     return programs.run("sh", "-c", "command -v \"$0\"", program).succeeded();
+  }
+
+  /** Returns the members in {@code regent status}. There are none if no node answers. */
+  public JsonNode reportedMembers() throws IOException {
+    String status = programs.run("regent", "status", "--json").text();
+    return PlainJson.mapper().readTree(status).path("members");
   }
 
   /** Returns the directory with the programs of this version, in Debian's or the PGDG layout. */

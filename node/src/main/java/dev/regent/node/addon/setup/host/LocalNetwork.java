@@ -2,6 +2,7 @@ package dev.regent.node.addon.setup.host;
 
 import dev.regent.node.addresses.PathProbe;
 import dev.regent.node.runtime.Deadline;
+import dev.regent.protocol.status.MemberRow;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** This machine's real network. */
@@ -80,8 +80,8 @@ public final class LocalNetwork implements Network {
   }
 
   @Override
-  public boolean isBlocked(String host, int port) {
-    return PathProbe.connect(host, port) == PathProbe.Port.UNREACHABLE;
+  public PathProbe.Port probe(String host, int port) {
+    return PathProbe.connect(host, port);
   }
 
   @Override
@@ -103,8 +103,7 @@ public final class LocalNetwork implements Network {
   public Optional<Response> get(String host, int port, String path) {
     try {
       // The constructor with a separate host would reject names that contain an underscore.
-      String authority = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
-      URI uri = new URI("http://%s:%d%s".formatted(authority, port, path));
+      URI uri = new URI("http://" + MemberRow.address(host, port) + path);
       HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
       request.setConnectTimeout(CONNECT_MILLIS);
       request.setReadTimeout(READ_MILLIS);
@@ -153,9 +152,10 @@ public final class LocalNetwork implements Network {
   }
 
   @Override
-  public <T> Optional<T> retry(Duration limit, Supplier<Optional<T>> attempt) throws IOException {
+  public <T> Optional<T> retry(Duration limit, Deadline.Attempt<T, IOException> attempt)
+      throws IOException {
     try {
-      return Deadline.after(limit).poll(RETRY_INTERVAL, attempt::get);
+      return Deadline.after(limit).poll(RETRY_INTERVAL, attempt);
     } catch (InterruptedException e) {
       throw new InterruptedIOException("interrupted");
     }

@@ -1,11 +1,12 @@
 package dev.regent.node.addon.setup.host;
 
+import dev.regent.node.addresses.PathProbe;
+import dev.regent.node.runtime.Deadline;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** The network as this machine sees it. */
 public interface Network {
@@ -23,8 +24,8 @@ public interface Network {
   /** Whether the address is in the subnet of one of {@link #addresses}. */
   boolean isNeighbor(String address) throws IOException;
 
-  /** Whether connections to the port get no response, not even a refusal. */
-  boolean isBlocked(String host, int port);
+  /** Tries to connect to the port, and tells a refusal from a lack of any response. */
+  PathProbe.Port probe(String host, int port);
 
   /** Returns the direction in which the path to a member's management port loses large packets. */
   Optional<String> lostLargePackets(String host, int port);
@@ -39,7 +40,14 @@ public interface Network {
   Closeable listen(List<Integer> ports) throws IOException;
 
   /** Repeats an attempt until it has a result or the time has passed. */
-  <T> Optional<T> retry(Duration limit, Supplier<Optional<T>> attempt) throws IOException;
+  <T> Optional<T> retry(Duration limit, Deadline.Attempt<T, IOException> attempt)
+      throws IOException;
+
+  /** Checks a condition until it holds. Returns false if the time passes first. */
+  default boolean await(Duration limit, Deadline.Condition<IOException> condition)
+      throws IOException {
+    return retry(limit, () -> Optional.of(condition.holds()).filter(holds -> holds)).isPresent();
+  }
 
   /**
    * A member's HTTP response.

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.setup.host;
 
 import dev.regent.node.database.supervisors.Supervisor;
+import dev.regent.node.database.supervisors.SupervisorKind;
 import dev.regent.node.database.supervisors.SupervisorSearch;
 import dev.regent.node.disk.Durable;
 import java.io.IOException;
@@ -24,6 +25,12 @@ public record SupervisorGuard(Host host) {
 
   public List<Supervisor> find() {
     return new SupervisorSearch(host.root()).find();
+  }
+
+  public List<Supervisor> runningPatronis() {
+    return find().stream()
+        .filter(it -> it.kind() == SupervisorKind.PATRONI && it.process().isPresent())
+        .toList();
   }
 
   /** Keeps a supervisor from starting, but does not stop it. This method is idempotent. */

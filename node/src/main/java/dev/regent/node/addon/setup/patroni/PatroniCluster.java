@@ -5,8 +5,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /** A Patroni cluster at one moment, as {@code patroni.py} prints it. */
 public record PatroniCluster(JsonNode json) {
@@ -30,7 +28,8 @@ public record PatroniCluster(JsonNode json) {
 
   /** Returns the members, the leader first. */
   public List<Node> members() {
-    return elements(json.path("members"))
+    return json.path("members")
+        .valueStream()
         .map(
             each ->
                 new Node(
@@ -63,7 +62,7 @@ public record PatroniCluster(JsonNode json) {
   /** Returns the leader's rows of {@code pg_stat_replication}. */
   List<JsonNode> replication() {
     return runningLeader().stream()
-        .flatMap(it -> elements(it.status().path("replication")))
+        .flatMap(it -> it.status().path("replication").valueStream())
         .toList();
   }
 
@@ -127,9 +126,5 @@ public record PatroniCluster(JsonNode json) {
 
   static boolean isOn(JsonNode value) {
     return value.asText().matches("(?i)true|on|yes|1|quorum");
-  }
-
-  private static Stream<JsonNode> elements(JsonNode array) {
-    return StreamSupport.stream(array.spliterator(), false);
   }
 }

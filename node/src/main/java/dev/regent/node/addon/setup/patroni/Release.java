@@ -8,7 +8,6 @@ import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.config.FormerConfiguration;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -53,7 +52,7 @@ public record Release(Host host, PatroniServer server) {
   }
 
   private void restoreConfiguration(Path data) throws IOException {
-    if (Files.exists(data.resolve(FormerConfiguration.FOLDER))) {
+    if (HandBack.isAdopted(data)) {
       new PostgresUser(host).run("sh", "-c", RESTORE, data, FormerConfiguration.FOLDER).orFail();
     }
   }
@@ -61,7 +60,7 @@ public record Release(Host host, PatroniServer server) {
   /** Removes everything that Regent has added to the directory, and gives it its role. */
   public void clean(Path data) throws IOException {
     PostgresUser postgres = new PostgresUser(host);
-    if (Files.exists(data.resolve(FormerConfiguration.FOLDER)) || Configuration.isIn(data)) {
+    if (HandBack.isAdopted(data) || Configuration.isIn(data)) {
       restoreConfiguration(data);
       new MemberSlots(host, data).drop();
       if (server.primary()) {

@@ -12,7 +12,6 @@ import dev.regent.node.database.directory.AdoptionMark;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.StartGate;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,11 +58,13 @@ public record Takeover(Host host, PatroniServer server, int port) {
     // Enabling takes time, and the node must not start after a crash that precedes the clean stop.
     units.control("enable", Units.MEMBER);
     if (server.primary()) {
-      await(
-          () ->
-              server.hasBeenAdopted()
-                  || units.run("is-failed", Units.MEMBER).succeeded()
-                  || restarts() > restarts + 1);
+      host.network()
+          .await(
+              DEADLINE,
+              () ->
+                  server.hasBeenAdopted()
+                      || units.run("is-failed", Units.MEMBER).succeeded()
+                      || restarts() > restarts + 1);
       if (!server.hasBeenAdopted()) {
         throw new SetupException("the node has not adopted the database: see journalctl -u regent");
       }
@@ -139,7 +140,9 @@ public record Takeover(Host host, PatroniServer server, int port) {
         ("select count(*) >= %d or exists (select from pg_stat_wal_receiver) from"
                 + " pg_replication_slots where active and not temporary and slot_name ~ '^regent_'")
             .formatted(standbys);
-    if (!await(() -> new PostgresUser(host).psql(running, streaming).text().equals("t"))) {
+    PostgresUser postgres = new PostgresUser(host);
+    if (!host.network()
+        .await(DEADLINE, () -> postgres.psql(running, streaming).text().equals("t"))) {
       throw new SetupException(
           "Regent runs the database, but a standby is not streaming yet: see regent status. Then"
               + " run this command again, which drops Patroni's replication slots");
@@ -167,25 +170,5 @@ public record Takeover(Host host, PatroniServer server, int port) {
     Stream<Object> command =
         Stream.of(server.program(host, "pg_ctl"), "--pgdata=" + server.data(), "--timeout=3600");
     return new PostgresUser(host).run(Stream.concat(command, Stream.of(arguments)).toArray());
-  }
-
-  private interface Condition {
-    boolean holds() throws IOException;
-  }
-
-  private boolean await(Condition condition) throws IOException {
-    try {
-      return host.network().retry(DEADLINE, () -> attempt(condition)).isPresent();
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
-  }
-
-  private static Optional<Boolean> attempt(Condition condition) {
-    try {
-      return Optional.of(condition.holds()).filter(holds -> holds);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

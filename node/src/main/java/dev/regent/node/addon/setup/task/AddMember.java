@@ -12,7 +12,7 @@ import dev.regent.node.addon.setup.host.Programs;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.TemporaryFolder;
 import dev.regent.node.settings.NodeSettings;
-import dev.regent.protocol.text.PlainJson;
+import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.values.Member;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,10 +37,10 @@ public record AddMember(Host host) {
               + " was created",
           folder.path());
     }
-    MemberFiles own = new MemberFiles(host.path(Host.CONFIGURATION));
-    if (!Files.exists(own.configurationFile())) {
+    if (!MemberFiles.areInstalled(host)) {
       throw new SetupException("this machine is not a member: run this command on a data member");
     }
+    MemberFiles own = MemberFiles.installed(host);
     NodeSettings settings = own.settings();
     if (settings.tls().enabled() && !folder.isTrustedBy(host.path(settings.tls().folder()))) {
       throw new SetupException(
@@ -90,7 +90,7 @@ public record AddMember(Host host) {
   private List<ListedMember> current(List<ListedMember> stored, ListedMember added)
       throws IOException {
     List<ListedMember> members = new ArrayList<>();
-    for (JsonNode row : recorded()) {
+    for (JsonNode row : host.reportedMembers()) {
       String name = row.path("member").asText();
       if (!row.path("leaving").asBoolean() && !name.equals(added.name())) {
         boolean isData = row.path("postgresPort").isNumber();
@@ -106,11 +106,6 @@ public record AddMember(Host host) {
     }
     members.add(added);
     return members;
-  }
-
-  private JsonNode recorded() throws IOException {
-    String status = host.programs().run("regent", "status", "--json").text();
-    return PlainJson.mapper().readTree(status).path("members");
   }
 
   private Map<String, String> secrets(
@@ -140,9 +135,9 @@ public record AddMember(Host host) {
 
   /** Whether the cluster has this member. Adding it again would reset its priority. */
   private boolean isRecorded(ListedMember added, Ports ports) throws IOException {
-    for (JsonNode row : recorded()) {
+    for (JsonNode row : host.reportedMembers()) {
       if (row.path("member").asText().equals(added.name())
-          && row.path("address").asText().equals(added.hostInAddress() + ":" + ports.protocol())
+          && row.path("address").asText().equals(MemberRow.address(added.host(), ports.protocol()))
           && row.path("postgresPort").isNumber() == added.isData()
           && !row.path("leaving").asBoolean()) {
         return true;

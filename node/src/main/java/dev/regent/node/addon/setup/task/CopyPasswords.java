@@ -11,7 +11,6 @@ import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Ownership;
 import dev.regent.node.settings.NodeSettings;
-import dev.regent.protocol.text.PlainJson;
 import dev.regent.protocol.values.Member;
 import java.io.IOException;
 import java.io.InputStream;
@@ -83,21 +82,15 @@ public record CopyPasswords(Host host) {
 
   /** Asks the node, because the recorded member list overrides the one in the file. */
   private List<JsonNode> otherDataMembers(NodeSettings settings) throws IOException {
-    String status = host.programs().run("regent", "status", "--json").text();
-    JsonNode rows = PlainJson.mapper().readTree(status).path("members");
+    JsonNode rows = host.reportedMembers();
     if (rows.isEmpty()) {
       throw new SetupException(
           "this member's node does not answer: run this command on the primary");
     }
-    List<JsonNode> others = new ArrayList<>();
-    for (JsonNode row : rows) {
-      if (row.path("postgresPort").isNumber()
-          && !row.path("leaving").asBoolean()
-          && !row.path("member").asText().equals(settings.me().name().name())) {
-        others.add(row);
-      }
-    }
-    return others;
+    return rows.valueStream()
+        .filter(row -> row.path("postgresPort").isNumber() && !row.path("leaving").asBoolean())
+        .filter(row -> !row.path("member").asText().equals(settings.me().name().name()))
+        .toList();
   }
 
   /** The request goes to standard input, which keeps the passwords out of the process list. */
@@ -177,8 +170,8 @@ public record CopyPasswords(Host host) {
           "a container cannot copy passwords: put the files on every data member, and run regent"
               + " passwords on the primary");
     }
-    MemberFiles own = new MemberFiles(host.path(Host.CONFIGURATION));
-    if (!Files.exists(own.configurationFile()) || own.settings().me().role() != Member.Role.DATA) {
+    MemberFiles own = MemberFiles.installed(host);
+    if (!MemberFiles.areInstalled(host) || own.settings().me().role() != Member.Role.DATA) {
       throw new SetupException("this machine is not a data member, so it has no passwords");
     }
     return own.settings();

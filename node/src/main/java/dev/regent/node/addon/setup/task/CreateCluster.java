@@ -119,7 +119,7 @@ public record CreateCluster(
       }
       host.programs().run("regent-secrets", draft.secrets().toString()).orFail();
       for (ListedMember member : members) {
-        draft.packMember(member);
+        draft.packMember(member, Optional.empty());
       }
       draft.packPooler(draft.members(), ports);
       if (keep) {
@@ -131,16 +131,15 @@ public record CreateCluster(
   /** Members that have been added since the cluster was created do not count as a difference. */
   private boolean isSameRequest(ClusterFolder folder, List<ListedMember> requested)
       throws IOException {
-    if (requested.isEmpty() || !folder.members().containsAll(requested)) {
-      return false;
-    }
-    return hasSameOptions(folder.configuration(requested.getFirst()));
+    return !requested.isEmpty()
+        && folder.members().containsAll(requested)
+        && hasSameOptions(folder.configuration(requested.getFirst()));
   }
 
   /** The operator may have deleted the cluster's directory after making a copy of it. */
   private boolean isMemberOf(List<ListedMember> requested) {
-    MemberFiles own = new MemberFiles(host.path(Host.CONFIGURATION));
-    if (requested.isEmpty() || !Files.exists(own.configurationFile())) {
+    MemberFiles own = MemberFiles.installed(host);
+    if (requested.isEmpty() || !MemberFiles.areInstalled(host)) {
       return false;
     }
     List<String> known =

@@ -17,7 +17,6 @@ import dev.regent.node.addon.setup.patroni.PatroniAgent;
 import dev.regent.node.addon.setup.patroni.PatroniCluster;
 import dev.regent.node.addon.setup.patroni.PatroniServer;
 import dev.regent.node.database.supervisors.Supervisor;
-import dev.regent.node.database.supervisors.SupervisorKind;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings.Certificate;
 import dev.regent.node.settings.SettingsException;
@@ -62,11 +61,7 @@ public final class FromPatroni {
   }
 
   private Supervisor find(int port) {
-    List<Supervisor> running =
-        new SupervisorGuard(host)
-            .find().stream()
-                .filter(it -> it.kind() == SupervisorKind.PATRONI && it.process().isPresent())
-                .toList();
+    List<Supervisor> running = new SupervisorGuard(host).runningPatronis();
     return running.stream()
         .filter(it -> running.size() == 1 || it.ports().contains(port))
         .findFirst()

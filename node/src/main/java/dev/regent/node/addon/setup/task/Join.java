@@ -1,6 +1,5 @@
 package dev.regent.node.addon.setup.task;
 
-import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
 import dev.regent.node.addon.setup.bundle.ClusterFolder;
 import dev.regent.node.addon.setup.bundle.MemberFiles;
 import dev.regent.node.addon.setup.bundle.Ports;
@@ -75,7 +74,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     // Versions before 0.4.0 kept no copy of the certificate.
     Path joined =
         host.configuration(Files.exists(host.configuration(JOINED)) ? JOINED : CERTIFICATE);
-    return isConfigured()
+    return MemberFiles.areInstalled(host)
         && !new Undo(host).isJoinUnfinished()
         && (host.isContainer() || new Units(host).isEnabled(Units.MEMBER))
         && Files.exists(joined)
@@ -84,8 +83,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
 
   /** Whether a join with this bundle has begun and has not finished. */
   private boolean isInterrupted(Path content) throws IOException {
-    return isConfigured()
-        && new Undo(host).isJoinUnfinished()
+    return isUnfinished()
         && Files.mismatch(host.configuration(Undo.JOINING), content.resolve(CERTIFICATE)) < 0;
   }
 
@@ -93,12 +91,12 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     return SupervisorChecks.ofMember(host, files.settings(), files).runningPatroni().isPresent();
   }
 
-  private boolean isConfigured() {
-    return Files.exists(host.configuration(ClusterConfiguration.FILE));
+  private boolean isUnfinished() {
+    return MemberFiles.areInstalled(host) && new Undo(host).isJoinUnfinished();
   }
 
   private void requireNoMember() throws IOException {
-    if (isConfigured() && new Undo(host).isJoinUnfinished()) {
+    if (isUnfinished()) {
       throw new SetupException(
           "an earlier setup was interrupted: run %s --undo first", host.setupCommand());
     }
@@ -107,7 +105,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
           "this machine has joined with another bundle, or its unit regent is disabled: check that"
               + " you used the right machine. To end its membership, run regent setup --undo");
     }
-    if (isConfigured()) {
+    if (MemberFiles.areInstalled(host)) {
       throw new SetupException(
           "%s already holds a member's configuration: use a separate folder for a second cluster",
           Host.CONFIGURATION);
@@ -132,13 +130,11 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     supervisors.requireNone(acceptChanges);
     Member me = settings.me();
     boolean isFounder = settings.founder().equals(me);
-    files.repository().checkProgram(host, me);
-    MachineChecks checks = new MachineChecks(host, Ports.of(me));
-    checks.ofNode(me.host(), settings.members().stream().map(Member::host).toList());
+    checkNode(files, settings);
     Optional<LocalServer> existing = Optional.empty();
     if (me.role() == Member.Role.DATA) {
       checkSettings(settings);
-      existing = checks.ofDatabase(isFounder);
+      existing = new MachineChecks(host, Ports.of(me)).ofDatabase(isFounder);
     }
     new PeerChecks(host, me, files).run(settings.members(), isFounder);
 
@@ -158,9 +154,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
   private void joinFromPatroni(MemberFiles files, NodeSettings settings, PatroniServer server)
       throws IOException {
     Member me = settings.me();
-    files.repository().checkProgram(host, me);
-    new MachineChecks(host, Ports.of(me))
-        .ofNode(me.host(), settings.members().stream().map(Member::host).toList());
+    checkNode(files, settings);
     checkSettings(settings);
     new PeerChecks(host, me, files).run(settings.members(), server.primary());
     BeforeJoin before =
@@ -185,8 +179,15 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
   }
 
   private PatroniJoin installedJoin() throws IOException {
-    MemberFiles installed = new MemberFiles(host.path(Host.CONFIGURATION));
+    MemberFiles installed = MemberFiles.installed(host);
     return new PatroniJoin(host, installed, installed.settings());
+  }
+
+  private void checkNode(MemberFiles files, NodeSettings settings) throws IOException {
+    Member me = settings.me();
+    files.repository().checkProgram(host, me);
+    new MachineChecks(host, Ports.of(me))
+        .ofNode(me.host(), settings.members().stream().map(Member::host).toList());
   }
 
   private void checkSettings(NodeSettings settings) throws IOException {
@@ -259,7 +260,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
   }
 
   private void finish() throws IOException {
-    MemberFiles installed = new MemberFiles(host.path(Host.CONFIGURATION));
+    MemberFiles installed = MemberFiles.installed(host);
     SupervisorChecks.ofMember(host, installed.settings(), installed).blockAll();
     Durable.rename(host.configuration(Undo.JOINING), host.configuration(JOINED));
   }

@@ -8,6 +8,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.Network;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addresses.PathProbe;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
 import dev.regent.protocol.values.Member;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -88,7 +88,8 @@ record PeerChecks(Host host, Member me, MemberFiles files) {
       requireReachable(title, port, () -> network.answers(other.host(), port));
     }
     for (int port : dataPorts(other)) {
-      requireReachable(title, port, () -> !network.isBlocked(other.host(), port));
+      requireReachable(
+          title, port, () -> network.probe(other.host(), port) != PathProbe.Port.UNREACHABLE);
     }
     Optional<String> lost = network.lostLargePackets(other.host(), other.managementPort());
     if (lost.isPresent()) {
@@ -113,10 +114,9 @@ record PeerChecks(Host host, Member me, MemberFiles files) {
     return ports;
   }
 
-  private void requireReachable(String title, int port, BooleanSupplier test) throws IOException {
-    if (host.network()
-        .retry(STARTUP, () -> Optional.of(port).filter(it -> test.getAsBoolean()))
-        .isEmpty()) {
+  private void requireReachable(String title, int port, Deadline.Condition<IOException> test)
+      throws IOException {
+    if (!host.network().await(STARTUP, test)) {
       throw new SetupException(
           "port %d of %s cannot be reached: open the port in the firewall", port, title);
     }

@@ -72,8 +72,7 @@ record SupervisorChecks(Host host, Supervisor.Database database) {
   /** Returns the Patroni that runs the server on a data member's port. */
   Optional<Supervisor> runningPatroni() {
     return new SupervisorGuard(host)
-        .find().stream()
-            .filter(other -> other.kind() == SupervisorKind.PATRONI && other.process().isPresent())
+        .runningPatronis().stream()
             .filter(other -> database.port().filter(other.ports()::contains).isPresent())
             .findFirst();
   }

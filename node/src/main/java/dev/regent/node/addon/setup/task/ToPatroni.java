@@ -1,6 +1,5 @@
 package dev.regent.node.addon.setup.task;
 
-import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
 import dev.regent.node.addon.setup.bundle.MemberFiles;
 import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.debian.TakenCluster;
@@ -12,6 +11,7 @@ import dev.regent.node.addon.setup.patroni.PatroniServer;
 import dev.regent.node.addon.setup.patroni.Release;
 import dev.regent.node.addon.setup.patroni.ReturnChecks;
 import dev.regent.node.addon.setup.patroni.Takeover;
+import dev.regent.node.addresses.PathProbe;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.ClusterStatus;
@@ -37,7 +37,9 @@ public record ToPatroni(Host host) {
   public void undo(Ports ports) throws IOException {
     Optional<PatroniServer> server = PatroniServer.recorded(host);
     if (server.isPresent()
-        && (!isMember() || new Undo(host).isJoinUnfinished() || !isAdopted(server.get()))) {
+        && (!MemberFiles.areInstalled(host)
+            || new Undo(host).isJoinUnfinished()
+            || !isAdopted(server.get()))) {
       run(ports);
     } else {
       new Undo(host).run(ports);
@@ -56,7 +58,8 @@ public record ToPatroni(Host host) {
     if (new Units(host).isActive(server.agent().unit()) && !server.hasBeenAdopted()) {
       // Patroni runs already, or still, and may have changed the server's role.
       server = server.asPrimary(server.primary() && checks.ofLeader(true).isEmpty());
-    } else if (isMember() && (isAdopted(server) || !stopBeforeAdoption(server, checks))) {
+    } else if (MemberFiles.areInstalled(host)
+        && (isAdopted(server) || !stopBeforeAdoption(server, checks))) {
       server = prepare(server, checks);
       // The recorded role counts only once the node is stopping and can no longer start.
       new Units(host).control("stop", "--no-block", Units.MEMBER);
@@ -81,14 +84,10 @@ public record ToPatroni(Host host) {
         server.primary() ? "its leader" : "a replica", server.agent().control("resume"));
   }
 
-  private boolean isMember() {
-    return Files.exists(host.configuration(ClusterConfiguration.FILE));
-  }
-
   /** Whether the adoption is complete. The database may have been moved since. */
   private boolean isAdopted(PatroniServer server) {
     return server.hasBeenAdopted()
-        || !host.path(files().settings().postgres().dataDirectory()).equals(server.directory());
+        || !host.path(settings().postgres().dataDirectory()).equals(server.directory());
   }
 
   /** Stops the node, and returns false if it has completed the adoption just before. */
@@ -104,7 +103,7 @@ public record ToPatroni(Host host) {
 
   /** Checks a member whose database may have changed under Regent, and finds its role. */
   private PatroniServer prepare(PatroniServer server, ReturnChecks checks) throws IOException {
-    NodeSettings settings = files().settings();
+    NodeSettings settings = settings();
     Optional<ClusterStatus> status = status(settings);
     boolean primary = status.filter(ToPatroni::isPrimary).isPresent();
     List<String> obstacles = new ArrayList<>(checks.ofLeader(primary));
@@ -136,8 +135,7 @@ public record ToPatroni(Host host) {
 
   /** Whether the member's machine refuses connections to its management port. */
   private boolean runsNoNode(MemberRow row) {
-    return !host.network().isBlocked(row.host(), row.managementPort())
-        && !host.network().answers(row.host(), row.managementPort());
+    return host.network().probe(row.host(), row.managementPort()) == PathProbe.Port.REFUSED;
   }
 
   private static boolean isPrimary(ClusterStatus status) {
@@ -161,7 +159,8 @@ public record ToPatroni(Host host) {
 
   /** An arbiter, or a member that was added later or has not reached Patroni, only leaves. */
   private void leaveWithoutPatroni(Ports ports) throws IOException {
-    if (isMember() && status(files().settings()).filter(ToPatroni::isPrimary).isPresent()) {
+    if (MemberFiles.areInstalled(host)
+        && status(settings()).filter(ToPatroni::isPrimary).isPresent()) {
       throw new SetupException(
           "Patroni has never run this primary: switch over to a member that it has run");
     }
@@ -177,8 +176,8 @@ public record ToPatroni(Host host) {
     }
   }
 
-  private MemberFiles files() {
-    return new MemberFiles(host.path(Host.CONFIGURATION));
+  private NodeSettings settings() {
+    return MemberFiles.installed(host).settings();
   }
 
   private static void require(List<String> obstacles) {

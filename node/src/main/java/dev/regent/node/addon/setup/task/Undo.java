@@ -47,7 +47,7 @@ public record Undo(Host host) {
    * @param ports the ports to assume if there is no configuration
    */
   public void run(Ports ports) throws IOException {
-    if (!Files.exists(host.configuration(ClusterConfiguration.FILE))
+    if (!MemberFiles.areInstalled(host)
         && !hasTakenServer()
         && !new Units(host).isEnabled(Units.MEMBER)) {
       removeFence(ports.postgres());
@@ -80,7 +80,7 @@ public record Undo(Host host) {
   /** Hands PostgreSQL back after {@link #stop}, and reports what stays on the machine. */
   void release() throws IOException {
     if (!host.isContainer()) {
-      releaseData(dataOf(settings(FORMER)));
+      releaseData(formerData());
     }
     NodeSettings settings = settings(FORMER); // The database may have left its subdirectory.
     Path data = dataOf(settings);
@@ -138,13 +138,13 @@ public record Undo(Host host) {
 
   /** Hides the data of this machine's member from Debian's tools, and blocks other supervisors. */
   public void protectData() throws IOException {
-    if (!Files.exists(host.configuration(ClusterConfiguration.FILE))) {
+    if (!MemberFiles.areInstalled(host)) {
       host.say("This machine is not a member. %s", Host.UNCHANGED);
       return;
     }
     TakenCluster.protectAgain(
         host, dataOf(settings(ClusterConfiguration.FILE)), portOf(ClusterConfiguration.FILE));
-    MemberFiles files = new MemberFiles(host.path(Host.CONFIGURATION));
+    MemberFiles files = MemberFiles.installed(host);
     SupervisorChecks.ofMember(host, settings(ClusterConfiguration.FILE), files).blockAll();
   }
 
