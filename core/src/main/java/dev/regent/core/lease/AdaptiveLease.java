@@ -23,7 +23,10 @@ public final class AdaptiveLease {
 
   private static final long CALM_PERIOD = 60 * SECOND;
 
-  /** A new primary loads classes and is cloned, and those delays do not recur. */
+  /**
+   * A new primary loads classes and is cloned, and those delays do not recur. They are ignored for
+   * this long, unless the lease lapses more than once.
+   */
   private static final long WARM_UP = 10 * SECOND;
 
   /**
@@ -43,6 +46,7 @@ public final class AdaptiveLease {
   private long renewedFrom;
   private long granted;
   private int unanswered;
+  private int lapses;
   private Optional<Raise> raise = Optional.empty();
   private Optional<Raise> abandoned = Optional.empty();
 
@@ -64,6 +68,7 @@ public final class AdaptiveLease {
     renewedFrom = now;
     granted = configured;
     unanswered = 0;
+    lapses = 0;
     raise = Optional.empty();
   }
 
@@ -87,6 +92,7 @@ public final class AdaptiveLease {
     long gap = now - renewedFrom;
     renewedFrom = heartbeat.sentAt();
     if (gap <= LONGEST) { // No lease would have covered a longer outage.
+      lapses += gap > configured ? 1 : 0;
       delayed(gap, "its lease was renewed late", now);
     }
   }
@@ -122,7 +128,7 @@ public final class AdaptiveLease {
 
   /** Whole seconds keep the witnesses' writes few. */
   private void delayed(long delay, String reason, long now) {
-    if (delay > configured / 3 * 2 && now - delay - begunAt > WARM_UP) {
+    if (delay > configured / 3 * 2 && (lapses > 1 || now - delay - begunAt > WARM_UP)) {
       raiseTo(Math.min(LONGEST, Math.ceilDiv(DELAY_FACTOR * delay, SECOND) * SECOND), reason, now);
     }
   }

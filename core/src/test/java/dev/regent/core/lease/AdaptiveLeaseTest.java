@@ -84,6 +84,14 @@ class AdaptiveLeaseTest {
   }
 
   @Test
+  void aNewPrimaryWhoseLeaseLapsesTwiceAsksForALongerOne() {
+    grant(send(1000, CALM));
+    assertThat(run(1, CALM)).isEqualTo(900);
+    grant(send(1000, CALM));
+    assertThat(run(1, CALM)).isEqualTo(3000);
+  }
+
+  @Test
   void theOperatorsLeaseStaysExact() {
     run(20, BUSY);
     lease.configure(Duration.ofMillis(900), false);
