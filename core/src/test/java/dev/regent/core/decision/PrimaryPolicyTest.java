@@ -33,6 +33,7 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -226,6 +227,20 @@ class PrimaryPolicyTest {
         .allSatisfy(ask -> assertThat(ask.to()).containsExactlyInAnyOrder(SLAVE, ARBITER));
     node.recordedBy(ARBITER);
     assertThat(node.phase(Primary.class).committed().inSync()).isEqualTo(ONLY_SLAVE);
+  }
+
+  @Test
+  void aWitnessThatNeedsSeveralLeasesToAnswerIsHeardInTheEnd() {
+    TestNode node = alone();
+    Event streams = primarySees("0/6000000", streaming(SLAVES, "0/6000000"));
+    node.on(streams, new Event.SyncStandbysSet(ONLY_SLAVE, lsn("0/6000000"))).recordedBy(MASTER);
+    Set<Long> rounds = new HashSet<>();
+    for (int second = 0; second < 20; second++) {
+      rounds.add(node.passes(Duration.ofSeconds(1), streams).round());
+    }
+    assertThat(rounds)
+        .as("requests, each of which discards the answers to the last")
+        .hasSizeBetween(4, 6);
   }
 
   // Other cases

@@ -4,6 +4,7 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +23,8 @@ public record ClusterStateUpdate(
     Set<MemberId> recordedBy,
     Moment begunAt,
     Moment askedAt) {
+  private static final Duration MAX_RESEND_INTERVAL = Duration.ofSeconds(10);
+
   public ClusterStateUpdate {
     recordedBy = Set.copyOf(recordedBy);
   }
@@ -71,15 +74,18 @@ public record ClusterStateUpdate(
   }
 
   /**
-   * Sends the revision again, once per lease, to every witness that has not confirmed it. The
-   * repetition helps if a witness refused because it had lost its record, and has since rebuilt
-   * that record.
+   * Sends the revision again to every witness that has not confirmed it. The repetition helps if a
+   * witness refused because it had lost its record, and has since rebuilt that record. It discards
+   * the answers that are on their way, so its interval begins at one lease and grows. Overloaded
+   * members could otherwise never answer in time.
    *
    * <p>While this member's own witness has not answered, {@code Effect.Ask} already repeats the
    * request. This method then sends the request again only if a later {@code Ask} has replaced it.
    */
   public ClusterStateUpdate resendIfDue(DecisionContext context) {
-    boolean due = askedAt.isOlderThan(context.rules().lease(), context.now());
+    Duration backoff = Durations.min(askedAt.since(begunAt), MAX_RESEND_INTERVAL);
+    boolean due =
+        askedAt.isOlderThan(Durations.max(context.rules().lease(), backoff), context.now());
     Set<MemberId> missing = recordedBy.isEmpty() ? own(context) : context.rules().others();
     missing.removeAll(recordedBy);
     if (isCommitted() || missing.isEmpty() || !due) {
