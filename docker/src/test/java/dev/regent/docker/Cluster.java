@@ -160,6 +160,17 @@ public final class Cluster {
     return exec(Member.ARBITER, "regent", "reload").output();
   }
 
+  /** A standby reconnects when the lease changes, because its timeouts follow from the lease. */
+  void awaitReconnection(Member standby, int timeoutMillis) {
+    String[] psql = psql("select conninfo from pg_stat_wal_receiver where status = 'streaming'");
+    String timeout = "tcp_user_timeout=" + timeoutMillis;
+    await.until(
+        standby + " streams with " + timeout,
+        TIMEOUT,
+        () -> tryExec(standby, psql).output().contains(timeout));
+    awaitRedundant();
+  }
+
   /** Replaces a member's container, on the old volume; returns when the member is ready. */
   void renew(Member member) {
     compose.run(up("--wait", member.service())).orFail();

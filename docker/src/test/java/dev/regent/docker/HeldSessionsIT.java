@@ -29,7 +29,7 @@ final class HeldSessionsIT {
     ConfigurationFile.add(SETTINGS);
     cluster.exec(Member.ARBITER, "regent", "reload");
     Member old = cluster.primary();
-    awaitReconnection(cluster, old.partner(), "tcp_user_timeout=7000");
+    cluster.awaitReconnection(old.partner(), 7000);
     Path output = Output.file("logs", "held-session.log");
     Process psql = startStatement(cluster, old, output);
     awaitMoreTicks(cluster, output);
@@ -54,22 +54,9 @@ final class HeldSessionsIT {
     cluster.waiting().until("psql exits", Cluster.TIMEOUT, () -> !psql.isAlive());
     cluster.awaitRedundant();
     cluster.reload(REMOTE_APPLY);
-    awaitReconnection(cluster, old, "tcp_user_timeout=3000");
+    cluster.awaitReconnection(old, 3000);
 
     assertThat(ticks(output)).isEqualTo(ticksAtFailover);
-  }
-
-  /** A standby reconnects when the lease changes, because its timeouts follow from the lease. */
-  private static void awaitReconnection(Cluster cluster, Member standby, String timeout) {
-    String[] psql =
-        Cluster.psql("select conninfo from pg_stat_wal_receiver where status = 'streaming'");
-    cluster
-        .waiting()
-        .until(
-            standby + " streams with " + timeout,
-            Cluster.TIMEOUT,
-            () -> cluster.tryExec(standby, psql).output().contains(timeout));
-    cluster.awaitRedundant();
   }
 
   private static Process startStatement(Cluster cluster, Member primary, Path output) {

@@ -27,10 +27,20 @@ final class PoolerIT {
   /** A setting with its default value. The container is still replaced, as for a new image. */
   private static final Map<String, String> NOTHING_NEW = Map.of("timing.handover", "20s");
 
+  /**
+   * All members share this machine's CPUs, so a starting node can pause the primary's node for a
+   * second. With the default lease, that is a fault of its own, which resets sessions.
+   */
+  private static final String LONGER_LEASE = "regent.timing.lease = 3s\n";
+
   @Test
   @Area(Area.CORE)
   void noWriteThroughThePoolerFailsDuringPlannedChanges(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
+    cluster.spoil(); // Later tests have the default lease.
+    ConfigurationFile.add(LONGER_LEASE);
+    cluster.exec(Member.ARBITER, "regent", "reload");
+    cluster.awaitReconnection(cluster.primary().partner(), 7000);
     cluster.startBeside(SERVICE, SERVICE);
     RunningWriter run = cluster.write().through(ADDRESS).start();
 
@@ -51,7 +61,9 @@ final class PoolerIT {
     Report report = run.finish().assertNothingLost();
     Output.measured(
         SWITCHOVERS + 3 + " planned changes through the pooler: longest wait", report.outage());
-    assertThat(report.errors()).as("failed or unknown writes: %s", report.json()).isZero();
+    assertThat(report.errors())
+        .as("failed or unknown writes: %s%n%s", report.json(), run.alarms())
+        .isZero();
     assertThat(report.outage()).isLessThan(LONGEST_WAIT);
   }
 

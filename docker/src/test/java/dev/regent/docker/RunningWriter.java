@@ -114,6 +114,11 @@ final class RunningWriter {
     return this;
   }
 
+  /** Returns the lines in which the writer says why it lost the primary. */
+  List<String> alarms() {
+    return read(errors).lines().filter(line -> line.contains("lost primary")).toList();
+  }
+
   /** Stops it once it has proved that writes go on. */
   Report finish() {
     return goesOn().breakOff();

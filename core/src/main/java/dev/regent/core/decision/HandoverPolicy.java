@@ -15,6 +15,7 @@ import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.Phase.UpgradeRequest;
+import dev.regent.core.decision.state.Poolers;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.status.PhaseCode;
@@ -279,7 +280,7 @@ final class HandoverPolicy {
     Primary primary = phase.before();
     return phase.server() == Expected.NOTHING && SuccessorPolicy.isSettled(primary, context)
         ? demoteOncePoolersPause(phase, context)
-        : phase.withPoolersUntil(Optional.empty());
+        : phase.withPoolersAskedAt(Optional.empty());
   }
 
   /**
@@ -287,13 +288,15 @@ final class HandoverPolicy {
    * transaction fails. All other clients are served meanwhile.
    */
   private static Phase demoteOncePoolersPause(HandingOver phase, DecisionContext context) {
-    if (!context.facts().poolers().areOpen(context.now())) {
+    Poolers poolers = context.facts().poolers();
+    if (!phase.asksPoolersToPause() && poolers.arePresent(context.now())) {
+      return phase.withPoolersAskedAt(Optional.of(context.now()));
+    }
+    Moment asked = phase.poolersAskedAt().orElse(context.now());
+    if (poolers.havePausedSince(asked, context.now())) {
       return drainOrDemote(phase, context);
     }
-    if (!phase.asksPoolersToPause()) {
-      return phase.withPoolersUntil(Optional.of(context.now().plus(POOLER_DRAIN_TIMEOUT)));
-    }
-    if (phase.poolersUntil().filter(context.now()::isAfter).isEmpty()) {
+    if (!asked.isOlderThan(POOLER_DRAIN_TIMEOUT, context.now())) {
       return phase;
     }
     context.warn("a pooler did not drain within 1 s; its open transactions will be aborted");
@@ -313,7 +316,7 @@ final class HandoverPolicy {
       return demoteIfReady(phase.withoutDeadline(), context);
     }
     if (phase.until().isEmpty()) {
-      return phase.withPoolersUntil(Optional.empty()).until(context.now().plus(timeout(context)));
+      return phase.withPoolersAskedAt(Optional.empty()).until(context.now().plus(timeout(context)));
     }
     return phase.isOverdue(context.now())
         ? cancelSwitchover(phase, hindrance.get(), context)

@@ -94,6 +94,16 @@ class PoolerPauseTest {
     assertThat(node.on(PAUSED).effects()).contains(DEMOTE);
   }
 
+  /** The pooler may have been told to resume during the obstacle. */
+  @Test
+  void aPauseThatWasReportedBeforeTheRequestDoesNotCount() {
+    TestNode node = primary().on(OPEN, SWITCH_OVER, CHECKPOINTED);
+    node.on(new Event.Probed(new Health.Unresponsive("busy")), PAUSED);
+    node.later(Duration.ofMillis(30)).on(new Event.Probed(new Health.Well()));
+    assertThat(node.effects()).doesNotContain(DEMOTE);
+    assertThat(node.on(PAUSED).effects()).contains(DEMOTE);
+  }
+
   @Test
   void aFailedCheckpointCancelsASwitchoverThatWaitsForPoolers() {
     TestNode node = primary().on(OPEN, SWITCH_OVER, CHECKPOINTED);

@@ -40,8 +40,8 @@ final class Pooler {
     }
     if (transition.next().phase() instanceof HandingOver handover
         && handover.asksPoolersToPause()
-        && !handover.poolersUntil().equals(asked)) {
-      asked = handover.poolersUntil();
+        && !handover.poolersAskedAt().equals(asked)) {
+      asked = handover.poolersAskedAt();
       if (dice.nextInt(4) > 0) {
         tell(member, true, dice.nextLong(1500) * Scheduler.MILLI);
       }

@@ -513,8 +513,7 @@ public sealed interface Phase {
    *     begins
    * @param server the operation of PostgreSQL that the handover is waiting for
    * @param until the deadline of the current wait; empty if it has none
-   * @param poolersUntil the deadline for poolers to pause; empty if they have not been asked to
-   *     pause
+   * @param poolersAskedAt since when poolers are asked to pause; empty if they are not pause
    * @param upgrade the upgrade for which PostgreSQL is stopped; the target takes over only if it
    *     fails
    */
@@ -527,7 +526,7 @@ public sealed interface Phase {
       Set<MemberId> notified,
       long round,
       Optional<Moment> until,
-      Optional<Moment> poolersUntil,
+      Optional<Moment> poolersAskedAt,
       Optional<UpgradeRequest> upgrade)
       implements Serving, HandingOverBuilder.With {
 
@@ -600,7 +599,7 @@ public sealed interface Phase {
      * Whether poolers should queue their clients. Clients that connect directly are still served.
      */
     public boolean asksPoolersToPause() {
-      return poolersUntil.isPresent();
+      return poolersAskedAt.isPresent();
     }
 
     public HandingOver notified(MemberId member) {

@@ -33,8 +33,17 @@ public record Poolers(Map<String, Seen> seen) {
     return new Poolers(next);
   }
 
-  /** Whether any pooler still sends transactions to this member. */
-  public boolean areOpen(Moment now) {
-    return seen.values().stream().anyMatch(it -> !it.paused() && !it.isGone(now));
+  /** Whether any pooler has asked recently. */
+  public boolean arePresent(Moment now) {
+    return seen.values().stream().anyMatch(it -> !it.isGone(now));
+  }
+
+  /**
+   * Whether every pooler has reported a pause since this member began to ask for one. An earlier
+   * report does not count, because the pooler may have resumed since.
+   */
+  public boolean havePausedSince(Moment asked, Moment now) {
+    return seen.values().stream()
+        .allMatch(it -> it.isGone(now) || (it.paused() && !it.at().isBefore(asked)));
   }
 }

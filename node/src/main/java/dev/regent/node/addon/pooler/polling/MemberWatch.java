@@ -20,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -58,6 +59,16 @@ public final class MemberWatch implements AutoCloseable {
 
   private final Map<Endpoint, Thread> pollers = new ConcurrentHashMap<>();
   private volatile boolean paused;
+
+  /**
+   * Counts the answers that admit clients and that the pooler has not acted on yet. Each may end
+   * the pause, so no pause is reported meanwhile.
+   */
+  private final AtomicInteger pendingAdmissions = new AtomicInteger();
+
+  /** How many of those answers the last call of {@link #admitting} has taken. */
+  private int takenAdmissions;
+
   private KnownMembers known = KnownMembers.of(List.of());
   private ConnectionTimeouts timeouts = ConnectionTimeouts.DEFAULT;
 
@@ -137,10 +148,16 @@ public final class MemberWatch implements AutoCloseable {
     }
   }
 
-  /** Waits up to the timeout for the next answer, and returns the members that accept clients. */
+  /**
+   * Waits up to the timeout for the next answer, and returns the members that accept clients. The
+   * caller acts on the result before it calls this method again.
+   */
   public Set<Endpoint> admitting(Duration timeout) throws InterruptedException {
+    pendingAdmissions.addAndGet(-takenAdmissions);
+    takenAdmissions = 0;
     Answer answer = answers.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
     while (answer != null) {
+      takenAdmissions += answer.status() == OK ? 1 : 0;
       if (pollers.containsKey(answer.member())) {
         accept(answer);
       }
@@ -229,13 +246,15 @@ public final class MemberWatch implements AutoCloseable {
     // From now on, this process needs no name server to reach the member.
     var unused = AddressBook.ofProcess().of(member.host());
     while (!Thread.interrupted()) {
+      boolean isSettled = pendingAdmissions.get() == 0;
       boolean waiting = paused;
-      String request = path.apply(waiting);
+      String request = path.apply(isSettled && waiting);
       Answer answer = answer(member, request);
       // Older versions do not have /pooler.
       if (answer.status() == NOT_FOUND && request.startsWith("pooler")) {
         answer = answer(member, "primary");
       }
+      pendingAdmissions.addAndGet(answer.status() == OK ? 1 : 0);
       answers.add(answer);
       if (waiting == paused) {
         Deadline.park(waiting ? SHORT_INTERVAL : interval);

@@ -8,6 +8,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeaders;
 
 import dev.regent.node.api.MemberContext;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
@@ -50,7 +51,10 @@ public final class PoolerRoutes {
    * If a pooler's state (paused or not) has not changed, it is passed to the failover logic at most
    * once in this interval.
    */
-  private static final long REPEAT_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
+  private static final Duration REPEAT_INTERVAL = Duration.ofMillis(500);
+
+  /** A handover may be waiting for the repetition of a pause. */
+  private static final Duration PAUSE_REPEAT_INTERVAL = Duration.ofMillis(100);
 
   private static final int MAX_POOLERS = 100;
   private static final String NAME = "[\\w.:-]{1,80}";
@@ -59,7 +63,7 @@ public final class PoolerRoutes {
   private final KnownPoolers known;
   private final Map<String, Report> last = new LinkedHashMap<>();
 
-  private record Report(boolean paused, long at) {}
+  private record Report(boolean paused, Deadline repeat) {}
 
   PoolerRoutes(MemberContext member, KnownPoolers known) {
     this.member = member;
@@ -76,19 +80,19 @@ public final class PoolerRoutes {
                         query -> {
                           String name = query.getOrDefault("name", "");
                           List<HttpHeader> headers = headers();
+                          boolean admits = member.admitsPoolers();
                           if (name.matches(NAME)) {
                             known
                                 .polled(name, query)
                                 .ifPresent(id -> headers.add(RawHeader.create(CHECK, id)));
-                            report(name, "yes".equals(query.get("paused")), System.nanoTime());
+                            // A paused pooler resumes as soon as it is admitted.
+                            report(name, !admits && "yes".equals(query.get("paused")));
                           }
                           return respondWithHeaders(
                               headers,
                               () ->
                                   complete(
-                                      member.admitsPoolers()
-                                          ? StatusCodes.OK
-                                          : StatusCodes.SERVICE_UNAVAILABLE));
+                                      admits ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE));
                         })));
   }
 
@@ -115,16 +119,16 @@ public final class PoolerRoutes {
         .formatted(member.hostInAddress(), member.postgresPort(), member.managementPort());
   }
 
-  private void report(String name, boolean paused, long now) {
+  private void report(String name, boolean paused) {
     synchronized (last) {
       Report before = last.get(name);
-      if (before != null
-          && before.paused() == paused
-          && now - before.at() < REPEAT_INTERVAL_NANOS) {
+      if (before != null && before.paused() == paused && !before.repeat().hasPassed()) {
         return;
       }
       last.remove(name); // Reinsert, so that the oldest report stays first.
-      last.put(name, new Report(paused, now));
+      last.put(
+          name,
+          new Report(paused, Deadline.after(paused ? PAUSE_REPEAT_INTERVAL : REPEAT_INTERVAL)));
       if (last.size() > MAX_POOLERS) {
         last.remove(last.keySet().iterator().next());
       }

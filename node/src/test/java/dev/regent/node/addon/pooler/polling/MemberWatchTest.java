@@ -3,6 +3,7 @@ package dev.regent.node.addon.pooler.polling;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +26,7 @@ class MemberWatchTest {
   private HttpServer removed;
   private HttpServer added;
 
+  private final BlockingQueue<String> queries = new LinkedBlockingQueue<>();
   private volatile String told = "";
   private volatile boolean handedOver;
   private volatile boolean upgrading;
@@ -70,6 +74,28 @@ class MemberWatchTest {
     awaitUpgrading(watch, false);
   }
 
+  @Test
+  void noPauseIsReportedWhileAnEarlierAnswerMayStillEndIt() throws InterruptedException {
+    told = address(primary);
+    try (MemberWatch watch =
+        MemberWatch.forPooler(
+            new DoctorReplies(6432, new PgBouncerVersion(1, 24), Optional::empty))) {
+      watch.watch(List.of(endpoint(primary)));
+      await(watch, Set.of(endpoint(primary)), List.of(endpoint(primary)));
+      handedOver = true;
+      watch.reportPaused(true);
+      queries.clear();
+      assertThat(List.of(queries.take(), queries.take(), queries.take()))
+          .allMatch(query -> query.contains("paused=no"));
+
+      Deadline deadline = Deadline.after(DEADLINE);
+      while (!queries.take().contains("paused=yes")) {
+        watch.admitting(POLL_INTERVAL);
+        assertThat(deadline.hasPassed()).isFalse();
+      }
+    }
+  }
+
   private static void awaitUpgrading(MemberWatch watch, boolean wanted)
       throws InterruptedException {
     long end = System.nanoTime() + DEADLINE.toNanos();
@@ -104,6 +130,7 @@ class MemberWatchTest {
           }
           exchange.sendResponseHeaders(admits.now() ? 200 : 503, -1);
           exchange.close();
+          queries.add(exchange.getRequestURI().getQuery());
         });
     server.start();
     return server;

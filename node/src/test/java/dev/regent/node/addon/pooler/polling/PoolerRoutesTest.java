@@ -49,6 +49,8 @@ class PoolerRoutesTest {
           .containsEntry("regent-member", List.of("127.0.0.1:5432:17626"))
           .containsEntry("regent-members", List.of("127.0.0.1:5432:17626, 127.0.0.2:5432:7626"));
       assertThat(pages.get("/pooler?name=web-1&paused=no").statusCode()).isEqualTo(200);
+      assertThat(pages.get("/pooler?name=web-1&paused=yes").statusCode()).isEqualTo(200);
+      assertThat(seen).as("an admitted pooler is about to resume").containsOnly("web-1 false");
       admits = false;
       assertThat(pages.get("/pooler?name=web-1&paused=yes").statusCode()).isEqualTo(503);
       assertThat(pages.get("/pooler").headers().map()).containsKey("regent-upgrade");
