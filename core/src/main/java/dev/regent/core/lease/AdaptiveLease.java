@@ -47,6 +47,7 @@ public final class AdaptiveLease {
   private long granted;
   private int unanswered;
   private int lapses;
+  private long lapsedAt;
   private Optional<Raise> raise = Optional.empty();
   private Optional<Raise> abandoned = Optional.empty();
 
@@ -69,6 +70,7 @@ public final class AdaptiveLease {
     granted = configured;
     unanswered = 0;
     lapses = 0;
+    lapsedAt = now;
     raise = Optional.empty();
   }
 
@@ -92,7 +94,10 @@ public final class AdaptiveLease {
     long gap = now - renewedFrom;
     renewedFrom = heartbeat.sentAt();
     if (gap <= LONGEST) { // No lease would have covered a longer outage.
-      lapses += gap > configured ? 1 : 0;
+      if (gap > configured && gap <= now - lapsedAt) { // One stall delays several heartbeats.
+        lapses++;
+        lapsedAt = now;
+      }
       delayed(gap, "its lease was renewed late", now);
     }
   }

@@ -92,6 +92,17 @@ class AdaptiveLeaseTest {
   }
 
   @Test
+  void answersThatOneStallHasDelayedCountAsOneLapse() {
+    long start = now;
+    now += 1200 * MILLI;
+    for (long sentAt = start + 250 * MILLI; sentAt < now; sentAt += 250 * MILLI) {
+      lease.renewed(
+          new PendingHeartbeats.PendingHeartbeat(0, sentAt, sentAt + 900 * MILLI, Set.of()), now);
+    }
+    assertThat(lease.at(now)).hasMillis(900);
+  }
+
+  @Test
   void theOperatorsLeaseStaysExact() {
     run(20, BUSY);
     lease.configure(Duration.ofMillis(900), false);

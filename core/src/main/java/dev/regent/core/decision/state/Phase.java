@@ -513,7 +513,7 @@ public sealed interface Phase {
    *     begins
    * @param server the operation of PostgreSQL that the handover is waiting for
    * @param until the deadline of the current wait; empty if it has none
-   * @param poolersAskedAt since when poolers are asked to pause; empty if they are not pause
+   * @param poolersAskedAt since when poolers are asked to pause; empty if they are not
    * @param upgrade the upgrade for which PostgreSQL is stopped; the target takes over only if it
    *     fails
    */
