@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.process;
 
 import dev.regent.node.database.programs.Processes;
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ public final class ProcessWatch {
 
   private @Nullable Path process;
   private Seen seen = new Seen("", "", "");
-  private long polledAt = System.nanoTime();
+  private final Deadline nextPoll = Deadline.after(POLL_INTERVAL);
   private long progressAt = System.nanoTime();
   private int sleeping;
   private boolean worked;
@@ -82,8 +83,8 @@ public final class ProcessWatch {
 
   /** Starts to measure idle time. */
   public synchronized void begin() {
-    polledAt = System.nanoTime(); // The first check is delayed, because short work needs none.
-    progressAt = polledAt;
+    nextPoll.renew(); // The first check is delayed, because short work needs none.
+    progressAt = System.nanoTime();
   }
 
   /** For how long the process has used neither the processor nor the disk. */
@@ -93,10 +94,10 @@ public final class ProcessWatch {
   }
 
   private void sample() {
-    if (System.nanoTime() - polledAt < POLL_INTERVAL.toNanos()) {
+    if (!nextPoll.hasPassed()) {
       return;
     }
-    polledAt = System.nanoTime();
+    nextPoll.renew();
     Path known = process == null ? find() : process;
     Seen now = known == null ? null : read(known);
     process = now == null ? null : known;
@@ -110,7 +111,7 @@ public final class ProcessWatch {
     // samples find it awake and its counters have changed.
     boolean progresses = works && worked && !now.counted().equals(seen.counted());
     if (progresses || !now.at().equals(seen.at())) {
-      progressAt = polledAt;
+      progressAt = System.nanoTime();
     }
     worked = works;
     seen = now;

@@ -97,8 +97,8 @@ public final class Follower {
     try (watch) {
       watch.watch(loggedMembers);
       Route route = Route.begin(loggedMembers.getFirst(), System.nanoTime());
-      while (watch.admitting(POLL_INTERVAL).isEmpty()
-          && System.nanoTime() - route.admittedAt() < FIRST_ANSWERS.toNanos()) {
+      Deadline firstAnswers = Deadline.after(FIRST_ANSWERS);
+      while (watch.admitting(POLL_INTERVAL).isEmpty() && !firstAnswers.hasPassed()) {
         // Wait for the first health checks. Without their results, this process would pause the
         // clients of a PgBouncer that is already running.
       }

@@ -37,7 +37,7 @@ public final class KnownPoolers implements Check {
    * The query parameters of a pooler's last poll. They are untrusted, because the route needs no
    * authentication.
    */
-  private record Poll(Map<String, String> query, long at) {
+  private record Poll(Map<String, String> query, Deadline silence) {
     String get(String name) {
       return PlainText.of(query.getOrDefault(name, ""), MAX_TEXT_LENGTH);
     }
@@ -59,7 +59,7 @@ public final class KnownPoolers implements Check {
       return Optional.empty();
     }
     polls.remove(name); // Reinsert, so that the oldest poll stays first.
-    polls.put(name, new Poll(query, System.nanoTime()));
+    polls.put(name, new Poll(query, Deadline.after(MAX_SILENCE)));
     if (polls.size() > MAX_POOLERS) {
       polls.remove(polls.keySet().iterator().next());
     }
@@ -85,8 +85,7 @@ public final class KnownPoolers implements Check {
   }
 
   private List<Poll> running() {
-    long now = System.nanoTime();
-    return polls.values().stream().filter(poll -> now - poll.at() < MAX_SILENCE.toNanos()).toList();
+    return polls.values().stream().filter(poll -> !poll.silence().hasPassed()).toList();
   }
 
   private List<Finding> findings(Poll poll, String id) {
