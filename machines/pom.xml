@@ -241,6 +241,26 @@
                       </collect>
                     </entry>
                     <entry>
+                      <name>/usr/share/regent</name>
+                      <directory>true</directory>
+                    </entry>
+                    <entry>
+                      <name>/usr/share/regent</name>
+                      <collect>
+                        <from>${project.build.directory}/root/usr/share/regent</from>
+                      </collect>
+                    </entry>
+                    <entry>
+                      <name>/usr/share/doc/regent</name>
+                      <directory>true</directory>
+                    </entry>
+                    <entry>
+                      <name>/usr/share/doc/regent</name>
+                      <collect>
+                        <from>${project.build.directory}/root/usr/share/doc/regent</from>
+                      </collect>
+                    </entry>
+                    <entry>
                       <!-- The system's own packages own these directories. -->
                       <name>/usr</name>
                       <collect>
@@ -248,6 +268,8 @@
                         <directories>false</directories>
                         <excludes>
                           <exclude>lib/regent/**</exclude>
+                          <exclude>share/regent/**</exclude>
+                          <exclude>share/doc/regent/**</exclude>
                         </excludes>
                       </collect>
                     </entry>

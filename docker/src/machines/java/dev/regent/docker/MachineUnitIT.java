@@ -30,6 +30,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class MachineUnitIT {
   private static final String DATA = "/var/lib/postgresql/17/main";
 
+  /** The bits of the capabilities that the unit's CapabilityBoundingSet omits. */
+  private static final long OMITTED_CAPABILITIES =
+      1L << 16 | 1L << 17 | 1L << 22 | 1L << 25 | 1L << 32 | 1L << 33;
+
   /** Prints what the postmaster inherits from its unit, as lines of the form NAME: VALUE. */
   private static final String POSTMASTER =
       """
@@ -41,7 +45,6 @@ final class MachineUnitIT {
       echo "scheduling: $(ps -o nice=,cls=,rtprio= ${PWD##*/}) $(ionice -p ${PWD##*/})"
       unit=$(ps -o unit= ${PWD##*/})
       systemctl show --property=OOMScoreAdjust,TasksMax,MemoryMax,DevicePolicy $unit | sed 's/=/: /'
-      echo "backends reset the OOM score: $(grep -zc ^PG_OOM_ADJUST_FILE= /proc/$(systemctl show -P MainPID $unit)/environ)"
       """
           .formatted(DATA);
 
@@ -112,11 +115,39 @@ final class MachineUnitIT {
     Map<String, String> underRegent = postmaster();
 
     assertThat(underRegent).containsEntry("OOMScoreAdjust", "-900").containsKey("ns/mnt");
-    for (String name :
-        List.of("CapBnd", "Max open files", "Max locked memory", "Max nice priority")) {
-      underRegent.put(name, underDebian.get(name));
+    Map<String, String> expected = new TreeMap<>(underDebian);
+    long capabilities = Long.parseLong(underDebian.get("CapBnd"), 16) & ~OMITTED_CAPABILITIES;
+    expected.put("CapBnd", "%016x".formatted(capabilities));
+    for (String name : List.of("Max open files", "Max locked memory", "Max nice priority")) {
+      for (int column : List.of(0, 1)) {
+        assertThat(limit(underRegent, name, column))
+            .as(name)
+            .isGreaterThanOrEqualTo(limit(underDebian, name, column));
+      }
+      expected.put(name, underRegent.get(name));
     }
-    assertThat(underRegent).containsExactlyInAnyOrderEntriesOf(underDebian);
+    assertThat(underRegent).containsExactlyInAnyOrderEntriesOf(expected);
+  }
+
+  /** Returns the soft limit for column 0, and the hard limit for column 1. */
+  private static long limit(Map<String, String> facts, String name, int column) {
+    String value = facts.getOrDefault(name, "").split(" ", -1)[column];
+    return value.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(value);
+  }
+
+  /** These containers cannot have a negative score, so the postmaster gets a positive one. */
+  @Test
+  @Order(3)
+  void aBackendDoesNotInheritThePostmastersOomScore() {
+    Machine primary = cluster.primary();
+    String data = sql(primary, "show data_directory");
+    String file = "/proc/$(head -n 1 %s/postmaster.pid)/oom_score_adj".formatted(data);
+    primary.type("echo 1 >" + file);
+
+    String score = sql(primary, "select pg_read_file('/proc/self/oom_score_adj')::int");
+
+    primary.type("echo 0 >" + file);
+    assertThat(score).isEqualTo("0");
   }
 
   private static Map<String, String> postmaster() {

@@ -26,6 +26,7 @@ final class ReleaseIT {
     assertThat(
             new ObjectMapper().readTree(bill.toFile()).path("components").findValuesAsText("name"))
         .contains("openjdk", "postgresql", "HdrHistogram");
+    assertThat(bill).content().contains("pkg:generic/openjdk@", "cpe:2.3:a:oracle:openjdk:");
   }
 
   private static String checksums() {

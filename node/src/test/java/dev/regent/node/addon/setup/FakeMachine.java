@@ -79,7 +79,12 @@ public final class FakeMachine implements Programs, Network {
   }
 
   public Host host() {
-    return new Host(root, this, this, environment, Main.addOns(), said::add);
+    return host(this);
+  }
+
+  /** Returns this machine with other programs. */
+  public Host host(Programs programs) {
+    return new Host(root, programs, this, environment, Main.addOns(), said::add);
   }
 
   public Path write(String file, String text) throws IOException {

@@ -197,8 +197,8 @@ final class StanzaKeeper {
     return Finding.warning(
         ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE,
         problem,
-        "make the same repository readable and writable on every data member; until then, this"
-            + " member cannot archive WAL or restore");
+        "make sure that every data member can reach, read and write the same repository; until"
+            + " then, this member cannot archive WAL or restore");
   }
 
   private static Finding substitute(Repository repository, String problem) {

@@ -122,7 +122,7 @@ public record Archiving(
             Finding.warning(
                 ProblemCode.BACKUP_OVERDUE,
                 last.map(ended -> "no backup since " + ended)
-                    .orElse("WAL is archived, but there is no backup"),
+                    .orElse("archiving is enabled, but there is no backup"),
                 "run regent backup, or take a base backup with your own tool and schedule regular ones;"
                     + " regent.postgres.backup-overdue-after sets the maximum age"));
   }

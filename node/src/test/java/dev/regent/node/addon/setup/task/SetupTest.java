@@ -12,6 +12,7 @@ import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.Memory;
 import dev.regent.node.addon.setup.host.Network.Response;
+import dev.regent.node.addon.setup.host.Programs;
 import dev.regent.node.settings.NodeSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -186,6 +187,31 @@ class SetupTest {
         .contains("systemctl stop postgresql@17-main")
         .noneMatch(line -> line.startsWith("systemctl start"));
     assertThat(first.said).noneMatch(line -> line.matches(".*(running again|failed to start).*"));
+  }
+
+  @Test
+  void aFailedJoinKeepsADatabaseThatTheMemberHasCreated() throws IOException {
+    create(Ports.DEFAULT, "");
+    Path data = first.host().path(unpacked("pg-1").settings().postgres().dataDirectory());
+    Programs failingAfterInitdb =
+        (command, input) -> {
+          Programs.Result result = first.run(command, input);
+          if (!command.contains("enable")) {
+            return result;
+          }
+          Files.writeString(Files.createDirectories(data).resolve("PG_VERSION"), "17\n");
+          return new Programs.Result(command, 1, "", "");
+        };
+    Join join = new Join(first.host(failingAfterInitdb), false, false);
+
+    assertThatThrownBy(() -> join.run(bundle("pg-1"))).hasMessageContaining("did not start");
+
+    assertThat(data.resolve("PG_VERSION")).exists();
+    assertThat(first.root.resolve("etc/regent/application.conf.former")).exists();
+    assertThat(first.commands).contains("systemctl disable --now regent");
+    assertThat(first.said)
+        .anyMatch(line -> line.endsWith("its files are kept."))
+        .noneMatch(line -> line.contains("undone"));
   }
 
   @Test

@@ -39,7 +39,7 @@ class ArchivingTest {
   @Test
   void withoutABackupTheArchiveIsOfNoUse() {
     assertThat(problems(Wal.archived(false, 3, Instant.EPOCH, true)))
-        .containsExactly("WAL is archived, but there is no backup");
+        .containsExactly("archiving is enabled, but there is no backup");
     Instant old = Instant.parse("2024-01-02T03:04:05Z");
     assertThat(problems(Wal.archived(false, 3, old, true)))
         .containsExactly("no backup since 2024-01-02T03:04:05Z");
