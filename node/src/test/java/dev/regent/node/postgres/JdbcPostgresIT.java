@@ -55,11 +55,10 @@ class JdbcPostgresIT {
       assertThat(one.ask("replication", one.postgres.replication().poll()).inRecovery()).isTrue();
       assertThat(one.ask("probe", one.postgres.diagnostics().probe())).isEqualTo(new Health.Well());
 
-      PromotionRecord promotion = one.ask("promote", one.postgres.server().promote(new Epoch(7)));
+      PromotionRecord promotion = one.promote(new Epoch(7));
       assertThat(promotion).isEqualTo(new PromotionRecord(new Epoch(7), one.me, 8, start.lsn()));
       assertThat(one.settings.dataDirectory().resolve("regent.promoting")).hasContent("7 8");
-      assertThat(one.ask("promote again", one.postgres.server().promote(new Epoch(7))))
-          .isEqualTo(promotion);
+      assertThat(one.promote(new Epoch(7))).isEqualTo(promotion);
       one.app("create table t (n int)");
       assertThat(one.ask("probe", one.postgres.diagnostics().probe())).isEqualTo(new Health.Well());
       ReplicationView view = one.ask("replication", one.postgres.replication().poll());
@@ -122,7 +121,7 @@ class JdbcPostgresIT {
   private static void aSequenceValueThatWasStoredAndCommittedIsNotReturnedAgain(TestMember standby)
       throws Exception {
     standby.ask("unlist", standby.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
-    standby.ask("promote", standby.postgres.server().promote(new Epoch(2)));
+    standby.promote(new Epoch(2));
     try (Connection connection = standby.app();
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("select id, nextval('ids_id_seq') from ids")) {
@@ -198,8 +197,7 @@ class JdbcPostgresIT {
         assertThat(told).isEqualTo(stop);
         assertThat(tail(two)).isEqualTo(stop);
 
-        PromotionRecord promotion =
-            two.ask("promote", two.postgres.server().promote(new Epoch(2 + round)));
+        PromotionRecord promotion = two.promote(new Epoch(2 + round));
         assertThat(promotion.switchLsn()).isEqualTo(stop.lsn());
         assertThat(one.ask("start", one.postgres.server().start())).isEqualTo(stop);
         one.ask("follow", one.postgres.replication().follow(two.upstream()));
@@ -207,7 +205,7 @@ class JdbcPostgresIT {
         Position second = two.ask("stop", two.postgres.server().stop()).orElseThrow();
         assertThat(one.ask("detach", one.postgres.replication().detach())).isEqualTo(second);
         assertThat(tail(one)).isEqualTo(second);
-        one.ask("promote", one.postgres.server().promote(new Epoch(100 + round)));
+        one.promote(new Epoch(100 + round));
         two.ask("start", two.postgres.server().start());
         two.ask("follow", two.postgres.replication().follow(one.upstream()));
         one.awaitStreaming(two);
@@ -220,10 +218,9 @@ class JdbcPostgresIT {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       Copy before = two.copy();
-      assertThatThrownBy(() -> two.ask("clone", two.postgres.directory().cloneFrom(one.upstream())))
-          .hasMessageContaining("still running");
+      assertThatThrownBy(() -> two.cloneFrom(one)).hasMessageContaining("still running");
       two.ask("stop", two.postgres.server().stop());
-      two.ask("clone", two.postgres.directory().cloneFrom(one.upstream()));
+      two.cloneFrom(one);
       assertThat(two.copy()).isNotEqualTo(before);
       two.ask("start", two.postgres.server().start());
       two.ask("follow", two.postgres.replication().follow(one.upstream()));

@@ -63,7 +63,7 @@ class OfficialImageIT {
       Files.writeString(scripts.resolve("1.sql"), "create table step (id serial, name text);");
       bootstrap.run(variables, scripts);
       one.ask("start", one.postgres.server().start());
-      one.ask("promote", one.postgres.server().promote(new Epoch(1)));
+      one.promote(new Epoch(1));
 
       try (Connection shop = one.session("my%20shop", "Shop", PASSWORD);
           Statement statement = shop.createStatement();

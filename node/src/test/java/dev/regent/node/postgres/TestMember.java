@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.core.values.ReplicationView;
+import dev.regent.core.values.Retention;
 import dev.regent.node.addon.upgrade.server.UpgradeSteps;
 import dev.regent.node.database.catalog.Databases;
 import dev.regent.node.database.config.Secrets;
@@ -24,6 +25,7 @@ import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.PromotionRecord;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -195,18 +197,33 @@ public final class TestMember implements AutoCloseable {
   public TestMember asFirstPrimary() {
     DataTemplates.fill(me, settings, () -> ask("initialize", postgres.directory().initialize()));
     ask("start", postgres.server().start());
-    ask("promote", postgres.server().promote(new Epoch(1)));
+    promote(new Epoch(1));
     postgres.server().admitInside(true);
     return this;
   }
 
   /** Clones the primary, and waits until this member streams from it. */
   public TestMember asStandbyOf(TestMember primary) throws Exception {
-    ask("clone", postgres.directory().cloneFrom(primary.upstream()));
+    cloneFrom(primary);
     ask("start", postgres.server().start());
     ask("follow", postgres.replication().follow(primary.upstream()));
     primary.awaitStreaming(this);
     return this;
+  }
+
+  /** Promotes with the timeline that the epoch gets if there has never been a forced promotion. */
+  public PromotionRecord promote(Epoch epoch) {
+    return ask("promote", postgres.server().promote(epoch, Math.toIntExact(epoch.place() + 1)));
+  }
+
+  /** Clones the source without preserving anything. */
+  public DataDirectory.Present cloneFrom(TestMember source) {
+    return ask("clone", postgres.directory().cloneFrom(source.upstream(), Retention.NONE));
+  }
+
+  /** Rewinds the data directory without preserving anything. */
+  public DataDirectory.Present rewindTo(TestMember primary) {
+    return ask("rewind", postgres.directory().rewindTo(primary.upstream(), Retention.NONE));
   }
 
   public Copy copy() {

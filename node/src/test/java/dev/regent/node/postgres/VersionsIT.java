@@ -34,7 +34,7 @@ class VersionsIT {
 
       one.ask("stop", one.postgres.server().stop());
       two.ask("detach", two.postgres.replication().detach());
-      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.promote(new Epoch(2));
       one.ask("start", one.postgres.server().start());
       one.ask("follow", one.postgres.replication().follow(two.upstream()));
       two.awaitStreaming(one);
@@ -44,7 +44,7 @@ class VersionsIT {
 
       one.ask("detach", one.postgres.replication().detach());
       two.ask("kill", two.postgres.server().kill());
-      one.ask("promote", one.postgres.server().promote(new Epoch(3)));
+      one.promote(new Epoch(3));
       one.app("insert into t values (3)");
       assertThat(FormerServer.text(one.app(), "select sum(n) from t")).isEqualTo("6");
 

@@ -38,7 +38,7 @@ class CopyFileIT {
       one.ask("stop", one.postgres.server().stop());
       two.ask("detach", two.postgres.replication().detach());
       assertThat(boot(two)).isEqualTo(CopyFile.boot());
-      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.promote(new Epoch(2));
       assertThat(boot(two)).isEqualTo(ANY);
 
       one.ask("start", one.postgres.server().start());
@@ -80,7 +80,7 @@ class CopyFileIT {
       assertThat(boot(two)).as("statements may go on as they began").isEqualTo(CopyFile.boot());
 
       // This is a forced promotion, because the standby has not detached.
-      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.promote(new Epoch(2));
       two.ask("stop", two.postgres.server().stop());
       two.postgres = two.reborn();
       two.ask("note", two.postgres.replication().confirmFromMemory());

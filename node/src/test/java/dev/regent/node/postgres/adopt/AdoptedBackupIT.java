@@ -165,14 +165,14 @@ class AdoptedBackupIT {
               Thread::startVirtualThread);
       assertThat(Polling.until(LIMIT, LOOK, () -> Files.exists(begun))).isTrue();
       three.ask("detach", three.postgres.replication().detach());
-      three.ask("promote", three.postgres.server().promote(new Epoch(2)));
+      three.promote(new Epoch(2));
       one.app("create table lost as select generate_series(1, 100000) as n");
       assertThat(backup).isNotDone();
       backup.join();
       one.ask("kill", one.postgres.server().kill());
       mark(two, false);
 
-      two.ask("join", two.postgres.directory().cloneFrom(three.upstream()));
+      two.cloneFrom(three);
       assertThat(keepsake(two)).doesNotExist();
       assertThat(two.ask("start", two.postgres.server().start()).timeline()).isEqualTo(3);
     }

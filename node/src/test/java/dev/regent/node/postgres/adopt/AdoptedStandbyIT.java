@@ -3,6 +3,7 @@ package dev.regent.node.postgres.adopt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.core.values.Retention;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.JdbcPostgres;
@@ -42,12 +43,12 @@ class AdoptedStandbyIT {
     mark(member, true);
     member.ask("adopt", member.postgres.directory().initialize());
     member.ask("start", member.postgres.server().start());
-    member.ask("promote", member.postgres.server().promote(new Epoch(1)));
+    member.promote(new Epoch(1));
     member.app("create table later as select 7 as n");
   }
 
   static void joins(TestMember standby, TestMember primary) throws Exception {
-    standby.ask("join", standby.postgres.directory().cloneFrom(primary.upstream()));
+    standby.cloneFrom(primary);
     assertThat(standby.ask("start", standby.postgres.server().start()).timeline()).isEqualTo(2);
     standby.ask("follow", standby.postgres.replication().follow(primary.upstream()));
     primary.awaitStreaming(standby);
@@ -58,14 +59,17 @@ class AdoptedStandbyIT {
                 TIMEOUT, LOOK, () -> FormerServer.text(standby.app(), streamed).equals("7")))
         .isTrue();
     standby.ask("detach", standby.postgres.replication().detach());
-    standby.ask("promote", standby.postgres.server().promote(new Epoch(2)));
+    standby.promote(new Epoch(2));
     standby.app("drop table streamed");
   }
 
   /** The WAL has been fetched, and then the server that replays it dies. */
   static void isInterrupted(TestMember standby, TestMember primary) throws Exception {
     JdbcPostgres mortal = standby.with(OddBinaries.dyingAtReplay(standby));
-    assertThatThrownBy(() -> standby.ask("join", mortal.directory().cloneFrom(primary.upstream())))
+    assertThatThrownBy(
+            () ->
+                standby.ask(
+                    "join", mortal.directory().cloneFrom(primary.upstream(), Retention.NONE)))
         .hasMessageContaining("exited with status 137");
     assertThat(standby.ask("inspect", mortal.directory().inspect()))
         .isInstanceOf(DataDirectory.Adoptable.class);
@@ -130,7 +134,7 @@ class AdoptedStandbyIT {
       mark(two, false);
       found(one);
 
-      assertThatThrownBy(() -> two.ask("join", two.postgres.directory().cloneFrom(one.upstream())))
+      assertThatThrownBy(() -> two.cloneFrom(one))
           .hasMessageContaining("belongs to another database system");
       assertThat(two.ask("inspect", two.postgres.directory().inspect()))
           .isInstanceOf(DataDirectory.Adoptable.class);

@@ -79,7 +79,7 @@ class AdoptionIT {
   private static PromotionRecord found(TestMember member) {
     member.ask("adopt", member.postgres.directory().initialize());
     member.ask("start", member.postgres.server().start());
-    return member.ask("promote", member.postgres.server().promote(new Epoch(1)));
+    return member.promote(new Epoch(1));
   }
 
   private static String sales(TestMember member) throws SQLException {
@@ -149,7 +149,7 @@ class AdoptionIT {
       found(one);
       two.asStandbyOf(one);
       two.ask("detach", two.postgres.replication().detach());
-      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.promote(new Epoch(2));
       assertThat(sales(two)).isEqualTo("1000");
       assertThat(setting(two, "work_mem")).isEqualTo("7MB");
     }
@@ -185,7 +185,7 @@ class AdoptionIT {
       assertThat(one.ask("inspect", one.postgres.directory().inspect()))
           .isInstanceOf(DataDirectory.Present.class);
       one.ask("start", one.postgres.server().start());
-      one.ask("promote", one.postgres.server().promote(new Epoch(1)));
+      one.promote(new Epoch(1));
       assertThat(sales(one)).isEqualTo("1000");
       one.app("begin read write; create table t (n int); commit");
     }

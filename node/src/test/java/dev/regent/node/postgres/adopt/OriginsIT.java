@@ -66,7 +66,7 @@ class OriginsIT {
     new AdoptionRequest(member.me, member.settings, true).mark();
     member.ask("adopt", member.postgres.directory().initialize());
     member.ask("start", member.postgres.server().start());
-    member.ask("promote", member.postgres.server().promote(new Epoch(1)));
+    member.promote(new Epoch(1));
     assertThat(
             FormerServer.text(
                 member.session("shop", "clerk", "secret"), "select count(*) from sale"))

@@ -114,7 +114,7 @@ class CloneIT {
     try (TestMember one = TestMember.member("one", folder, sparing).asFirstPrimary();
         TestMember two = TestMember.member("two", folder, sparing)) {
       assumeTrue(Files.exists(one.settings.binaries().resolve(ProgramBaseBackup.PROGRAM)));
-      two.ask("clone", two.postgres.directory().cloneFrom(one.upstream()));
+      two.cloneFrom(one);
       for (int i = 0; i < 5; i++) {
         try (Session session = one.superuser()) {
           session.run("select pg_logical_emit_message(false, 'x', repeat('x', 12 << 20))");

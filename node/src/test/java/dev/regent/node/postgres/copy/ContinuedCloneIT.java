@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.regent.core.values.Retention;
 import dev.regent.node.database.sql.RemoteFiles;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.DataDirectory;
@@ -74,7 +75,7 @@ class ContinuedCloneIT {
     Path begun = two.settings.dataDirectory().resolveSibling("data.regent/clone");
     two.postgres = two.with(OddBinaries.copyingUntilCancelled(two));
     CompletableFuture<DataDirectory.Present> clone =
-        two.postgres.directory().cloneFrom(one.upstream()).toCompletableFuture();
+        two.postgres.directory().cloneFrom(one.upstream(), Retention.NONE).toCompletableFuture();
     assertThat(Polling.until(TIMEOUT, LOOK, () -> isNearlyComplete(begun))).isTrue();
     two.ask("stop", two.postgres.server().stop());
     assertThatThrownBy(clone::join).hasMessageContaining("cloning one");

@@ -57,34 +57,24 @@ class CopySpeedIT {
       felt(one, "without a copy", () -> sleep(Duration.ofSeconds(5)));
 
       double first = alone(one);
-      double clone =
-          felt(
-              one,
-              "clone",
-              () -> two.ask("clone", two.postgres.directory().cloneFrom(one.upstream())));
+      double clone = felt(one, "clone", () -> two.cloneFrom(one));
       double second = alone(one);
       LOG.info("{} GB: clone / pg_basebackup alone = {}", GIGABYTES, clone / (first + second) * 2);
       stream(two, one);
 
       two.ask("stop", two.postgres.server().stop());
       changeOnePercent(one, 10);
-      felt(
-          one,
-          "clone over an old copy",
-          () -> two.ask("clone", two.postgres.directory().cloneFrom(one.upstream())));
+      felt(one, "clone over an old copy", () -> two.cloneFrom(one));
       stream(two, one);
 
       two.ask("detach", two.postgres.replication().detach());
       changeOnePercent(one, 20);
       one.ask("kill", one.postgres.server().kill());
-      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.promote(new Epoch(2));
       changeOnePercent(two, 30);
       one.ask("start", one.postgres.server().start());
       one.ask("kill", one.postgres.server().kill());
-      felt(
-          two,
-          "rewind",
-          () -> one.ask("rewind", one.postgres.directory().rewindTo(two.upstream())));
+      felt(two, "rewind", () -> one.rewindTo(two));
       stream(one, two);
     }
   }

@@ -57,7 +57,7 @@ class RewindIT {
     one.app("delete from t where n between 1 and 100");
     alone.run();
     one.ask("kill", one.postgres.server().kill());
-    two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+    two.promote(new Epoch(2));
     two.app("insert into t select n, repeat('z', 100) from generate_series(20001, 30000) n");
     one.ask("start", one.postgres.server().start());
     one.ask("kill", one.postgres.server().kill());
@@ -91,7 +91,7 @@ class RewindIT {
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       diverge(one, two);
       Copy before = one.copy();
-      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
+      one.rewindTo(two);
       assertThat(one.copy()).isNotEqualTo(before).isNotEqualTo(two.copy());
       Path data = one.settings.dataDirectory();
       assertThat(data.resolve("standby.signal")).exists();
@@ -120,16 +120,16 @@ class RewindIT {
       Files.setPosixFilePermissions(unreadable, Set.of());
       one.postgres = one.reborn();
       one.ask("start", one.postgres.server().start());
-      one.ask("promote", one.postgres.server().promote(new Epoch(1)));
+      one.promote(new Epoch(1));
       one.postgres.server().admitInside(true);
 
       diverge(one, two.asStandbyOf(one));
-      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
+      one.rewindTo(two);
       assertSame(one, two);
       one.ask("stop", one.postgres.server().stop());
 
       Files.setPosixFilePermissions(disk, PosixFilePermissions.fromString("r-x------"));
-      assertThatThrownBy(() -> one.ask("clone", one.postgres.directory().cloneFrom(two.upstream())))
+      assertThatThrownBy(() -> one.cloneFrom(two))
           .hasMessageContaining("cannot write to %s, where Regent creates clones", disk);
       Files.setPosixFilePermissions(disk, PosixFilePermissions.fromString("rwx------"));
       one.asStandbyOf(two);
@@ -157,7 +157,7 @@ class RewindIT {
             one.checkpoint(); // This removes the WAL from before the previous checkpoint.
             one.checkpoint();
           });
-      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
+      one.rewindTo(two);
       assertSame(one, two);
     }
   }
@@ -173,10 +173,10 @@ class RewindIT {
           two.superuserText("select min(name) from pg_ls_waldir() where name ~ '^000000030'");
       Files.delete(two.settings.dataDirectory().resolve("pg_wal").resolve(first));
 
-      assertThatThrownBy(() -> one.ask("rewind", one.postgres.directory().rewindTo(two.upstream())))
+      assertThatThrownBy(() -> one.rewindTo(two))
           .hasMessageContaining("does not have WAL that the rewound copy needs: " + first);
 
-      one.ask("clone", one.postgres.directory().cloneFrom(two.upstream()));
+      one.cloneFrom(two);
       assertSame(one, two);
     }
   }
@@ -206,7 +206,7 @@ class RewindIT {
             one.ask("kill", one.postgres.server().kill());
             Processes.signal("CONT", copying);
           });
-      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
+      one.rewindTo(two);
       assertSame(one, two);
       String slots =
           "select string_agg(slot_name, ',') from pg_replication_slots where plugin is not null";
@@ -214,7 +214,7 @@ class RewindIT {
 
       two.ask("kill", two.postgres.server().kill());
       one.ask("detach", one.postgres.replication().detach());
-      one.ask("promote", one.postgres.server().promote(new Epoch(3)));
+      one.promote(new Epoch(3));
       String rows =
           "select count(*) from pg_logical_slot_get_changes('kept', null, null) where data ~ 'INSERT'";
       try (Session session = one.sessions().open("app", TIMEOUT)) {
@@ -243,7 +243,7 @@ class RewindIT {
                 }
               },
               Thread::startVirtualThread);
-      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
+      one.rewindTo(two);
       one.ask("start", one.postgres.server().start());
       writer.join();
       one.ask("kill", one.postgres.server().kill());
@@ -271,7 +271,7 @@ class RewindIT {
                   }
                 },
                 Thread::startVirtualThread);
-        one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
+        one.rewindTo(two);
         enough.set(true);
         writer.join();
         one.ask("start", one.postgres.server().start());
@@ -294,7 +294,7 @@ class RewindIT {
         session.run("revoke execute on function pg_stat_file(text, boolean) from rewind");
         session.run("revoke pg_checkpoint from rewind");
       }
-      assertThatThrownBy(() -> one.ask("rewind", one.postgres.directory().rewindTo(two.upstream())))
+      assertThatThrownBy(() -> one.rewindTo(two))
           .hasMessageContaining("grant execute on function pg_stat_file(text, boolean) to rewind")
           .hasMessageContaining("grant pg_checkpoint to rewind");
       assertThat(one.copy()).isEqualTo(before);
@@ -313,13 +313,13 @@ class RewindIT {
           Files.delete(segment);
         }
       }
-      assertThatThrownBy(() -> one.ask("rewind", one.postgres.directory().rewindTo(two.upstream())))
+      assertThatThrownBy(() -> one.rewindTo(two))
           .hasMessageContaining("pg_rewind exited with status 1");
       one.postgres = one.reborn();
       assertThat(one.ask("inspect", one.postgres.directory().inspect()))
           .isInstanceOf(DataDirectory.Absent.class);
       assertThat(data.resolveSibling("data.regent/rewind")).as("S13: kept aside").exists();
-      one.ask("clone", one.postgres.directory().cloneFrom(two.upstream()));
+      one.cloneFrom(two);
       assertThat(data.resolveSibling("data.regent/rewind")).doesNotExist();
       assertSame(one, two);
     }
@@ -331,8 +331,7 @@ class RewindIT {
         TestMember two = TestMember.bareMember("two", folder)) {
       one.ask("kill", one.postgres.server().kill());
       Copy before = one.copy();
-      assertThatThrownBy(() -> one.ask("rewind", one.postgres.directory().rewindTo(two.upstream())))
-          .hasMessageContaining("do not include pg_rewind");
+      assertThatThrownBy(() -> one.rewindTo(two)).hasMessageContaining("do not include pg_rewind");
       assertThat(one.copy()).isEqualTo(before);
     }
   }

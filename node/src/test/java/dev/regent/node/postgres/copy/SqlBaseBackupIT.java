@@ -3,6 +3,7 @@ package dev.regent.node.postgres.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.core.values.Retention;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.DataDirectory;
@@ -88,7 +89,7 @@ class SqlBaseBackupIT {
       one.app("create table t as select repeat('x', 1000) from generate_series(1, 300000)");
       Path grown = two.settings.dataDirectory().resolveSibling("data.regent/clone/base");
       CompletableFuture<DataDirectory.Present> clone =
-          two.postgres.directory().cloneFrom(one.upstream()).toCompletableFuture();
+          two.postgres.directory().cloneFrom(one.upstream(), Retention.NONE).toCompletableFuture();
       assertThat(Polling.until(TIMEOUT, Duration.ofMillis(2), () -> Files.exists(grown))).isTrue();
       assertThat(one.appText("select slot_name || ' ' || wal_status from pg_replication_slots"))
           .as("this member's own slot, which stays")
@@ -109,7 +110,7 @@ class SqlBaseBackupIT {
     try (TestMember one = TestMember.bareMember("one", folder).asFirstPrimary();
         TestMember two = TestMember.bareMember("two", folder)) {
       CompletableFuture<DataDirectory.Present> clone =
-          two.postgres.directory().cloneFrom(one.upstream()).toCompletableFuture();
+          two.postgres.directory().cloneFrom(one.upstream(), Retention.NONE).toCompletableFuture();
       two.ask("stop", two.postgres.server().stop());
       assertThatThrownBy(clone::join).hasMessageContaining("cloning one");
     }
@@ -140,7 +141,7 @@ class SqlBaseBackupIT {
       PostgresSettings limited = PostgresSettingsBuilder.from(two.settings).cloneLimit(10).build();
       two.postgres = new JdbcPostgres(two.me, limited, List.of(one.upstream()), new JobHealth());
       long start = System.nanoTime();
-      two.ask("clone", two.postgres.directory().cloneFrom(one.upstream()));
+      two.cloneFrom(one);
       long megabytes = Durable.sizeOf(two.settings.dataDirectory().resolve("base")) >> 20;
       assertThat(megabytes).isGreaterThan(15);
       assertThat(Duration.ofNanos(System.nanoTime() - start))
@@ -156,9 +157,7 @@ class SqlBaseBackupIT {
       try (Session session = one.superuser()) {
         session.run("create tablespace space location '%s'".formatted(space));
       }
-      assertThatThrownBy(
-              () -> three.ask("clone", three.postgres.directory().cloneFrom(one.upstream())))
-          .hasMessageContaining("one has tablespaces");
+      assertThatThrownBy(() -> three.cloneFrom(one)).hasMessageContaining("one has tablespaces");
     }
   }
 

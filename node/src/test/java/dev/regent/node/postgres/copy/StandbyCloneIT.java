@@ -3,6 +3,7 @@ package dev.regent.node.postgres.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.core.values.Retention;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.postgres.FormerServer;
@@ -60,7 +61,7 @@ class StandbyCloneIT {
   private static void roles(TestMember primary, TestMember standby, long epoch) throws Exception {
     primary.ask("stop", primary.postgres.server().stop());
     standby.ask("detach", standby.postgres.replication().detach());
-    standby.ask("promote", standby.postgres.server().promote(new Epoch(epoch)));
+    standby.promote(new Epoch(epoch));
     primary.ask("start", primary.postgres.server().start());
     primary.ask("follow", primary.postgres.replication().follow(standby.upstream()));
     standby.awaitStreaming(primary);
@@ -103,7 +104,7 @@ class StandbyCloneIT {
       AtomicBoolean enough = new AtomicBoolean();
       CompletableFuture<Long> writer = writes(two, enough);
 
-      three.ask("clone", three.postgres.directory().cloneFrom(one.upstream()));
+      three.cloneFrom(one);
       assertThat(writer).isNotDone();
       assertThat(three.copy()).isNotEqualTo(one.copy());
       assertThat(three.copy().member()).isEqualTo(three.me);
@@ -118,7 +119,7 @@ class StandbyCloneIT {
 
       assertHas(three, SUMS, text(two, SUMS));
       three.ask("detach", three.postgres.replication().detach());
-      three.ask("promote", three.postgres.server().promote(new Epoch(3)));
+      three.promote(new Epoch(3));
       three.app("insert into t values (-1000000, 'last')");
     }
   }
@@ -133,7 +134,7 @@ class StandbyCloneIT {
       assertHas(two, SUMS, text(one, SUMS));
       CompletableFuture<?> clone = begun(three, two, bare);
       two.ask("detach", two.postgres.replication().detach());
-      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.promote(new Epoch(2));
 
       assertThatThrownBy(clone::join).hasMessageContaining("promoted");
       assertThat(three.ask("inspect", three.postgres.directory().inspect()))
@@ -153,7 +154,7 @@ class StandbyCloneIT {
           begun(three.with(OddBinaries.copyingInTwoSteps(three, on)), three, two);
       one.ask("kill", one.postgres.server().kill());
       one.ask("start", one.postgres.server().start());
-      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
+      one.promote(new Epoch(2));
       two.ask("follow", two.postgres.replication().follow(one.upstream()));
       one.app("create table t as select generate_series(1, 1000) as n");
       assertHas(two, SUMS, text(one, SUMS));
@@ -186,7 +187,7 @@ class StandbyCloneIT {
       throws Exception {
     Path grown = clone.settings.dataDirectory().resolveSibling("data.regent/clone/base");
     CompletableFuture<?> begun =
-        slow.directory().cloneFrom(source.upstream()).toCompletableFuture();
+        slow.directory().cloneFrom(source.upstream(), Retention.NONE).toCompletableFuture();
     assertThat(Polling.until(TIMEOUT, LOOK, () -> Files.exists(grown))).isTrue();
     assertThat(begun).isNotDone();
     return begun;

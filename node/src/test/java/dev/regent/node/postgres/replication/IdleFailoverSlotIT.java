@@ -2,6 +2,7 @@ package dev.regent.node.postgres.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.core.values.Retention;
 import dev.regent.node.database.config.LogicalSlots;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.observation.doctor.slots.MissingSlots;
@@ -61,8 +62,8 @@ class IdleFailoverSlotIT {
       one.ask(
           "rejoin",
           version == 17
-              ? one.postgres.directory().rewindTo(two.upstream())
-              : one.postgres.directory().cloneFrom(two.upstream()));
+              ? one.postgres.directory().rewindTo(two.upstream(), Retention.NONE)
+              : one.postgres.directory().cloneFrom(two.upstream(), Retention.NONE));
       one.ask("start", one.postgres.server().start());
       one.ask("follow", one.postgres.replication().follow(two.upstream()));
       insert(two, "select pg_drop_replication_slot('plain')");
@@ -217,7 +218,7 @@ class IdleFailoverSlotIT {
   private static void failOver(TestMember from, TestMember to, int epoch) {
     from.ask("kill", from.postgres.server().kill());
     to.ask("detach", to.postgres.replication().detach());
-    to.ask("promote", to.postgres.server().promote(new Epoch(epoch)));
+    to.promote(new Epoch(epoch));
     to.postgres.server().admitInside(true);
   }
 

@@ -94,7 +94,7 @@ class LogicalSlotsIT {
       }
       one.ask("kill", one.postgres.server().kill());
       two.ask("detach", two.postgres.replication().detach());
-      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.promote(new Epoch(2));
 
       one.ask("start", one.postgres.server().start());
       one.ask("follow", one.postgres.replication().follow(two.upstream()));
@@ -139,7 +139,7 @@ class LogicalSlotsIT {
   void aStandbyKeepsStreamingIfSlotSynchronizationFails() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two")) {
-      two.ask("clone", two.postgres.directory().cloneFrom(one.upstream()));
+      two.cloneFrom(one);
       two.ask("start", two.postgres.server().start());
       try (Session first = one.superuser();
           Session second = two.superuser()) {

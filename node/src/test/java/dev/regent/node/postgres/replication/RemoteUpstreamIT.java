@@ -83,7 +83,7 @@ class RemoteUpstreamIT {
       configure(three, PostgresSettings.Remote.ARCHIVE);
       await(() -> !isSentBy(one, three));
       one.ask("stop", one.postgres.server().stop());
-      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.promote(new Epoch(2));
       three.ask("follow", three.postgres.replication().follow(there(two)));
 
       two.app("insert into t values (1)");

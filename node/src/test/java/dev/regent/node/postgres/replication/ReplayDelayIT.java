@@ -93,7 +93,7 @@ class ReplayDelayIT {
       write(one, two);
       assertThat(rows(two)).isEqualTo("0");
       one.ask("power loss", one.postgres.server().kill());
-      two.ask("promote", two.postgres.server().promote(new Epoch(5)));
+      two.promote(new Epoch(5));
       assertThat(rows(two)).isEqualTo("2");
     }
   }

@@ -51,7 +51,7 @@ class SlotsIT {
       two.checkpoint();
       runMaintenance(two);
       one.ask("kill", one.postgres.server().kill());
-      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.promote(new Epoch(2));
       writeSegments(two, 3);
 
       three.ask("start", three.postgres.server().start());
@@ -236,7 +236,7 @@ class SlotsIT {
       Lsn needed = kept(one, "outside");
       one.ask("stop", one.postgres.server().stop());
       two.ask("detach", two.postgres.replication().detach());
-      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.promote(new Epoch(2));
       one.ask("start", one.postgres.server().start());
       one.ask("follow", one.postgres.replication().follow(two.upstream()));
       two.awaitStreaming(one);

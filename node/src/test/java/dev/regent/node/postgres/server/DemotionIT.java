@@ -58,7 +58,7 @@ class DemotionIT {
       long decoding = decoder.unwrap(PGConnection.class).getBackendPID();
       assertThat(ProcessHandle.of(decoding)).as("the decoder's").isEmpty();
       assertThat(two.ask("detach", two.postgres.replication().detach())).isEqualTo(end);
-      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.promote(new Epoch(2));
 
       Files.createFile(open);
       assertThat(stop.get(60, TimeUnit.SECONDS)).contains(end);

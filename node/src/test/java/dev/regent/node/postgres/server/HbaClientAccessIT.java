@@ -221,7 +221,7 @@ class HbaClientAccessIT {
     try (TestMember one = TestMember.shutPrimary("one", folder);
         TestMember two = TestMember.member("two", folder)) {
       one.ask("admit", one.postgres.server().admit(true));
-      two.ask("clone", two.postgres.directory().cloneFrom(one.upstream()));
+      two.cloneFrom(one);
       two.ask("start", two.postgres.server().start());
       two.ask("follow", two.postgres.replication().follow(one.upstream()));
       one.awaitStreaming(two);

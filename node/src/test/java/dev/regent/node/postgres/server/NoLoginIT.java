@@ -87,7 +87,7 @@ class NoLoginIT {
       Position told = two.ask("detach", two.postgres.replication().detach());
       assertThat(told).isEqualTo(start);
       two.ask("list", two.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
-      PromotionRecord promotion = two.ask("promote", two.postgres.server().promote(new Epoch(5)));
+      PromotionRecord promotion = two.promote(new Epoch(5));
       assertThat(promotion).isEqualTo(new PromotionRecord(new Epoch(5), two.me, 6, told.lsn()));
       two.app("insert into t values (1)");
       two.ask("caveats", two.postgres.diagnostics().caveats());
@@ -245,7 +245,7 @@ class NoLoginIT {
       assertThat(told).containsExactly(closed, closed, List.of());
       one.ask("power loss", one.postgres.server().kill());
       two.ask("detach", two.postgres.replication().detach());
-      two.ask("promote", two.postgres.server().promote(new Epoch(5)));
+      two.promote(new Epoch(5));
       two.app("create table t (n int)");
     }
   }

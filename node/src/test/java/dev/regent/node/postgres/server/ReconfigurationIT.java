@@ -105,7 +105,7 @@ class ReconfigurationIT {
       assertThat(one.postgres.diagnostics().standbyProblems())
           .extracting(Finding::code)
           .containsExactly(ProblemCode.LIMITS_BEING_LOWERED);
-      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
+      one.promote(new Epoch(2));
 
       try (Connection session = one.app()) {
         assertThat(shown(session, "max_connections")).isEqualTo("20");

@@ -80,7 +80,7 @@ class ReplayConflictsIT {
         one.ask("kill", one.postgres.server().kill());
         two.ask("detach", two.postgres.replication().detach());
         CompletableFuture<?> promoted =
-            two.postgres.server().promote(new Epoch(2)).toCompletableFuture();
+            two.postgres.server().promote(new Epoch(2), 3).toCompletableFuture();
         await(two, promoted::isDone);
         promoted.join();
       }
@@ -113,7 +113,7 @@ class ReplayConflictsIT {
                       .build()));
       one.ask("stop", one.postgres.server().stop());
       one.ask("start", one.postgres.server().start());
-      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
+      one.promote(new Epoch(2));
       one.app("create table later ()");
 
       await(two, hasExited::get);

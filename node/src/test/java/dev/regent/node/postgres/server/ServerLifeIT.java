@@ -45,7 +45,7 @@ class ServerLifeIT {
       assertThat(ended.await(1, TimeUnit.SECONDS)).isTrue();
       assertThat(one.ask("start after a crash", one.postgres.server().start()).timeline())
           .isEqualTo(2);
-      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
+      one.promote(new Epoch(2));
       one.app("create table t (n int)");
     }
   }

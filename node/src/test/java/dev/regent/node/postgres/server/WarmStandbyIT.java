@@ -65,7 +65,7 @@ class WarmStandbyIT {
         assertThat(two.ask("detach again", two.postgres.replication().detach())).isEqualTo(told);
         assertThatThrownBy(two::superuser).isInstanceOf(SQLException.class);
 
-        PromotionRecord promotion = two.ask("promote", two.postgres.server().promote(new Epoch(5)));
+        PromotionRecord promotion = two.promote(new Epoch(5));
         assertThat(promotion).isEqualTo(new PromotionRecord(new Epoch(5), two.me, 6, told.lsn()));
         assertThat(rows(two)).isEqualTo("1");
         two.app("insert into t values (3)");
@@ -75,7 +75,7 @@ class WarmStandbyIT {
       // The outcome of that transaction will never be known.
       Position end = one.ask("start", one.postgres.server().start());
       assertThatThrownBy(one::superuser).hasMessageContaining("not yet accepting connections");
-      PromotionRecord again = one.ask("promote", one.postgres.server().promote(new Epoch(7)));
+      PromotionRecord again = one.promote(new Epoch(7));
       assertThat(again).isEqualTo(new PromotionRecord(new Epoch(7), one.me, 8, end.lsn()));
       assertThat(rows(one)).isEqualTo("2");
     }

@@ -83,7 +83,7 @@ class ArchiveIT {
       String own = segments(one, 1);
       one.ask("kill", one.postgres.server().kill());
 
-      two.ask("promote", two.postgres.server().promote(new Epoch(4)));
+      two.promote(new Epoch(4));
       archiveIs(true);
       String newest = segments(two, 2);
       await("two archives", () -> archived().contains(newest));
@@ -95,7 +95,7 @@ class ArchiveIT {
       assertThat(lastBackup(two)).as("it survives the failover").contains(backup);
       assertThat(archived()).as("two has a part of it at most").doesNotContain(other);
       Files.writeString(folder.resolve(other), "refused");
-      one.ask("rewind", one.postgres.directory().rewindTo(two.upstream()));
+      one.rewindTo(two);
       assertThat(archived()).as("and what only the old primary had").contains(own);
     }
   }
@@ -117,7 +117,7 @@ class ArchiveIT {
       segments(one, 1);
       awaitReplayed(one, two);
       one.ask("kill", one.postgres.server().kill());
-      two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      two.promote(new Epoch(2));
       String last = segments(two, 1);
       await("two archives", () -> archived().contains(last));
       two.checkpoint();
@@ -161,7 +161,7 @@ class ArchiveIT {
       segments(one, 2);
       one.ask("kill", one.postgres.server().kill());
       one.ask("start", one.postgres.server().start());
-      one.ask("promote", one.postgres.server().promote(new Epoch(4)));
+      one.promote(new Epoch(4));
       String last = segments(one, 1);
       await("one archives", () -> archived().contains(last));
       one.app("insert into t values (1)");

@@ -53,7 +53,7 @@ class SavedWalIT {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       two.ask("detach", two.postgres.replication().detach());
-      PromotionRecord failover = two.ask("promote", two.postgres.server().promote(new Epoch(2)));
+      PromotionRecord failover = two.promote(new Epoch(2));
       one.app("create table only_here as select 'the last copy' as text");
       Position confirmed = new Position(2, failover.switchLsn());
       new ConfirmedWal(one.me, one.settings.dataDirectory()).write(confirmed);

@@ -147,7 +147,7 @@ class RandomRestoresIT {
       TestMember member = staging.member;
       member.ask("initialize", member.postgres.directory().initialize());
       member.ask("start", member.postgres.server().start());
-      member.ask("promote", member.postgres.server().promote(new Epoch(1)));
+      member.promote(new Epoch(1));
 
       assertThat(prepared(staging)).as(label).isEqualTo(moment.prepared());
       assertThat(dumpAll(staging)).as(label).isEqualTo(moment.dump());

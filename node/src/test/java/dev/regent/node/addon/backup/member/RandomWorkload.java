@@ -249,7 +249,7 @@ final class RandomWorkload implements AutoCloseable {
     open.clear();
     primary = standby;
     standby = old;
-    primary.member.ask("promote", primary.member.postgres.server().promote(new Epoch(++epoch)));
+    primary.member.promote(new Epoch(++epoch));
     watched = new Watched(primary);
     attachStandby();
     if (isInOutage) {
@@ -262,9 +262,7 @@ final class RandomWorkload implements AutoCloseable {
 
   private void attachStandby() throws Exception {
     TestMember member = standby.member;
-    untilInTime(
-        () ->
-            member.ask("clone", member.postgres.directory().cloneFrom(primary.member.upstream())));
+    untilInTime(() -> member.cloneFrom(primary.member));
     member.ask("start", member.postgres.server().start());
     untilInTime(
         () ->

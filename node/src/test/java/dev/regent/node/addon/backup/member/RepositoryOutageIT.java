@@ -53,7 +53,7 @@ class RepositoryOutageIT {
       two.member.asStandbyOf(one.member);
       swap("unmounted", "empty");
       one.member.ask("stop", one.member.postgres.server().stop());
-      two.member.ask("promote", two.member.postgres.server().promote(new Epoch(2)));
+      two.member.promote(new Epoch(2));
       Watched watched = new Watched(two);
 
       assertThat(watched.findings())

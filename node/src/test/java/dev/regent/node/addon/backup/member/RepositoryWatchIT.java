@@ -57,7 +57,7 @@ class RepositoryWatchIT {
       two.member.ask(
           "kill", two.member.postgres.server().kill()); // It has archived no WAL segment.
       one.member.ask("start", one.member.postgres.server().start());
-      one.member.ask("promote", one.member.postgres.server().promote(new Epoch(2)));
+      one.member.promote(new Epoch(2));
       assertThat(problems(one, List.of())).containsExactly(ProblemCode.BACKUP_REPOSITORY_FOREIGN);
 
       // After regent upgrade --back or regent restore --undo, the cluster has had both systems.
@@ -91,7 +91,7 @@ class RepositoryWatchIT {
 
       one.member.ask("stop", one.member.postgres.server().stop());
       one.member.ask("start", one.member.postgres.server().start());
-      one.member.ask("promote", one.member.postgres.server().promote(new Epoch(2)));
+      one.member.promote(new Epoch(2));
       one.archiveNow();
 
       Repository uncached = Repository.of(one.repository.settings());

@@ -148,7 +148,7 @@ class BackupFaultsIT {
       Path real = Files.writeString(archive.resolve("00000005.history"), "2\t0/1000000\tx\n");
       one.member.ask("stop", one.member.postgres.server().stop());
       one.member.ask("start", one.member.postgres.server().start());
-      one.member.ask("promote", one.member.postgres.server().promote(new Epoch(6)));
+      one.member.promote(new Epoch(6));
       one.archiveNow();
 
       assertThat(archive.resolve("00000004.history")).isEmptyFile();

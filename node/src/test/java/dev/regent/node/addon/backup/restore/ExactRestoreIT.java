@@ -119,7 +119,7 @@ class ExactRestoreIT {
   private static void crash(BackedUp on, int nextEpoch) {
     on.member.ask("kill", on.member.postgres.server().kill());
     on.member.ask("start", on.member.postgres.server().start());
-    on.member.ask("promote", on.member.postgres.server().promote(new Epoch(nextEpoch)));
+    on.member.promote(new Epoch(nextEpoch));
   }
 
   @Test

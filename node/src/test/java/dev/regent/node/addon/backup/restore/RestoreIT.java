@@ -54,7 +54,7 @@ class RestoreIT {
       one.commit("insert into sale select generate_series(2, 1000)");
       one.member.ask("stop", one.member.postgres.server().stop());
       Instant outage = Instant.now();
-      two.member.ask("promote", two.member.postgres.server().promote(new Epoch(2)));
+      two.member.promote(new Epoch(2));
       Instant beforeDrop = two.commit("insert into sale values (1001)");
       two.commit("drop table sale");
       two.archiveNow();
@@ -174,7 +174,7 @@ class RestoreIT {
       Instant time = one.commit("create table sale (id int)");
       one.member.ask("kill", one.member.postgres.server().kill());
       one.member.ask("start", one.member.postgres.server().start());
-      one.member.ask("promote", one.member.postgres.server().promote(new Epoch(2)));
+      one.member.promote(new Epoch(2));
       one.archiveNow();
       Path copy = folder.resolve("copy");
 

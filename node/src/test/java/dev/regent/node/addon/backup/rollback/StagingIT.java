@@ -175,7 +175,7 @@ class StagingIT {
   private static void promote(TestMember member, int epoch) {
     member.ask("start", member.postgres.server().start());
     member.ask("list", member.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
-    member.ask("promote", member.postgres.server().promote(new Epoch(epoch)));
+    member.promote(new Epoch(epoch));
   }
 
   private static String text(TestMember member, String query) throws Exception {

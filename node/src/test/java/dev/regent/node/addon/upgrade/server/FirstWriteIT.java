@@ -132,7 +132,7 @@ class FirstWriteIT {
   private static void serve(TestMember one, int epoch) {
     one.ask("start", one.postgres.server().start());
     one.ask("list", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
-    one.ask("promote", one.postgres.server().promote(new Epoch(epoch)));
+    one.promote(new Epoch(epoch));
     one.postgres.server().admitInside(true);
   }
 

@@ -53,7 +53,7 @@ class MajorUpgradeIT {
 
       assertThat(one.copy()).isEqualTo(before);
       one.ask("start", one.postgres.server().start());
-      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
+      one.promote(new Epoch(2));
       assertThat(one.appText("select n from t")).isEqualTo("1");
       assertThat(one.postgres.server().running().version()).startsWith(OLD + ".");
     }
@@ -73,8 +73,7 @@ class MajorUpgradeIT {
         one.ask("use", one.postgres.directory().useUpgraded());
         one.ask("start", one.postgres.server().start());
         one.ask("list", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
-        assertThat(one.ask("promote", one.postgres.server().promote(new Epoch(2))).timeline())
-            .isEqualTo(3);
+        assertThat(one.promote(new Epoch(2)).timeline()).isEqualTo(3);
 
         assertThat(one.postgres.server().running().version()).startsWith(NEXT + ".");
         assertThat(one.appText("select count(*) from t")).isEqualTo("1001");
@@ -93,7 +92,7 @@ class MajorUpgradeIT {
         two.ask("go back", two.postgres.directory().useFormer());
         assertThat(two.copy()).isEqualTo(former);
         two.ask("start", two.postgres.server().start());
-        two.ask("promote", two.postgres.server().promote(new Epoch(3)));
+        two.promote(new Epoch(3));
         assertThat(two.appText("select count(*) from t")).isEqualTo("1001");
         assertThatThrownBy(() -> two.ask("go back", two.postgres.directory().useFormer()))
             .hasMessageContaining("still running");
@@ -120,7 +119,7 @@ class MajorUpgradeIT {
       one.ask("use", one.postgres.directory().useUpgraded());
       one.ask("start", one.postgres.server().start());
       one.ask("list", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
-      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
+      one.promote(new Epoch(2));
       one.postgres.server().admitInside(true);
       one.ask("keep", one.postgres.runMaintenance());
       assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> !Files.exists(mark(one))))
@@ -158,7 +157,7 @@ class MajorUpgradeIT {
       Files.createSymbolicLink(data, Files.move(data, folder.resolve("linked")));
       one.postgres = one.reborn();
       one.ask("start", one.postgres.server().start());
-      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
+      one.promote(new Epoch(2));
       try (Session session = one.superuser()) {
         session.run("create tablespace far location '%s'".formatted(space));
         session.run("grant create on tablespace far to app");
@@ -170,7 +169,7 @@ class MajorUpgradeIT {
       one.ask("upgrade", one.postgres.directory().upgrade(NEXT));
       one.ask("use", one.postgres.directory().useUpgraded());
       one.ask("start", one.postgres.server().start());
-      one.ask("promote", one.postgres.server().promote(new Epoch(3)));
+      one.promote(new Epoch(3));
       one.ask("keep, which deletes the old copy", one.postgres.runMaintenance());
 
       assertThat(one.appText("select n from t")).isEqualTo("7");

@@ -61,7 +61,7 @@ class RollbackIT {
                   "slots",
                   one.postgres.diagnostics().ask("select slot_name from pg_replication_slots")))
           .containsExactly(List.of("backup"));
-      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
+      one.promote(new Epoch(2));
       RolledBackReplication subscriptions =
           new RolledBackReplication(one.me, one.postgres.context());
       assertThat(subscriptions.recheck().getFirst().problem()).endsWith(": paused, s");
@@ -93,20 +93,20 @@ class RollbackIT {
       Process copy = new ProcessBuilder("cp", "-a", data.toString(), data + ".former").start();
       assertThat(copy.waitFor()).isZero();
       one.ask("start", one.postgres.server().start());
-      one.ask("promote", one.postgres.server().promote(new Epoch(2)));
+      one.promote(new Epoch(2));
       Files.writeString(one.settings.secrets().resolve("app"), "rotated");
       one.ask("maintenance during a rotation", one.postgres.runMaintenance());
       assertThat(passwords.apply(List.of("app"), false).changed()).containsExactly("app");
       one.ask("maintenance", one.postgres.runMaintenance());
       one.ask("stop", one.postgres.server().stop());
       one.ask("start", one.postgres.server().start());
-      one.ask("promote just before the rollback", one.postgres.server().promote(new Epoch(3)));
+      one.promote(new Epoch(3));
       one.ask("stop", one.postgres.server().stop());
 
       one.ask("roll back", one.postgres.directory().useFormer());
       one.ask("start", one.postgres.server().start());
       assertThat(passwords.matching()).containsExactly("replicator", "rewind");
-      one.ask("promote", one.postgres.server().promote(new Epoch(4)));
+      one.promote(new Epoch(4));
 
       assertThat(passwords.matching()).containsExactly("replicator", "rewind", "app");
     }
@@ -133,7 +133,7 @@ class RollbackIT {
       second.setIfReplaced(upgraded);
       assertThat(new FormerCopy(one.settings).obstacle(system, one.copy())).isEmpty();
 
-      PromotionRecord promotion = one.ask("promote", one.postgres.server().promote(new Epoch(2)));
+      PromotionRecord promotion = one.promote(new Epoch(2));
 
       assertThat(one.ask("replication", one.postgres.diagnostics().ask(REPLICATION))).isEmpty();
       assertThat(first.isSet()).isFalse();

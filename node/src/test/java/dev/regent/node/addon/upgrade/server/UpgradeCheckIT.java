@@ -105,7 +105,7 @@ class UpgradeCheckIT {
       new AdoptionRequest(one.me, one.settings, true).mark();
       one.ask("adopt", one.postgres.directory().initialize());
       one.ask("start", one.postgres.server().start());
-      one.ask("promote", one.postgres.server().promote(new Epoch(1)));
+      one.promote(new Epoch(1));
 
       assertThat(check(one).run(NEXT, false, step -> {}).findings())
           .filteredOn(finding -> finding.code() == ProblemCode.UPGRADE_SETTING_REJECTED)

@@ -32,7 +32,7 @@ final class Upgrades {
     member.ask("use", member.postgres.directory().useUpgraded());
     member.ask("start", member.postgres.server().start());
     member.ask("list", member.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
-    member.ask("promote", member.postgres.server().promote(new Epoch(2)));
+    member.promote(new Epoch(2));
     member.postgres.server().admitInside(true);
   }
 
