@@ -58,10 +58,11 @@ final class DecisionObservers implements Coordinator.Observer {
   DecisionObservers(NodeSettings settings, Rules rules, ProcessServices services) {
     this.thread = services.observerThread();
     Executor late = task -> EventLoop.later(ROUTINE_DELAY, () -> thread.execute(task));
+    // A shared arbiter delays the observers, to leave the CPU to the elections of other clusters.
     Executor soon =
-        services.observesPromptly()
-            ? CompletableFuture.delayedExecutor(CHANGE_DELAY_MILLIS, TimeUnit.MILLISECONDS, thread)
-            : late;
+        services.isShared()
+            ? late
+            : CompletableFuture.delayedExecutor(CHANGE_DELAY_MILLIS, TimeUnit.MILLISECONDS, thread);
     this.others = new AsyncObserver(this::tell, soon, late);
     this.systemd = services.systemd();
     this.state = new CurrentState(rules);

@@ -243,7 +243,8 @@ final class Guardian {
     HttpWiring http = new HttpWiring(node, data, observers, statusRoutes, addOns);
     CommandRouter commands = new CommandDispatcher(members, answers, status);
     http.open(context.getSystem(), commands, pages, clusterSettings, sources::findings);
-    if (services.pollsStatus()) {
+    // In a shared arbiter, FleetOverview polls the status of all clusters instead.
+    if (!services.isShared()) {
       context.spawn(restarting(http.findingsWatch()), "findings");
     }
     for (PeriodicJob.Plan plan : addOns.collect(MemberExtension::backgroundJobs)) {
@@ -268,7 +269,9 @@ final class Guardian {
                 clusterSettings::answer,
                 (from, request) -> {
                   clusterSettings.heard(from, request);
-                  if (node.services().monitorsHeartbeats()) {
+                  // If a shared arbiter's failure detectors monitored heartbeats, one brief stall
+                  // of its process would make it suspect the primaries of all clusters.
+                  if (!node.services().isShared()) {
                     ring.heard(from, request);
                   }
                   data.ifPresent(it -> it.prepareFor(request));

@@ -61,21 +61,6 @@ record OwnProcess(
   }
 
   @Override
-  public boolean observesPromptly() {
-    return true;
-  }
-
-  @Override
-  public boolean monitorsHeartbeats() {
-    return true;
-  }
-
-  @Override
-  public boolean pollsStatus() {
-    return true;
-  }
-
-  @Override
   public Function<HttpRequest, CompletionStage<HttpResponse>> httpHandler(
       Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> routes) {
     return routes.get();

@@ -34,7 +34,10 @@ public interface ProcessServices {
 
   List<AddOn> addOns();
 
-  /** Whether the process runs other members too, so that add-ons should not start threads. */
+  /**
+   * Whether the process runs other members too. A member then does less background work, and
+   * add-ons should not start threads.
+   */
   boolean isShared();
 
   /** Returns the base configuration of the actor systems, which Regent's own settings override. */
@@ -50,21 +53,6 @@ public interface ProcessServices {
 
   /** Returns the executor for the history, the hooks and the metrics. It runs tasks in order. */
   Executor observerThread();
-
-  /**
-   * Whether the history, the hooks and the metrics learn of a state change after 100 ms instead of
-   * 2 s. A shared arbiter returns false, to leave the CPU to the elections of other clusters.
-   */
-  boolean observesPromptly();
-
-  /**
-   * Whether the failure detector of the gossip ring counts the primary's heartbeats as signs of
-   * life.
-   */
-  boolean monitorsHeartbeats();
-
-  /** Whether the member checks the cluster for problems periodically. */
-  boolean pollsStatus();
 
   /**
    * Returns the request handler of the HTTP port. An implementation may postpone the call of {@code

@@ -10,14 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Adds the shared arbiter to Regent. */
-public final class FleetAddOn implements AddOn {
-  private final Supplier<List<AddOn>> addOns;
-
-  /** Creates the add-on. The members that the shared arbiter runs get the supplied add-ons. */
-  public FleetAddOn(Supplier<List<AddOn>> addOns) {
-    this.addOns = addOns;
-  }
+/**
+ * Adds the shared arbiter to Regent.
+ *
+ * @param addOns the add-ons of the members that the shared arbiter runs
+ */
+public record FleetAddOn(Supplier<List<AddOn>> addOns) implements AddOn {
 
   @Override
   public List<Map.Entry<String, Supplier<Object>>> commands(Supplier<Config> configuration) {

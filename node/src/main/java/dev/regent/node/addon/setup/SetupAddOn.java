@@ -6,14 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Adds the command {@code regent setup} to Regent. */
-public final class SetupAddOn implements AddOn {
-  private final Supplier<List<AddOn>> addOns;
-
-  /** Takes all add-ons, because each validates its own part of a member's configuration. */
-  public SetupAddOn(Supplier<List<AddOn>> addOns) {
-    this.addOns = addOns;
-  }
+/**
+ * Adds the command {@code regent setup} to Regent.
+ *
+ * @param addOns all add-ons, because each validates its own part of a member's configuration
+ */
+public record SetupAddOn(Supplier<List<AddOn>> addOns) implements AddOn {
 
   @Override
   public List<Map.Entry<String, Supplier<Object>>> commands(Supplier<Config> configuration) {

@@ -16,17 +16,10 @@ import org.apache.pekko.http.javadsl.server.Route;
 /**
  * Serves this member's reports for {@code regent upgrade}: {@code GET /regent/upgrade} returns an
  * {@link UpgradeReport}, and {@code GET /regent/rollback} a {@link RollbackReport}.
+ *
+ * @param rollback may block, so it is called on its own thread
  */
-public final class UpgradeRoutes {
-
-  private final Supplier<UpgradeReport> upgrade;
-  private final Supplier<RollbackReport> rollback;
-
-  /** Creates the routes. The rollback report may block, so it is computed on its own thread. */
-  public UpgradeRoutes(Supplier<UpgradeReport> upgrade, Supplier<RollbackReport> rollback) {
-    this.upgrade = upgrade;
-    this.rollback = rollback;
-  }
+public record UpgradeRoutes(Supplier<UpgradeReport> upgrade, Supplier<RollbackReport> rollback) {
 
   public Route routes() {
     return concat(

@@ -1,5 +1,6 @@
 package dev.regent.node.cli.view;
 
+import dev.regent.node.disk.Bytes;
 import dev.regent.protocol.status.CacheStatus;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
@@ -24,9 +25,9 @@ final class CacheLines {
             standby.member(),
             cache.state(),
             cache.percent(),
-            Bytes.format(cache.hotBytes()),
+            Bytes.compact(cache.hotBytes()),
             cache.targetBytes() < cache.hotBytes()
-                ? "; its memory has space for " + Bytes.format(cache.targetBytes())
+                ? "; its memory has space for " + Bytes.compact(cache.targetBytes())
                 : "");
   }
 }

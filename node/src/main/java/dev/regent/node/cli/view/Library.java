@@ -1,5 +1,6 @@
 package dev.regent.node.cli.view;
 
+import dev.regent.node.settings.syntax.Quoted;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -123,7 +124,8 @@ enum Library {
   private static String nodePostgres(ConnectionUrls urls) {
     String ssl = urls.authority().isEmpty() ? "{ rejectUnauthorized: false }" : "{ ca }";
     String ca =
-        "const ca = require('node:fs').readFileSync(%s)\n".formatted(quoted(urls.authority()));
+        "const ca = require('node:fs').readFileSync(%s)\n"
+            .formatted(Quoted.withBackslashes(urls.authority()));
     if (urls.proxied()) {
       return """
       const pg = require('pg')
@@ -136,10 +138,10 @@ enum Library {
       """
           .formatted(
               urls.authority().isEmpty() ? "" : ca,
-              quoted(hostOf(urls.hosts().getFirst())),
+              Quoted.withBackslashes(hostOf(urls.hosts().getFirst())),
               portOf(urls.hosts().getFirst()),
-              quoted(urls.user()),
-              quoted(urls.database()),
+              Quoted.withBackslashes(urls.user()),
+              Quoted.withBackslashes(urls.database()),
               urls.encrypted() ? ssl : "false",
               ConnectionUrls.PROXY_WAIT * 1000);
     }
@@ -175,10 +177,13 @@ enum Library {
         .formatted(
             urls.authority().isEmpty() ? "" : ca,
             urls.hosts().stream()
-                .map(host -> "{ host: %s, port: %s }".formatted(quoted(hostOf(host)), portOf(host)))
+                .map(
+                    host ->
+                        "{ host: %s, port: %s }"
+                            .formatted(Quoted.withBackslashes(hostOf(host)), portOf(host)))
                 .collect(Collectors.joining(", ")),
-            quoted(urls.user()),
-            quoted(urls.database()),
+            Quoted.withBackslashes(urls.user()),
+            Quoted.withBackslashes(urls.database()),
             urls.encrypted() ? ssl : "false");
   }
 
@@ -222,10 +227,6 @@ enum Library {
             ? ""
             : "  tcp_user_timeout: %d\n".formatted(urls.userTimeoutSeconds() * 1000))
         + (urls.encrypted() ? "  sslmode: %s\n%s".formatted(mode, authority) : "");
-  }
-
-  private static String quoted(String text) {
-    return "'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'";
   }
 
   private static String hostOf(String address) {

@@ -1,5 +1,6 @@
 package dev.regent.node.cli.view;
 
+import dev.regent.node.disk.Bytes;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ record Sites(ClusterStatus status) {
         .map(
             member ->
                 "%s follows, %s behind"
-                    .formatted(member.member(), Bytes.format(member.lagBytes().orElseThrow())))
+                    .formatted(member.member(), Bytes.compact(member.lagBytes().orElseThrow())))
         .orElse("no standby there is following the primary");
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.node.cli.view;
 
 import dev.regent.node.cli.command.FindingText;
 import dev.regent.node.cli.command.Table;
+import dev.regent.node.disk.Bytes;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
@@ -109,7 +110,7 @@ final class StatusTable {
                   slot.slot(),
                   member.member(),
                   slot.reader().orElse(NONE),
-                  Bytes.format(slot.retainedBytes()),
+                  Bytes.compact(slot.retainedBytes()),
                   slot.state().replace('-', ' ')));
         }
       }
@@ -147,7 +148,7 @@ final class StatusTable {
         shown(member.epoch().map(Epoch::new)),
         shown(member.timeline()),
         shown(member.lsn()),
-        primary ? NONE : lag(member).map(Bytes::format).orElse(NONE),
+        primary ? NONE : lag(member).map(Bytes::compact).orElse(NONE),
         primary || !data ? NONE : member.inSync() ? "yes" : "no",
         shown(member.leaseLeftMillis().filter(left -> left > 0).map(left -> left + "ms")),
         shown(

@@ -1,6 +1,7 @@
 package dev.regent.node.database.catalog;
 
 import dev.regent.node.disk.VersionFile;
+import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,16 +37,12 @@ public record DatabaseLocale(
   public String creation(String name) {
     String rules =
         switch (provider) {
-          case 'i' -> "icu icu_locale " + quoted(locale);
-          case 'b' -> "builtin builtin_locale " + quoted(locale);
+          case 'i' -> "icu icu_locale " + Quoted.literal(locale);
+          case 'b' -> "builtin builtin_locale " + Quoted.literal(locale);
           default -> "libc";
         };
     return "create database %s template template0 encoding %d lc_collate %s lc_ctype %s locale_provider %s"
-        .formatted(name, encoding, quoted(collate), quoted(type), rules);
-  }
-
-  private static String quoted(String text) {
-    return "'" + text.replace("'", "''") + "'";
+        .formatted(name, encoding, Quoted.literal(collate), Quoted.literal(type), rules);
   }
 
   /** Returns the locales in a data directory, each with the names of the databases that use it. */

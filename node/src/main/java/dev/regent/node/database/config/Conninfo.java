@@ -8,6 +8,7 @@ import dev.regent.node.database.values.Upstream;
 import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.Tls;
+import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -57,7 +58,7 @@ public final class Conninfo {
     return hasOperatorCertificate.getAsBoolean()
         ? " sslmode=require channel_binding=require sslrootcert=/dev/null/none"
         : " sslmode=verify-full sslrootcert="
-            + quoted(tls.folder().resolve(Credentials.AUTHORITY).toString());
+            + Quoted.withBackslashes(tls.folder().resolve(Credentials.AUTHORITY).toString());
   }
 
   /**
@@ -89,7 +90,9 @@ public final class Conninfo {
    * synchronization requires a database name in {@code primary_conninfo}.
    */
   public String copyingSlots(Upstream upstream, String applicationName) throws IOException {
-    return of(upstream, applicationName) + RuntimeSettings.DATABASE + quoted(MEMBERS_DATABASE);
+    return of(upstream, applicationName)
+        + RuntimeSettings.DATABASE
+        + Quoted.withBackslashes(MEMBERS_DATABASE);
   }
 
   /** A connection string for {@code pg_rewind}. */
@@ -97,9 +100,9 @@ public final class Conninfo {
       throws IOException {
     return as("rewind", upstream, applicationName)
         + " options="
-        + quoted(OF_MEMBERS_SESSIONS)
+        + Quoted.withBackslashes(OF_MEMBERS_SESSIONS)
         + RuntimeSettings.DATABASE
-        + quoted(database);
+        + Quoted.withBackslashes(database);
   }
 
   private String as(String role, Upstream upstream, String applicationName) throws IOException {
@@ -108,8 +111,8 @@ public final class Conninfo {
                 location(upstream),
                 upstream.port(),
                 role,
-                quoted(secrets.refreshPasswordFile().toString()),
-                quoted(applicationName))
+                Quoted.withBackslashes(secrets.refreshPasswordFile().toString()),
+                Quoted.withBackslashes(applicationName))
         + reloadable();
   }
 
@@ -119,15 +122,12 @@ public final class Conninfo {
   private static String location(Upstream upstream) {
     List<String> addresses = upstream.addresses();
     if (AddressBook.isAddress(upstream.host()) || addresses.isEmpty()) {
-      return "host=" + quoted(upstream.host());
+      return "host=" + Quoted.withBackslashes(upstream.host());
     }
     return "hostaddr=%s host=%s"
         .formatted(
-            quoted(String.join(",", addresses)),
-            quoted(String.join(",", Collections.nCopies(addresses.size(), upstream.host()))));
-  }
-
-  private static String quoted(String value) {
-    return "'" + value.replace("\\", "\\\\").replace("'", "\\'") + "'";
+            Quoted.withBackslashes(String.join(",", addresses)),
+            Quoted.withBackslashes(
+                String.join(",", Collections.nCopies(addresses.size(), upstream.host()))));
   }
 }

@@ -1,6 +1,7 @@
 package dev.regent.node.database.config;
 
 import dev.regent.node.settings.ConnectionTimeouts;
+import dev.regent.node.settings.syntax.Quoted;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -157,7 +158,7 @@ public record RuntimeSettings(
 
   /** Formats a line of a configuration file. */
   public static String line(String name, String value) {
-    return name + " = '" + value.replace("\\", "\\\\").replace("'", "''") + "'\n";
+    return name + " = " + Quoted.escapedLiteral(value) + "\n";
   }
 
   private static String value(String text, String name) {

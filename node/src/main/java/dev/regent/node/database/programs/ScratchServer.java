@@ -2,6 +2,7 @@ package dev.regent.node.database.programs;
 
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ public final class ScratchServer implements AutoCloseable {
    */
   public boolean hasLibrary(String name) throws IOException, InterruptedException {
     try {
-      run("load '%s'".formatted(name.replace("'", "''")));
+      run("load " + Quoted.literal(name));
       return true;
     } catch (PostgresException e) {
       return !MISSING.matcher(ProgramFailedException.outputOf(e)).find();

@@ -45,11 +45,6 @@ public interface Directory {
    */
   CompletionStage<DataDirectory.Present> rewindTo(Upstream primary, Retention retention);
 
-  /** Rewinds the data directory without preserving anything. */
-  default CompletionStage<DataDirectory.Present> rewindTo(Upstream primary) {
-    return rewindTo(primary, Retention.NONE);
-  }
-
   /**
    * Clones the running primary or a standby into a temporary directory. When the clone is complete,
    * it gets a new copy id and replaces the data directory. Uses {@code pg_basebackup}, or SQL if
@@ -59,11 +54,6 @@ public interface Directory {
    * source's, that directory is adopted and nothing is cloned.
    */
   CompletionStage<DataDirectory.Present> cloneFrom(Upstream source, Retention retention);
-
-  /** Clones the source without preserving anything. */
-  default CompletionStage<DataDirectory.Present> cloneFrom(Upstream source) {
-    return cloneFrom(source, Retention.NONE);
-  }
 
   /**
    * Prepares an upgrade to this major version while the server is running, by creating the empty

@@ -45,14 +45,6 @@ public interface Server {
   CompletionStage<PromotionRecord> promote(Epoch epoch, int timeline);
 
   /**
-   * Promotes PostgreSQL with the timeline number that this epoch gets in a cluster that has never
-   * had a forced promotion.
-   */
-  default CompletionStage<PromotionRecord> promote(Epoch epoch) {
-    return promote(epoch, Math.toIntExact(epoch.place() + 1));
-  }
-
-  /**
    * Prepares a quick shutdown: runs checkpoints until little is left to write, and briefly closes
    * this node's own sessions. Clients can continue to work, so there is no deadline. A failure is
    * harmless.

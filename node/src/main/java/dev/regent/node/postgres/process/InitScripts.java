@@ -5,6 +5,7 @@ import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.settings.ImageVariables;
+import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,14 +113,11 @@ public record InitScripts(Commands commands, Path folder) {
     // Scripts often read variables of their own, such as POSTGRES_MULTIPLE_DATABASES.
     Map<String, String> all = new TreeMap<>(variables.all());
     all.putAll(environment);
-    all.forEach((name, value) -> program.append("export %s=%s\n".formatted(name, quoted(value))));
+    all.forEach(
+        (name, value) -> program.append("export %s=%s\n".formatted(name, Quoted.shellWord(value))));
     return program
-        .append("PATH=%s:$PATH\n".formatted(quoted(commands.folder().toString())))
-        .append("run_scripts %s </dev/null\n".formatted(quoted(folder.toString())))
+        .append("PATH=%s:$PATH\n".formatted(Quoted.shellWord(commands.folder().toString())))
+        .append("run_scripts %s </dev/null\n".formatted(Quoted.shellWord(folder.toString())))
         .toString();
-  }
-
-  private static String quoted(String word) {
-    return "'" + word.replace("'", "'\\''") + "'";
   }
 }

@@ -14,6 +14,7 @@ import dev.regent.node.runtime.ProcessStat;
 import dev.regent.node.runtime.Program;
 import dev.regent.node.runtime.RunningProgram;
 import dev.regent.node.runtime.Threads;
+import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -200,7 +201,7 @@ public final class Postmaster {
   /** The value of {@code unix_socket_directories} that {@link #start} sets. */
   public static String socketDirectories(Path sockets, List<Path> othersSockets) {
     return Stream.concat(Stream.of(sockets), othersSockets.stream())
-        .map(folder -> '"' + folder.toString().replace("\"", "\"\"") + '"')
+        .map(folder -> Quoted.identifier(folder.toString()))
         .collect(Collectors.joining(","));
   }
 

@@ -6,6 +6,7 @@ import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.programs.SingleUser;
 import dev.regent.node.database.roles.ScramVerifier;
 import dev.regent.node.settings.ImageVariables;
+import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,11 +69,13 @@ public final class ImageUser {
           "%s role %s superuser login password '%s'"
               .formatted(
                   EXISTING.contains(user) ? "alter" : "create",
-                  quoted(user),
+                  Quoted.identifier(user),
                   ScramVerifier.of(password.get())));
     }
     if (!EXISTING.contains(database)) {
-      statements.add("create database %s owner %s".formatted(quoted(database), quoted(user)));
+      statements.add(
+          "create database %s owner %s"
+              .formatted(Quoted.identifier(database), Quoted.identifier(user)));
     }
     if (!statements.isEmpty()) {
       server.run(directory, "postgres", statements);
@@ -82,9 +85,5 @@ public final class ImageUser {
           user,
           database);
     }
-  }
-
-  private static String quoted(String name) {
-    return '"' + name.replace("\"", "\"\"") + '"';
   }
 }

@@ -1,18 +1,16 @@
 package dev.regent.node.postgres.server;
 
+import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.disk.Ownership;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SeekableByteChannel;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -32,11 +30,7 @@ public record TriggerFile(Path file) {
   void write(String text) throws IOException {
     Path temporary = unique();
     try {
-      try (SeekableByteChannel channel =
-          Files.newByteChannel(
-              temporary,
-              Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+      try (FileChannel channel = OwnerOnly.create(temporary)) {
         channel.write(ByteBuffer.wrap((text + OWN_MARKER).getBytes(StandardCharsets.UTF_8)));
       }
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);

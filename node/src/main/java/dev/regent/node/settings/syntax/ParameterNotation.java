@@ -171,6 +171,6 @@ public final class ParameterNotation {
 
   /** Unlike in SQL, a keyword needs no quotes in such a list. */
   private static String asName(String name) {
-    return name.matches("[a-z_][a-z0-9_]*") ? name : '"' + name.replace("\"", "\"\"") + '"';
+    return name.matches("[a-z_][a-z0-9_]*") ? name : Quoted.identifier(name);
   }
 }

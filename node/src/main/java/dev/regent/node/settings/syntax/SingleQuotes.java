@@ -24,9 +24,7 @@ public final class SingleQuotes {
    * Adds quotes if the value would otherwise be taken for a quoted one. Undoes {@link #removed}.
    */
   public static String addedIfNeeded(String value) {
-    return value.strip().startsWith("'")
-        ? "'" + value.replace("\\", "\\\\").replace("'", "''") + "'"
-        : value;
+    return value.strip().startsWith("'") ? Quoted.escapedLiteral(value) : value;
   }
 
   /**

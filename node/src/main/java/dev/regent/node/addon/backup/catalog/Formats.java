@@ -6,10 +6,9 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
-import java.util.List;
 import java.util.Locale;
 
-/** Formats times, durations and sizes for messages. */
+/** Formats times and durations for messages. */
 public final class Formats {
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder()
@@ -34,17 +33,5 @@ public final class Formats {
     return duration.toHours() == 0
         ? "%d min %d s".formatted(duration.toMinutes(), duration.toSecondsPart())
         : "%d h %d min".formatted(duration.toHours(), duration.toMinutesPart());
-  }
-
-  /** Returns a text such as {@code 4.1 GB}. */
-  public static String bytes(long bytes) {
-    List<String> units = List.of("kB", "MB", "GB", "TB");
-    double size = bytes / 1000.0;
-    int unit = 0;
-    while (size >= 1000 && unit < units.size() - 1) {
-      size /= 1000;
-      unit++;
-    }
-    return String.format(Locale.ROOT, "%.1f %s", size, units.get(unit));
   }
 }

@@ -8,6 +8,7 @@ import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.disk.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
@@ -77,8 +78,8 @@ public final class BackupCommand extends RepositoryCommand {
         "Backup %s is complete: %s, stored as %s, in %s."
             .formatted(
                 backup.label(),
-                Formats.bytes(backup.bytes()),
-                Formats.bytes(backup.storedBytes()),
+                Bytes.format(backup.bytes()),
+                Bytes.format(backup.storedBytes()),
                 Formats.duration(Duration.between(backup.start(), backup.stop()))));
     if (backup.hasPageErrors()) {
       progress("Some pages have wrong checksums: see regent explain BACKUP_VERIFICATION_FAILED.");

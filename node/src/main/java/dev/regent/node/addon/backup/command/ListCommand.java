@@ -8,6 +8,7 @@ import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
+import dev.regent.node.disk.Bytes;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -86,8 +87,8 @@ final class ListCommand extends RepositoryCommand {
         backup.type(),
         Formats.time(backup.stop()),
         backup.system().major(),
-        Formats.bytes(backup.bytes()),
-        Formats.bytes(backup.storedBytes()),
+        Bytes.format(backup.bytes()),
+        Bytes.format(backup.storedBytes()),
         verified
             + (backup.hasPageErrors() ? ", has pages with wrong checksums" : "")
             + (catalog.canRestore(backup.stop()) ? "" : ", lacks the WAL up to its end"));

@@ -14,6 +14,7 @@ import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.TestPostponedException;
 import dev.regent.node.addon.backup.restore.Verifier;
 import dev.regent.node.api.MemberContext;
+import dev.regent.node.disk.Bytes;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
@@ -130,7 +131,7 @@ final class ScheduledWork {
     try {
       LOG.info("starting a backup, because {}", due.get().reason());
       Backup backup = LiveCluster.of(repository, cluster).backUp(due.get().type(), LOG::debug);
-      LOG.info("backup {} is complete ({})", backup.label(), Formats.bytes(backup.bytes()));
+      LOG.info("backup {} is complete ({})", backup.label(), Bytes.format(backup.bytes()));
       if (needsNewBase(view.orElseThrow())) {
         newBases.postpone();
       }

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.syntax.Quoted;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -165,6 +166,6 @@ public record BackupSettings(
 
   /** Quotes a word for the shell, unless it consists of harmless characters. */
   public static String quoted(String word) {
-    return word.matches("[\\w./=:@+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    return word.matches("[\\w./=:@+-]+") ? word : Quoted.shellWord(word);
   }
 }

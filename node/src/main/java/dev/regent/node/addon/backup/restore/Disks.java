@@ -2,8 +2,8 @@ package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
-import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
+import dev.regent.node.disk.Bytes;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
@@ -76,9 +76,9 @@ public record Disks(Map<Path, Disk> disks) {
           ("the restore needs %s of disk space in %s, but only %s are free: free some space, or"
                   + " run the command on another member")
               .formatted(
-                  Formats.bytes(needed),
+                  Bytes.format(needed),
                   disks.keySet().stream().map(Path::toString).collect(Collectors.joining(" and ")),
-                  Formats.bytes(free)));
+                  Bytes.format(free)));
     }
   }
 

@@ -5,6 +5,7 @@ import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.addon.backup.restore.Restore.Destination;
+import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -51,9 +52,9 @@ public record Dump(String database, List<String> tables) {
       throws IOException, InterruptedException {
     // Pass the name inside a connection string. pg_dump would treat a bare name that contains "="
     // as a connection string, which could select another server.
-    String quoted = database.replace("\\", "\\\\").replace("'", "\\'");
     List<String> arguments =
-        new ArrayList<>(List.of("--dbname=dbname='" + quoted + "'", "--strict-names"));
+        new ArrayList<>(
+            List.of("--dbname=dbname=" + Quoted.withBackslashes(database), "--strict-names"));
     for (String table : tables) {
       if (major >= WITH_CHILDREN) {
         arguments.add("--table-and-children=" + table);
@@ -99,19 +100,15 @@ public record Dump(String database, List<String> tables) {
   private static List<String> partitions(SideClient client, String database, String pattern)
       throws IOException, InterruptedException {
     List<String> partitions = new ArrayList<>();
-    for (String row : client.psql(database, "-F\t", "-XAtc", "\\dPt " + literal(pattern))) {
+    for (String row :
+        client.psql(database, "-F\t", "-XAtc", "\\dPt " + Quoted.escapedLiteral(pattern))) {
       String[] fields = row.split("\t", -1);
       String query =
           ("select relid from pg_partition_tree(format('%%I.%%I', E%s, E%s)::regclass)"
                   + " where level > 0")
-              .formatted(literal(fields[0]), literal(fields[1]));
+              .formatted(Quoted.escapedLiteral(fields[0]), Quoted.escapedLiteral(fields[1]));
       partitions.addAll(client.psql(database, "-F\t", "-XAtc", query));
     }
     return partitions;
-  }
-
-  /** Quotes text for an argument of a psql command, or for an escape string constant in SQL. */
-  private static String literal(String text) {
-    return "'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
   }
 }

@@ -14,6 +14,7 @@ import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.programs.InstalledVersions;
 import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.disk.Bytes;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.disk.VersionFile;
@@ -174,7 +175,7 @@ public final class Restore {
       throws IOException, InterruptedException {
     progress.accept(
         "Restoring backup %s (PostgreSQL %d, %s)."
-            .formatted(backup.label(), backup.system().major(), Formats.bytes(backup.bytes())));
+            .formatted(backup.label(), backup.system().major(), Bytes.format(backup.bytes())));
     Files.createDirectories(destination.directory().resolveSibling(""));
     OwnerOnly.makeFolder(destination.directory());
     List<String> arguments =

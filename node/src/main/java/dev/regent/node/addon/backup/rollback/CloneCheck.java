@@ -1,9 +1,9 @@
 package dev.regent.node.addon.backup.rollback;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.disk.Bytes;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
@@ -60,7 +60,7 @@ record CloneCheck(int major, long bytes) {
                         ("%s did not report its disk space and PostgreSQL versions. It needs"
                                 + " PostgreSQL %d and %s of free space to clone the restored"
                                 + " database.")
-                            .formatted(member, major, Formats.bytes(bytes)))));
+                            .formatted(member, major, Bytes.format(bytes)))));
     if (!obstacles.isEmpty()) {
       throw new BackupException("the cluster was not changed: " + String.join("; ", obstacles));
     }
@@ -82,7 +82,7 @@ record CloneCheck(int major, long bytes) {
                 obstacles.add(
                     ("%s needs %s of disk space to clone the restored database, but only %s are"
                             + " free: free some space there")
-                        .formatted(member, Formats.bytes(bytes), Formats.bytes(free))));
+                        .formatted(member, Bytes.format(bytes), Bytes.format(free))));
     return obstacles;
   }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * A destination on another host, where {@link #serve} runs. The two sides exchange lines of JSON.
  * The connection between them, such as SSH, must provide encryption and authentication.
  */
-public final class RemoteDestination implements Destination {
+public record RemoteDestination(BufferedReader in, Writer out) implements Destination {
   private static final ObjectMapper JSON =
       JsonMapper.builder()
           .addModule(new Jdk8Module())
@@ -32,15 +32,6 @@ public final class RemoteDestination implements Destination {
   private static final String LINE_PREFIX = "{\"regent\":";
 
   private static final Move NO_MOVE = new Move("", "", "");
-
-  private final BufferedReader in;
-  private final Writer out;
-
-  /** Creates a client that uses these streams to talk to the destination. */
-  public RemoteDestination(BufferedReader in, Writer out) {
-    this.in = in;
-    this.out = out;
-  }
 
   private enum Step {
     ABOUT,

@@ -74,30 +74,6 @@ record SharedProcess(
         ActorSystems.resource("shared.conf"));
   }
 
-  /**
-   * Returns false. The history, the hooks and the metrics then learn of a state change after 2 s
-   * instead of 100 ms, which leaves the CPU to the elections of other clusters.
-   */
-  @Override
-  public boolean observesPromptly() {
-    return false;
-  }
-
-  /**
-   * Returns false. If the failure detector monitored the primaries' heartbeats, one brief stall of
-   * this process would make it suspect the primaries of all clusters.
-   */
-  @Override
-  public boolean monitorsHeartbeats() {
-    return false;
-  }
-
-  /** Returns false, because {@code FleetOverview} polls the status of all clusters instead. */
-  @Override
-  public boolean pollsStatus() {
-    return false;
-  }
-
   /** The routes are created on demand, because they take memory and may never be used. */
   @Override
   public Function<HttpRequest, CompletionStage<HttpResponse>> httpHandler(

@@ -9,6 +9,7 @@ import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.runtime.SecretFile;
 import dev.regent.node.settings.ConnectionTimeouts;
+import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,7 +104,7 @@ final class PoolerFiles {
     if (!Files.isSymbolicLink(alias)) {
       Files.createSymbolicLink(alias, Path.of("."));
     }
-    return "host='%s' port=5432".formatted(alias.toString().replace("'", "''"));
+    return "host=%s port=5432".formatted(Quoted.literal(alias.toString()));
   }
 
   /**
@@ -321,7 +322,7 @@ final class PoolerFiles {
         .byRole()
         .forEach(
             (role, password) ->
-                users.append(quoted(role)).append(' ').append(quoted(password)).append('\n'));
+                users.append(Quoted.identifier(role) + " " + Quoted.identifier(password) + "\n"));
     return users.toString();
   }
 
@@ -355,9 +356,5 @@ final class PoolerFiles {
 
   private static List<Path> sorted(Path folder) throws IOException {
     return Folders.list(folder).stream().filter(Files::isRegularFile).sorted().toList();
-  }
-
-  private static String quoted(String text) {
-    return '"' + text.replace("\"", "\"\"") + '"';
   }
 }

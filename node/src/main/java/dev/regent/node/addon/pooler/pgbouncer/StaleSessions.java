@@ -1,5 +1,6 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
+import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -38,8 +39,7 @@ final class StaleSessions {
     }
     for (String database : databases) {
       for (String command : List.of("KILL", "RESUME")) {
-        executeIgnoringRejection(
-            console, "%s \"%s\"".formatted(command, database.replace("\"", "\"\"")), timeout);
+        executeIgnoringRejection(console, command + " " + Quoted.identifier(database), timeout);
       }
     }
   }

@@ -3,6 +3,7 @@ package dev.regent.node.addon.setup.debian;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.database.config.HostAuthentication;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,8 +42,9 @@ public record FormerRoles(Host host, Path data) {
     host.say(
         """
         The database keeps what Regent has added. To remove that, run as postgres once the server accepts writes:
-          alter database regent_members is_template false;
-          drop database regent_members;""");
+          alter database %1$s is_template false;
+          drop database %1$s;""",
+        HostAuthentication.MEMBERS_DATABASE);
     if (!added.isEmpty()) {
       host.say(
           "  reassign owned by %1$s to postgres;\n  drop owned by %1$s;\n  drop role %1$s;", roles);

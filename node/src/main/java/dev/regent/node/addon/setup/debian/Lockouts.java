@@ -5,6 +5,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.roles.ScramVerifier;
 import dev.regent.node.settings.PostgresSettings.Certificate;
 import dev.regent.protocol.text.PasswordText;
@@ -33,10 +34,11 @@ public record Lockouts(Host host, LocalServer cluster) {
   private static final String ROLES =
       """
       select rolname, rolcanlogin, coalesce(rolpassword, '') as verifier,
-        exists (select from pg_database where datname = 'regent_members') as was_member
+        exists (select from pg_database where datname = '%s') as was_member
       from pg_authid
       where rolcanlogin or rolname in ('app', 'regent', 'replicator', 'rewind')
-      order by rolname""";
+      order by rolname"""
+          .formatted(HostAuthentication.MEMBERS_DATABASE);
 
   /** Regent keeps a finite limit above its default of 2 GB, but never runs without a limit. */
   private static final String UNLIMITED_SLOTS =

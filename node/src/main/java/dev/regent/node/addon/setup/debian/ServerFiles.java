@@ -5,6 +5,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -157,6 +158,6 @@ public record ServerFiles(Host host, LocalServer cluster) {
   }
 
   private static String quoted(String value) {
-    return "'" + value.replace("\\", "\\\\").replace("'", "''").replace("\n", "\\n") + "'";
+    return Quoted.escapedLiteral(value).replace("\n", "\\n");
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.node.addon.upgrade.server;
 
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.programs.Commands;
+import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,13 +69,13 @@ final class EmptyCluster {
         wal_level = logical
         max_replication_slots = %d
         %s
-        shared_preload_libraries = '%s'
+        shared_preload_libraries = %s
         %s
         """
         .formatted(
             limit,
             major >= ORIGIN_LIMIT_SINCE ? "max_active_replication_origins = " + limit : "",
-            server.libraries().replace("'", "''"),
+            Quoted.literal(server.libraries()),
             server.schemaSettings());
   }
 }

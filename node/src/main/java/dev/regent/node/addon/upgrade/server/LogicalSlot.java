@@ -2,6 +2,7 @@ package dev.regent.node.addon.upgrade.server;
 
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.wal.WalTail;
+import dev.regent.node.settings.syntax.Quoted;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -66,7 +67,7 @@ record LogicalSlot(
   }
 
   String createStatement() {
-    return "select pg_create_logical_replication_slot('%s', '%s', false, %b)"
-        .formatted(name, plugin.replace("'", "''"), twoPhase);
+    return "select pg_create_logical_replication_slot('%s', %s, false, %b)"
+        .formatted(name, Quoted.literal(plugin), twoPhase);
   }
 }

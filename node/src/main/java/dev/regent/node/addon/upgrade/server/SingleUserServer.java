@@ -3,6 +3,7 @@ package dev.regent.node.addon.upgrade.server;
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.programs.LastLines;
 import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,8 +54,8 @@ record SingleUserServer(Commands programs, Path directory) {
   List<String> ask(String database, String query) throws IOException, InterruptedException {
     Path file = directory.resolve("regent.query.tmp");
     try {
-      String path = file.toString().replace("'", "''");
-      run(database, List.of("copy (%s) to '%s'".formatted(query.replace('\n', ' '), path)));
+      String path = Quoted.literal(file.toString());
+      run(database, List.of("copy (%s) to %s".formatted(query.replace('\n', ' '), path)));
       return Files.readAllLines(file);
     } finally {
       Files.deleteIfExists(file);
