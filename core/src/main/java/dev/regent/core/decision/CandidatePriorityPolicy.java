@@ -11,7 +11,6 @@ import dev.regent.core.decision.state.WitnessKnowledge;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
 
 /**
  * Decides which of the electable members becomes a candidate first. The successor named in a
@@ -82,8 +80,7 @@ final class CandidatePriorityPolicy {
         target(clusterState, context)
             .or(
                 () ->
-                    clusterState.inSync().copies().stream()
-                        .map(Copy::member)
+                    clusterState.inSync().members().stream()
                         .findFirst()
                         .filter(it -> clusterState.primary().equals(context.me())))
             .filter(
@@ -131,9 +128,7 @@ final class CandidatePriorityPolicy {
       return Optional.empty();
     }
     Optional<MemberId> first =
-        Stream.concat(
-                Stream.of(clusterState.primary()),
-                clusterState.inSync().copies().stream().map(Copy::member))
+        clusterState.primaryAndInSync().stream()
             .filter(member -> !member.equals(context.me()))
             .filter(member -> !context.facts().lost().contains(member))
             .findFirst();

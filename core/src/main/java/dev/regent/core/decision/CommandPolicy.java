@@ -39,7 +39,7 @@ final class CommandPolicy {
           switchOver(phase, command, event.replyId(), context);
       case OperatorCommand.Failover command ->
           context.facts().paused()
-              ? rejectWhilePaused(phase, event.replyId(), context)
+              ? context.declineWhilePaused(event.replyId()).to(phase)
               : ManualFailoverPolicy.onCommand(phase, command, event.replyId(), context);
       case OperatorCommand.Pause pause -> pause(phase, true, event.replyId(), context);
       case OperatorCommand.Resume(boolean force) -> resume(phase, force, event.replyId(), context);
@@ -144,7 +144,7 @@ final class CommandPolicy {
     }
 
     if (primary.committed().paused()) {
-      return rejectWhilePaused(phase, replyId, context);
+      return context.declineWhilePaused(replyId).to(phase);
     }
     Optional<String> temporaryObstacle = temporaryObstacle(primary, context);
     if (temporaryObstacle.isPresent()) {
@@ -215,17 +215,10 @@ final class CommandPolicy {
       return context.decline(replyId, reason, false).to(phase);
     }
     if (context.facts().paused()) {
-      return rejectWhilePaused(phase, replyId, context);
+      return context.declineWhilePaused(replyId).to(phase);
     }
-    boolean followed =
-        context
-            .facts()
-            .clusterState()
-            .filter(known -> context.facts().witnesses().hears(known, context.now()))
-            .isPresent();
-    if (!(phase instanceof Standby standby)
-        || standby.server() != ServerState.RUNNING
-        || !followed) {
+    boolean followed = context.facts().clusterState().filter(context::hears).isPresent();
+    if (!(phase instanceof Standby standby) || !standby.isRunning() || !followed) {
       String reason = "%s is not following a primary".formatted(context.me());
       return context.decline(replyId, reason, true).to(phase);
     }
@@ -257,7 +250,7 @@ final class CommandPolicy {
       return context.accept(replyId, "the members are %s".formatted(next)).to(phase);
     }
     if (primary.committed().paused()) {
-      return rejectWhilePaused(phase, replyId, context);
+      return context.declineWhilePaused(replyId).to(phase);
     }
     Optional<String> wait = reasonToWait.apply(primary);
     if (wait.isPresent()) {
@@ -329,7 +322,7 @@ final class CommandPolicy {
     if (!clusterState.paused()) {
       return context.accept(replyId, "the cluster is not paused").to(phase);
     }
-    if (context.facts().witnesses().hears(clusterState, context.now())) {
+    if (context.hears(clusterState)) {
       return context
           .decline(
               replyId,
@@ -396,7 +389,7 @@ final class CommandPolicy {
           .to(phase);
     }
     if (context.facts().paused()) {
-      return rejectWhilePaused(phase, replyId, context);
+      return context.declineWhilePaused(replyId).to(phase);
     }
     InSyncSet inSync = context.facts().clusterState().orElseThrow().inSync();
     Optional<Copy> named = context.facts().copy().filter(inSync::contains);
@@ -428,7 +421,7 @@ final class CommandPolicy {
   }
 
   private static Optional<String> pendingChange(Primary primary) {
-    return primary.update().isPresent() || primary.renewal().isPresent()
+    return primary.isChanging()
         ? Optional.of("the cluster state is being changed")
         : Optional.empty();
   }
@@ -448,12 +441,6 @@ final class CommandPolicy {
                     ? Optional.empty()
                     : Optional.of("%s does not serve clients now".formatted(context.me())))
         .or(() -> SuccessorPolicy.health(context));
-  }
-
-  private static Phase rejectWhilePaused(Phase phase, long replyId, DecisionContext context) {
-    return context
-        .decline(replyId, "the cluster is paused: run regent resume first", false)
-        .to(phase);
   }
 
   private static Phase rejectAsNotPrimary(Phase phase, long replyId, DecisionContext context) {

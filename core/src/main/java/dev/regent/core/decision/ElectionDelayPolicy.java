@@ -13,7 +13,6 @@ import dev.regent.core.decision.state.VoteRound;
 import dev.regent.core.decision.state.WitnessKnowledge;
 import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Lists every reason for which a standby that may be elected does not request votes yet. The status
@@ -208,8 +206,7 @@ public final class ElectionDelayPolicy {
 
   /** A promise does not name its candidate, so this is the most likely one. */
   private static MemberId rival(ClusterState state, DecisionContext context) {
-    return Stream.concat(
-            Stream.of(state.primary()), state.inSync().copies().stream().map(Copy::member))
+    return state.primaryAndInSync().stream()
         .filter(member -> !member.equals(context.me()) && !context.facts().lost().contains(member))
         .findFirst()
         .orElse(state.primary());

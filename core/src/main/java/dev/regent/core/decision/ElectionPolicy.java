@@ -3,7 +3,6 @@ package dev.regent.core.decision;
 import dev.regent.core.decision.primary.PrimaryCopy;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Delay;
-import dev.regent.core.decision.state.DetachingBuilder;
 import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
@@ -23,7 +22,6 @@ import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
-import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -195,8 +193,7 @@ final class ElectionPolicy {
           context);
     }
     Set<MemberId> others =
-        bound.inSync().copies().stream()
-            .map(Copy::member)
+        bound.inSync().members().stream()
             .filter(member -> !member.equals(context.me()))
             .collect(Collectors.toSet());
     long round = context.ask(others, new Request.Detach(voteRound.epoch()));
@@ -245,11 +242,7 @@ final class ElectionPolicy {
       case Event.Failed(Event.Operation operation, String reason)
           when operation == Event.Operation.DETACH -> {
         context.warn("disconnecting from the old primary failed: %s", reason);
-        yield backOff(
-            phase.base(),
-            context.rules().lease(),
-            ElectionDelayPolicy.forDetachment(phase, context),
-            context);
+        yield giveUp(phase, context);
       }
       case Event.Exited e -> phase.base().withServerState(Phase.ServerState.FAILED, context.now());
       case Event.DetachRequested later when later.epoch().isAfter(phase.epoch()) ->
@@ -279,11 +272,12 @@ final class ElectionPolicy {
     context.warn(
         "not promoted: %d in-sync standbys reported how much WAL they have, but %d are needed",
         phase.detachedStandbys().size(), phase.newestClusterState().inSync().votersNeeded());
-    return backOff(
-        phase.base(),
-        context.rules().lease(),
-        ElectionDelayPolicy.forDetachment(phase, context),
-        context);
+    return giveUp(phase, context);
+  }
+
+  private static Phase giveUp(Elected phase, DecisionContext context) {
+    Delay delay = ElectionDelayPolicy.forDetachment(phase, context);
+    return backOff(phase.base(), context.rules().lease(), delay, context);
   }
 
   /**
@@ -379,8 +373,7 @@ final class ElectionPolicy {
     Moment resignedAt = context.facts().witnesses().resignedAt();
     return context
         .facts()
-        .resignation(bound.epoch())
-        .flatMap(Resignation::finalPosition)
+        .finalPosition(bound.epoch())
         .filter(end -> end.isAfter(mine))
         .filter(
             end -> resignedAt.isNewerThan(context.rules().timing().resignHold(), context.now()));
@@ -394,7 +387,7 @@ final class ElectionPolicy {
       case Event.Detached(var epoch, Position position) when epoch.equals(phase.epoch()) ->
           context
               .emit(new Effect.RecordDetachment(phase.epoch()))
-              .to(DetachingBuilder.from(phase).position(Optional.of(position)).build());
+              .to(phase.withPosition(Optional.of(position)));
       case Event.DetachmentRecorded(var epoch)
           when epoch.equals(phase.epoch()) && phase.position().isPresent() -> {
         Copy copy = context.facts().copy().orElseThrow();
@@ -408,7 +401,7 @@ final class ElectionPolicy {
                     : phase.base().withCandidateAt(context.now().plus(context.rules().lease())));
       }
       case Event.CandidacyRequested asked when !phase.epoch().isAfter(asked.epoch()) ->
-          DetachingBuilder.from(phase).requested(true).build();
+          phase.withRequested(true);
       case Event.Failed(Event.Operation operation, String reason)
           when operation == Event.Operation.DETACH -> {
         context.warn("disconnecting from the old primary failed: %s", reason);
@@ -417,7 +410,7 @@ final class ElectionPolicy {
       case Event.DetachRequested later when later.epoch().isAfter(phase.epoch()) ->
           StandbyPolicy.detachFor(phase.base(), later, context);
       case Event.DetachRequested again when again.epoch().equals(phase.epoch()) ->
-          DetachingBuilder.from(phase).replyId(again.replyId()).build();
+          phase.withReplyId(again.replyId());
       case Event.Exited e -> phase.base().withServerState(Phase.ServerState.FAILED, context.now());
       case Event.Ticked due -> orGiveUp(phase, context);
       case Event.FromMembers other -> orGiveUp(phase, context);

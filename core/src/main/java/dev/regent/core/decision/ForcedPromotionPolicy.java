@@ -13,7 +13,6 @@ import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.Phase.Writable;
 import dev.regent.core.decision.state.Rules;
-import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
@@ -36,11 +35,7 @@ final class ForcedPromotionPolicy {
         phase instanceof Writable writable
             && writable.clusterState().epoch().generation() >= command.generation();
     if (again) { // The command is repeated because its answer was lost.
-      return context
-          .emit(
-              new Effect.Reply(
-                  replyId, new Answer.Accepted("%s is being promoted".formatted(context.me()))))
-          .to(phase);
+      return context.accept(replyId, "%s is being promoted".formatted(context.me())).to(phase);
     }
     Optional<String> hindrance =
         known.isEmpty()
@@ -55,7 +50,7 @@ final class ForcedPromotionPolicy {
               || known
                   .filter(last -> hasLostMajority(phase, last, command.off(), context))
                   .isPresent();
-      context.emit(new Effect.Reply(replyId, new Answer.Declined(hindrance.get(), passing)));
+      context.decline(replyId, hindrance.get(), passing);
       return phase instanceof Primary primary && passing
           ? DemotionPolicy.demote(DemotionReason.FAILED, primary.clusterState(), context)
           : phase;
@@ -70,17 +65,12 @@ final class ForcedPromotionPolicy {
             epoch, last, context.facts().witnesses(), command.off(), Optional.empty()));
     context.warn(
         "promoted by force for epoch %s, without a majority of votes: %s", epoch, possibleLoss);
-    context.emit(
-        new Effect.Reply(
-            replyId,
-            new Answer.Accepted(
-                "%s is promoted for epoch %s: %s%s"
-                    .formatted(
-                        context.me(),
-                        epoch,
-                        possibleLoss,
-                        clientAccess(context) + oldSite(context)))),
-        new Effect.BlockUpstream(Optional.of(last.primary())));
+    context.accept(
+        replyId,
+        "%s is promoted for epoch %s: %s%s"
+            .formatted(
+                context.me(), epoch, possibleLoss, clientAccess(context) + oldSite(context)));
+    context.emit(new Effect.BlockUpstream(Optional.of(last.primary())));
     ClusterState mine = context.facts().systemId().map(last::withCurrentSystem).orElse(last);
     return PromotionPolicy.begin(mine.forcedBy(epoch, context.me()), context);
   }
@@ -88,9 +78,9 @@ final class ForcedPromotionPolicy {
   /** Whether the operator says that the primary is off, although it was heard a moment ago. */
   private static boolean hasJustFailed(
       Phase phase, ClusterState last, Set<MemberId> off, DecisionContext context) {
-    return standby(phase).filter(it -> it.server() == ServerState.RUNNING).isPresent()
+    return standby(phase).filter(Standby::isRunning).isPresent()
         && off.contains(last.primary())
-        && context.facts().witnesses().hears(last, context.now());
+        && context.hears(last);
   }
 
   private static boolean isStarting(Phase phase) {
@@ -143,12 +133,12 @@ final class ForcedPromotionPolicy {
           "%s is being cloned or rewound: try again when regent status shows that this has ended"
               .formatted(context.me()));
     }
-    if (standby(phase).filter(it -> it.server() == ServerState.RUNNING).isEmpty()) {
+    if (standby(phase).filter(Standby::isRunning).isEmpty()) {
       return Optional.of(
           "%s is not a standby with a running PostgreSQL: see regent status"
               .formatted(context.me()));
     }
-    if (context.facts().witnesses().hears(last, context.now())) {
+    if (context.hears(last)) {
       return Optional.of(
           "%s was primary a moment ago: if it is powered off, repeat the command; otherwise use regent switchover"
               .formatted(last.primary()));
@@ -173,8 +163,7 @@ final class ForcedPromotionPolicy {
     Set<MemberId> on = context.rules().members();
     on.removeAll(off);
     boolean outdated = SnapshotPolicy.problem(context.rules(), context.facts()).isPresent();
-    long holders =
-        last.inSync().copies().stream().filter(copy -> on.contains(copy.member())).count();
+    long holders = last.inSync().members().stream().filter(on::contains).count();
     // An outdated standby is not a candidate, but it still detaches for another in-sync standby.
     boolean withoutCandidate = outdated && holders == 1 && context.facts().isNamedIn(last);
     boolean electable =

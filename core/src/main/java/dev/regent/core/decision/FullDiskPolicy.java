@@ -5,12 +5,10 @@ import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Phase.Primary;
-import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Optional;
@@ -42,21 +40,20 @@ final class FullDiskPolicy {
    */
   static void askToLeaveInSyncSet(Standby phase, Event event, DecisionContext context) {
     Facts facts = context.facts();
-    if (facts.data().shortage().isEmpty() || phase.server() != ServerState.RUNNING) {
+    if (facts.data().shortage().isEmpty() || !phase.isRunning()) {
       return;
     }
     facts
         .clusterState()
         .filter(known -> known.inSync().acks() == 1)
-        .filter(known -> facts.witnesses().hears(known, context.now()))
+        .filter(context::hears)
         .ifPresent(known -> askToLeaveInSyncSet(known, event, context));
   }
 
   private static void askToLeaveInSyncSet(
       ClusterState known, Event event, DecisionContext context) {
     Set<MemberId> others =
-        known.inSync().copies().stream()
-            .map(Copy::member)
+        known.inSync().members().stream()
             .filter(member -> !member.equals(context.me()))
             .collect(Collectors.toSet());
     if (event instanceof Event.DiskSpaceSeen && !others.isEmpty()) {

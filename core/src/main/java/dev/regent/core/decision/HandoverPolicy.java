@@ -162,12 +162,9 @@ final class HandoverPolicy {
   private static boolean mayLeave(HandingOver phase, boolean succeeded, DecisionContext context) {
     boolean told = phase.clusterState().voters().hasMajority(phase.notified());
     boolean returns = !context.facts().stopping();
+    Moment resignedAt = context.facts().witnesses().resignedAt();
     boolean waited =
-        context
-            .facts()
-            .witnesses()
-            .resignedAt()
-            .isOlderThan(Durations.fraction(context.rules().lease(), 1, 2), context.now());
+        resignedAt.isOlderThan(Durations.fraction(context.rules().lease(), 1, 2), context.now());
     return (succeeded || (told && returns))
         && ((returns && context.rules().commits().strict()) || waited);
   }
@@ -222,16 +219,9 @@ final class HandoverPolicy {
       // A problem normally cancels a switchover. If the disk is full and commits are synchronous,
       // the handover continues anyway, because the standby has every acknowledged commit even if
       // the shutdown fails.
-      boolean full =
-          context.facts().data().shortage().isPresent()
-              && !context.rules().commits().asynchronous();
-      boolean urgent =
-          full
-              || context
-                  .facts()
-                  .health()
-                  .fault()
-                  .overridesHindrance(context.rules().commits().asynchronous());
+      boolean asynchronous = context.rules().commits().asynchronous();
+      boolean full = context.facts().data().shortage().isPresent() && !asynchronous;
+      boolean urgent = full || context.facts().health().fault().overridesHindrance(asynchronous);
       if (hindrance.isPresent() && !context.facts().stopping() && !urgent) {
         return cancelSwitchover(phase, hindrance.get(), context);
       }
@@ -337,17 +327,11 @@ final class HandoverPolicy {
         (context.facts().stopping() ? SuccessorPolicy.successor(primary, context) : phase.target())
             .flatMap(member -> SuccessorPolicy.copyOf(member, primary, context));
     boolean upgrades = phase.upgrade().isPresent();
+    Optional<Copy> nextPrimary = successor.filter(to -> !upgrades);
     context.log(
         "blocking client connections: %s",
-        successor
-            .filter(to -> !upgrades)
-            .map(to -> "handing over to " + to.member())
-            .orElse("stopping PostgreSQL"));
-    Effect end =
-        successor
-            .filter(to -> !upgrades)
-            .<Effect>map(Effect.Demote::new)
-            .orElseGet(Effect.Stop::new);
+        nextPrimary.map(to -> "handing over to " + to.member()).orElse("stopping PostgreSQL"));
+    Effect end = nextPrimary.<Effect>map(Effect.Demote::new).orElseGet(Effect.Stop::new);
     context.emit(new Effect.BlockClientAccess(), end);
     HandingOver next = stopped(phase.withTarget(successor.map(Copy::member)), context);
     boolean early =
@@ -438,12 +422,8 @@ final class HandoverPolicy {
    */
   private static boolean isPointless(HandingOver phase, DecisionContext context) {
     Set<MemberId> lost = context.facts().lost();
-    boolean overdue =
-        context
-            .facts()
-            .witnesses()
-            .resignedAt()
-            .isOlderThan(resignationTimeout(context), context.now());
+    Moment resignedAt = context.facts().witnesses().resignedAt();
+    boolean overdue = resignedAt.isOlderThan(resignationTimeout(context), context.now());
     boolean targetIsGone = phase.target().map(it -> overdue && lost.contains(it)).orElse(true);
     Set<MemberId> uninformed = new HashSet<>(context.rules().others());
     uninformed.removeAll(phase.notified());

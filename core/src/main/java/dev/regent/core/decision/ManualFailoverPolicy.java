@@ -31,10 +31,9 @@ final class ManualFailoverPolicy {
     }
     // This is remembered, because the final resignation after a slow shutdown looks like a crash.
     facts
-        .witnesses()
-        .resignation()
+        .clusterState()
+        .flatMap(known -> facts.resignation(known.epoch()))
         .filter(Resignation::isPlanned)
-        .filter(it -> facts.clusterState().filter(m -> m.epoch().equals(it.epoch())).isPresent())
         .ifPresent(it -> notePlannedChange(context));
     FailoverMode mode = context.facts().failover();
     boolean lasts =
@@ -106,7 +105,7 @@ final class ManualFailoverPolicy {
       return Optional.of(
           "%s is not in sync: commits that it lacks would be lost".formatted(context.me()));
     }
-    return facts.witnesses().hears(known, context.now()) && !facts.hasResigned(known.epoch())
+    return context.hears(known) && !facts.hasResigned(known.epoch())
         ? Optional.of("primary %s still sends heartbeats".formatted(known.primary()))
         : Optional.empty();
   }

@@ -68,11 +68,7 @@ final class OldPrimary {
 
   /** Whether the old primary was shut down cleanly. */
   static boolean wasShutDown(ClusterState newest, DecisionContext context) {
-    return context
-        .facts()
-        .resignation(newest.epoch())
-        .flatMap(Resignation::finalPosition)
-        .isPresent();
+    return context.facts().finalPosition(newest.epoch()).isPresent();
   }
 
   /**

@@ -13,7 +13,6 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Position;
-import dev.regent.protocol.values.Resignation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -80,7 +79,7 @@ public final class PossibleLoss {
         forced
             .map(
                 it -> {
-                  Facts then = facts.with(it.witnesses());
+                  Facts then = facts.withWitnesses(it.witnesses());
                   return describe(
                       it.last(), "", new DecisionContext(context.rules(), then, context.now()));
                 })
@@ -93,7 +92,7 @@ public final class PossibleLoss {
             : "%s. More WAL may exist, because %s: see the log of %s"
                 .formatted(loss, String.join(" and ", failures), context.me());
     context.warn("this member has replayed the WAL that it could fetch: %s", complete);
-    forced.ifPresent(it -> context.recordForcedPromotion(it.withLoss(complete)));
+    forced.ifPresent(it -> context.recordForcedPromotion(it.withLoss(Optional.of(complete))));
   }
 
   /** Describes which commits may be lost, as far as this member knows. */
@@ -139,7 +138,7 @@ public final class PossibleLoss {
   private static String missingWal(ClusterState last, DecisionContext context) {
     Facts facts = context.facts();
     Position mine = facts.data().position();
-    Optional<Position> ended = facts.resignation(last.epoch()).flatMap(Resignation::finalPosition);
+    Optional<Position> ended = facts.finalPosition(last.epoch());
     Optional<Position> end =
         ended
             .or(

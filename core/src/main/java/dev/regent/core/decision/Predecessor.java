@@ -8,6 +8,7 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
+import dev.regent.protocol.values.PromotionRecord;
 import java.util.Optional;
 
 /**
@@ -69,8 +70,9 @@ final class Predecessor {
 
   /** The member of the last recorded promotion, unless it is this member. */
   private static Optional<MemberId> lastPromoted(ClusterState state, DecisionContext context) {
-    return state.history().isEmpty()
-        ? Optional.empty()
-        : Optional.of(state.history().getLast().primary()).filter(it -> !it.equals(context.me()));
+    return state
+        .lastPromotion()
+        .map(PromotionRecord::primary)
+        .filter(it -> !it.equals(context.me()));
   }
 }

@@ -86,7 +86,7 @@ final class PrimaryPolicy {
       return repair.get();
     }
     phase = ServingPolicy.resend(phase, context);
-    if (context.facts().stopping() && phase.update().isEmpty() && phase.renewal().isEmpty()) {
+    if (context.facts().stopping() && !phase.isChanging()) {
       VoterPolicy.Change change =
           VoterPolicy.change(phase, SuccessorPolicy.soleVoter(phase, context), context);
       return switch (change) {

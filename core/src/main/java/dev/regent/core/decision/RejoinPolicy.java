@@ -14,7 +14,6 @@ import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.values.Retention;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import java.util.Optional;
@@ -216,8 +215,7 @@ final class RejoinPolicy {
     if (adopting || !facts.data().rejoinAttempts().mayCloneStandby()) {
       return Optional.empty();
     }
-    return facts.clusterState().map(ClusterState::inSync).orElse(InSyncSet.EMPTY).copies().stream()
-        .map(Copy::member)
+    return facts.clusterState().map(ClusterState::inSync).orElse(InSyncSet.EMPTY).members().stream()
         .filter(member -> !member.equals(context.me()) && !member.equals(primary))
         .filter(member -> !facts.lost().contains(member))
         .findFirst();
@@ -241,7 +239,7 @@ final class RejoinPolicy {
         .filter(m -> !m.primary().equals(context.me()))
         // After an undo, the history names the old primary again, but its server is stopped.
         .filter(m -> !m.awaitsElectionAfterUndo())
-        .filter(m -> context.facts().witnesses().hears(m, context.now()))
+        .filter(context::hears)
         .filter(m -> !m.history().isEmpty() && m.history().getLast().primary().equals(m.primary()))
         .map(ClusterState::primary);
   }

@@ -29,7 +29,6 @@ final class RestorePolicy {
    */
   private static final Duration ELECTION_LIMIT = Duration.ofMinutes(1);
 
-  private static final String PAUSED = "the cluster is paused: run regent resume first";
   private static final String NOTHING_KEPT = "no data from before a restore is kept";
 
   private RestorePolicy() {}
@@ -46,7 +45,7 @@ final class RestorePolicy {
       return context.accept(replyId, "the cluster already uses the restored database").to(phase);
     }
     if (now.paused()) {
-      return context.decline(replyId, PAUSED, false).to(phase);
+      return context.declineWhilePaused(replyId).to(phase);
     }
     if (now.formerSystem().isPresent() && !now.hasUnfinishedRestore()) {
       String reason =
@@ -73,7 +72,7 @@ final class RestorePolicy {
       return context.decline(replyId, NOTHING_KEPT, false).to(phase);
     }
     if (now.paused()) {
-      return context.decline(replyId, PAUSED, false).to(phase);
+      return context.declineWhilePaused(replyId).to(phase);
     }
     return context
         .accept(replyId, "the cluster returns to the data from before the restore")

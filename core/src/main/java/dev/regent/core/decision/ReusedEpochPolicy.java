@@ -29,12 +29,12 @@ final class ReusedEpochPolicy {
   static Optional<PromotionRecord> followed(Event event, Facts facts) {
     Optional<PromotionRecord> before = facts.snapshotCheck().followed();
     if (event instanceof Event.Followed || event instanceof Event.DirectoryMade) {
-      return facts.clusterState().flatMap(ReusedEpochPolicy::lastPromotion);
+      return facts.clusterState().flatMap(ClusterState::lastPromotion);
     }
     if (event instanceof Event.WitnessReported own) {
       return own.clusterState()
           .filter(state -> before.flatMap(it -> ofAnotherMember(it, state)).isEmpty())
-          .flatMap(ReusedEpochPolicy::lastPromotion)
+          .flatMap(ClusterState::lastPromotion)
           .or(() -> before);
     }
     return before;
@@ -106,9 +106,5 @@ final class ReusedEpochPolicy {
         .mapToObj(history::get)
         .filter(it -> it.epoch().equals(own.epoch()) && it.timeline() == own.timeline())
         .findFirst();
-  }
-
-  private static Optional<PromotionRecord> lastPromotion(ClusterState state) {
-    return state.history().isEmpty() ? Optional.empty() : Optional.of(state.history().getLast());
   }
 }

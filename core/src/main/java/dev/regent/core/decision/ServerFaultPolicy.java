@@ -6,7 +6,6 @@ import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Phase.DemotionReason;
 import dev.regent.core.decision.state.Phase.Primary;
-import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.ServerFault;
 import dev.regent.core.decision.state.ServerFault.Repair;
@@ -16,12 +15,10 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.status.ProblemCode;
-import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Repairs a server that runs, but has a fault of its own machine. A primary hands over to a standby
@@ -38,8 +35,7 @@ final class ServerFaultPolicy {
     if (!isDue(context) || context.facts().stopping()) {
       return Optional.empty();
     }
-    Set<MemberId> inSync =
-        phase.committed().inSync().copies().stream().map(Copy::member).collect(Collectors.toSet());
+    Set<MemberId> inSync = Set.copyOf(phase.committed().inSync().members());
     boolean settled = SuccessorPolicy.isSettled(phase, context);
     Optional<MemberStatus> sound =
         compare(settled ? inSync : Set.of(), event, context)
@@ -81,9 +77,7 @@ final class ServerFaultPolicy {
   }
 
   private static boolean mayRepair(Standby phase, DecisionContext context) {
-    return isDue(context)
-        && phase.server() == ServerState.RUNNING
-        && RejoinPolicy.confirmed(context).isPresent();
+    return isDue(context) && phase.isRunning() && RejoinPolicy.confirmed(context).isPresent();
   }
 
   /** Returns the phase in which a standby is cloned, or empty if no clone begins now. */
@@ -121,12 +115,9 @@ final class ServerFaultPolicy {
    * The error is certain, unlike a silence, so half of the timeout is enough for a gentle repair.
    */
   private static boolean isDue(DecisionContext context) {
+    ServerFault fault = context.facts().health().fault();
     return !context.facts().paused()
-        && context
-            .facts()
-            .health()
-            .fault()
-            .isOlderThan(timeout(context).dividedBy(2), context.now());
+        && fault.isOlderThan(timeout(context).dividedBy(2), context.now());
   }
 
   private static Duration timeout(DecisionContext context) {

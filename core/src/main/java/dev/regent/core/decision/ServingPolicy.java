@@ -7,6 +7,7 @@ import dev.regent.core.decision.primary.MembershipPolicy;
 import dev.regent.core.decision.primary.SuccessorPolicy;
 import dev.regent.core.decision.primary.VoterPolicy;
 import dev.regent.core.decision.state.ClusterStateUpdate;
+import dev.regent.core.decision.state.DatabaseHealth;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
@@ -111,7 +112,7 @@ final class ServingPolicy {
             context.warn("blocking client connections: the lease expired before it was renewed");
           }
         }
-        yield phase.withAccess(phase.access().changed(open));
+        yield phase.withAccess(phase.access().withOpen(open));
       }
       case Event.RenewalOverdue overdue -> {
         // S10: only a running node that knows of no successor arms the hold. The sessions of a
@@ -119,8 +120,7 @@ final class ServingPolicy {
         context.emit(new Effect.HoldSessions(true));
         yield phase;
       }
-      case Event.WitnessBehind(var witness, long revision)
-          when phase.update().isEmpty() && phase.renewal().isEmpty() -> {
+      case Event.WitnessBehind(var witness, long revision) when !phase.isChanging() -> {
         context.ask(Set.of(witness), new Request.RecordClusterState(phase.committed()));
         yield phase;
       }
@@ -171,15 +171,13 @@ final class ServingPolicy {
         && replication.again().filter(then -> !context.now().isBefore(then)).isPresent()) {
       return setSyncStandbys(phase, replication.pending().get(), context);
     }
+    DatabaseHealth health = context.facts().health();
     boolean busy =
-        phase.update().isPresent()
-            || phase.renewal().isPresent()
+        phase.isChanging()
             || replication.pending().isPresent()
             // Nothing is known about the standbys while PostgreSQL does not answer.
-            || context.facts().health().since().isPresent()
-            || context
-                .facts()
-                .health()
+            || health.since().isPresent()
+            || health
                 .fault()
                 .holdsInSyncSet(context.rules().timing().unresponsive(), context.now());
     if (busy) {

@@ -7,7 +7,6 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
-import dev.regent.protocol.values.Resignation;
 import java.util.List;
 import java.util.Optional;
 
@@ -72,10 +71,7 @@ final class SnapshotEvidence {
     if (!last.primary().equals(me) || !(predecessor || recorded)) {
       return false;
     }
-    Optional<Position> stoppedAt =
-        facts
-            .resignation(predecessor ? last.epoch() : state.epoch())
-            .flatMap(Resignation::finalPosition);
+    Optional<Position> stoppedAt = facts.finalPosition(predecessor ? last.epoch() : state.epoch());
     return last.switchLsn().isAfter(reached.lsn())
         || stoppedAt.filter(it -> it.isAfter(reached)).isPresent()
         || (last.timeline() > reached.timeline()

@@ -18,7 +18,6 @@ import dev.regent.core.decision.state.VoteRound;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
@@ -193,8 +192,7 @@ public final class SnapshotPolicy {
                     awaiting(
                         it.getValue(), forReport(it.getKey(), it.getValue().since()), context));
     Stream<Optional<Delay>> connecting =
-        Stream.concat(
-                Stream.of(state.primary()), state.inSync().copies().stream().map(Copy::member))
+        state.primaryAndInSync().stream()
             .filter(it -> !it.equals(context.me()) && !check.reports().containsKey(it))
             .map(
                 it ->
@@ -242,7 +240,7 @@ public final class SnapshotPolicy {
     context
         .log("%s has more WAL: fetching it before the election", sources.getFirst())
         .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.FetchWal(sources))
-        .recordSnapshotCheck(check.fetching());
+        .recordSnapshotCheck(check.withBusy(true));
     return Optional.of(phase.withoutUpstream(context.now()));
   }
 
@@ -290,7 +288,7 @@ public final class SnapshotPolicy {
       context
           .warn("%s: fetching the missing WAL", problem.get())
           .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.FetchWal(ahead))
-          .recordSnapshotCheck(check.fetching());
+          .recordSnapshotCheck(check.withBusy(true));
     }
   }
 
@@ -410,8 +408,10 @@ public final class SnapshotPolicy {
    */
   static PromotionRecord marked(PromotionRecord promotion, ClusterState state, Facts facts) {
     boolean failover =
-        !state.history().isEmpty()
-            && !state.history().getLast().primary().equals(promotion.primary())
+        state
+                .lastPromotion()
+                .filter(last -> !last.primary().equals(promotion.primary()))
+                .isPresent()
             && !state.isForcedPromotionPending();
     return failover && !facts.snapshotCheck().passed() ? promotion.asUnverified() : promotion;
   }

@@ -115,7 +115,7 @@ public final class StandbyPolicy {
         || context
             .facts()
             .clusterState()
-            .filter(known -> context.facts().witnesses().hears(known, context.now()))
+            .filter(context::hears)
             .filter(known -> !isSuspected(known, phase, context))
             .isEmpty();
   }
@@ -177,7 +177,7 @@ public final class StandbyPolicy {
       return context.emit(new Effect.Start()).to(phase.withServerState(ServerState.STARTING, now));
     }
     boolean unhealthy = facts.health().isFatalAfter(context.rules().timing().unresponsive());
-    if (phase.server() == ServerState.RUNNING && unhealthy && !isPaused(phase, context)) {
+    if (phase.isRunning() && unhealthy && !isPaused(phase, context)) {
       context.warn("PostgreSQL does not answer, restarting it: %s", facts.health().reason());
       return context
           .emit(new Effect.AdmitReaders(false), new Effect.Kill())
@@ -270,7 +270,7 @@ public final class StandbyPolicy {
   public static boolean mayBeCandidate(
       Standby phase, ClusterState clusterState, DecisionContext context) {
     boolean ready =
-        phase.server() == ServerState.RUNNING
+        phase.isRunning()
             || (phase.server() == ServerState.ABSENT && clusterState.systemId().isEmpty());
     boolean recorded =
         context.facts().isNamedIn(clusterState) || OldPrimary.hasSentAllWal(clusterState, context);
@@ -284,12 +284,8 @@ public final class StandbyPolicy {
    */
   static Phase leave(Standby phase, DecisionContext context) {
     Optional<ClusterState> waitedFor =
-        context
-            .facts()
-            .clusterState()
-            .filter(context.facts()::isNamedIn)
-            .filter(m -> context.facts().witnesses().hears(m, context.now()));
-    if (phase.server() != ServerState.RUNNING || waitedFor.isEmpty()) {
+        context.facts().clusterState().filter(context.facts()::isNamedIn).filter(context::hears);
+    if (!phase.isRunning() || waitedFor.isEmpty()) {
       return stopPostgres(phase, context);
     }
     if (phase.leaving().isEmpty()) {
@@ -331,7 +327,7 @@ public final class StandbyPolicy {
       return DemotionPolicy.stop(mayRun, context);
     }
     Standby staying = phase.staying();
-    if (phase.server() != ServerState.RUNNING) {
+    if (!phase.isRunning()) {
       // PostgreSQL is not running, so there is nothing to stop. The method next() starts it again.
       return next(staying, context);
     }
@@ -357,7 +353,7 @@ public final class StandbyPolicy {
             || facts.clusterState().filter(m -> !asked.epoch().isAfter(m.epoch())).isPresent();
     // S5: the end of the WAL is not final while this standby is fetching WAL.
     boolean fetching = facts.snapshotCheck().busy();
-    if (stale || fetching || phase.server() != ServerState.RUNNING || facts.copy().isEmpty()) {
+    if (stale || fetching || !phase.isRunning() || facts.copy().isEmpty()) {
       return context
           .emit(
               new Effect.Reply(

@@ -44,7 +44,7 @@ final class StreamingPolicy {
     if (phase.server() == ServerState.FAILED && data.rejoinAttempts().isBroken() && due && free) {
       return RejoinPolicy.replace("PostgreSQL does not start: " + lastError(context), context);
     }
-    if (phase.server() != ServerState.RUNNING
+    if (!phase.isRunning()
         || context.facts().witnesses().detached().isAfter(clusterState.epoch())) {
       return phase;
     }

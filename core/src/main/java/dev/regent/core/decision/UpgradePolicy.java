@@ -19,7 +19,6 @@ import dev.regent.core.decision.state.Phase.Upgrading;
 import dev.regent.core.decision.state.VoteRound;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
@@ -48,6 +47,9 @@ final class UpgradePolicy {
   /** Begins to prepare an upgrade, while clients are served. */
   static Phase onCommand(
       Primary phase, OperatorCommand.Upgrade command, long replyId, DecisionContext context) {
+    if (phase.committed().paused()) {
+      return context.declineWhilePaused(replyId).to(phase);
+    }
     Optional<String> refusal = refusal(phase);
     if (refusal.isPresent()) {
       return context.decline(replyId, refusal.get(), false).to(phase);
@@ -73,9 +75,6 @@ final class UpgradePolicy {
   }
 
   private static Optional<String> refusal(Primary phase) {
-    if (phase.committed().paused()) {
-      return Optional.of("the cluster is paused: run regent resume first");
-    }
     if (phase.committed().hasUnfinishedRestore()) {
       return Optional.of(UNFINISHED_RESTORE);
     }
@@ -219,9 +218,7 @@ final class UpgradePolicy {
       return context.decline(replyId, "no data from before an upgrade is kept", false).to(phase);
     }
     if (phase.committed().paused()) { // No standby could be elected.
-      return context
-          .decline(replyId, "the cluster is paused: run regent resume first", false)
-          .to(phase);
+      return context.declineWhilePaused(replyId).to(phase);
     }
     return command.force()
         ? leave(phase, UpgradeStep.ROLLING_BACK, replyId, context)
@@ -234,16 +231,13 @@ final class UpgradePolicy {
         .committed()
         .formerSystem()
         .filter(former -> !former.precedesRestore())
-        .flatMap(former -> former.inSync().copies().stream().findFirst())
-        .map(Copy::member);
+        .flatMap(former -> former.inSync().members().stream().findFirst());
   }
 
   /** Rolls back if nothing has been written, or reports what would be lost. */
   static Phase onWritesChecked(
       Primary phase, Event.CheckedForWrites event, DecisionContext context) {
-    if (phase.update().isPresent()
-        || phase.renewal().isPresent()
-        || memberWithOldData(phase).isEmpty()) {
+    if (phase.isChanging() || memberWithOldData(phase).isEmpty()) {
       return context.decline(event.replyId(), "the cluster state is being changed", true).to(phase);
     }
     if (event.found()) {

@@ -23,7 +23,6 @@ import dev.regent.core.decision.state.State;
 import dev.regent.core.report.Takeover.Stage;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Resignation;
@@ -237,8 +236,7 @@ public final class ChangeRecorder {
    */
   private void compare(ClusterState before, ClusterState after) {
     if (!before.inSync().equals(after.inSync())) {
-      List<String> members =
-          after.inSync().copies().stream().map(Copy::member).map(MemberId::name).toList();
+      List<String> members = after.inSync().members().stream().map(MemberId::name).toList();
       add(
           Change.Kind.IN_SYNC,
           members.isEmpty()

@@ -201,7 +201,7 @@ public final class StatusBuilder {
   private static Optional<Finding> notStreaming(State state) {
     Facts.Data data = state.facts().data();
     return state.phase() instanceof Phase.Standby standby
-            && standby.server() == Phase.ServerState.RUNNING
+            && standby.isRunning()
             && !data.receiving()
         ? data.rejoinAttempts()
             .lastError()

@@ -3,7 +3,6 @@ package dev.regent.core.report;
 import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
@@ -109,9 +108,7 @@ record Takeover(
                 : requested
                     ? Cause.REQUESTED
                     : facts.lost().contains(known.primary()) ? Cause.UNREACHABLE : Cause.SILENT;
-    long since =
-        (resigned.isPresent() ? facts.witnesses().resignedAt() : facts.witnesses().heardAt())
-            .nanos();
+    long since = facts.vacantSince(known.epoch()).nanos();
     long missing =
         facts
             .data()
@@ -133,28 +130,20 @@ record Takeover(
    * forced promotion.
    */
   static Takeover alone(Facts facts, long now) {
-    return new Takeover(
-        facts.clusterState().isPresent() ? Cause.FORCED : Cause.FOUNDING,
-        facts.clusterState().map(ClusterState::primary),
-        now,
-        Set.of(),
-        Map.of(),
-        0);
+    return begin(facts.clusterState().isPresent() ? Cause.FORCED : Cause.FOUNDING, facts, now);
   }
 
   /**
    * Starts tracking the promotion that follows a major upgrade, or a switch to a restored database.
    */
   static Takeover upgraded(Facts facts, long now) {
-    return new Takeover(
-        facts.clusterState().filter(ClusterState::isRestoring).isPresent()
-            ? Cause.RESTORED
-            : Cause.UPGRADED,
-        facts.clusterState().map(ClusterState::primary),
-        now,
-        Set.of(),
-        Map.of(),
-        0);
+    boolean restores = facts.clusterState().filter(ClusterState::isRestoring).isPresent();
+    return begin(restores ? Cause.RESTORED : Cause.UPGRADED, facts, now);
+  }
+
+  private static Takeover begin(Cause cause, Facts facts, long now) {
+    Optional<MemberId> from = facts.clusterState().map(ClusterState::primary);
+    return new Takeover(cause, from, now, Set.of(), Map.of(), 0);
   }
 
   Takeover at(Stage stage, long now) {
@@ -190,12 +179,7 @@ record Takeover(
     facts.put("timeline", promotion.timeline());
     facts.put("lsn", promotion.switchLsn().toString());
     facts.put("votes", names(voters));
-    facts.put(
-        "inSync",
-        names(
-            primary.committed().inSync().copies().stream()
-                .map(Copy::member)
-                .collect(Collectors.toSet())));
+    facts.put("inSync", names(Set.copyOf(primary.committed().inSync().members())));
     facts.put("stagesMillis", millis);
     facts.put("atRisk", atRisk);
     if (atRisk) {

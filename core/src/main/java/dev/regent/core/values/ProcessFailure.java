@@ -81,11 +81,6 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
     return withSentence(sentence + " (the primary keeps no more than its max_slot_wal_keep_size)");
   }
 
-  /** Marks the failure as one that a restart may repair. */
-  public ProcessFailure withRestart() {
-    return withRestartMayHelp(true);
-  }
-
   /**
    * Classifies the last message of a process. Everything from the first double quote on is ignored,
    * because quoted names can contain any text.

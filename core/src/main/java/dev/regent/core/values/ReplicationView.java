@@ -65,11 +65,6 @@ public record ReplicationView(
     }
   }
 
-  /** Returns this view with the settings of a remote standby. */
-  public ReplicationView following(Remote how) {
-    return withRemote(how);
-  }
-
   /**
    * Returns this view marked as receiving WAL. It is used for a standby that reads its WAL from the
    * archive, and therefore has no WAL receiver.

@@ -30,7 +30,8 @@ public final class Voter {
    */
   @RecordBuilder
   public record Memory(
-      long startedAt, Optional<MemberId> heldFor, Epoch heldEpoch, GrantedLease lease, long ring) {
+      long startedAt, Optional<MemberId> heldFor, Epoch heldEpoch, GrantedLease lease, long ring)
+      implements MemoryBuilder.With {
     public static Memory begin(long now) {
       return new Memory(now, Optional.empty(), Epoch.NONE, GrantedLease.none(now), 0);
     }
@@ -41,10 +42,6 @@ public final class Voter {
           .heldEpoch(epoch)
           .lease(granted)
           .build();
-    }
-
-    public Memory inRing(long number) {
-      return MemoryBuilder.from(this).ring(number).build();
     }
   }
 
@@ -91,8 +88,8 @@ public final class Voter {
                       record.resignation(),
                       memory.ring(),
                       record.ring())
-                  .leasing(record.leaseNanos())
-                  .heardPrimary(memory.heldFor().isPresent()));
+                  .withLeaseNanos(record.leaseNanos())
+                  .withHeardPrimary(memory.heldFor().isPresent()));
     };
   }
 

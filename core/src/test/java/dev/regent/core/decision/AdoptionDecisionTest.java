@@ -72,8 +72,8 @@ class AdoptionDecisionTest {
             Optional.empty(),
             0,
             0)
-        .adopting(system)
-        .configured(Fixtures.pair(MASTER).memberList().names());
+        .withToAdopt(system)
+        .withConfigured(Fixtures.pair(MASTER).memberList().names());
   }
 
   @ParameterizedTest(name = "pg-master: {0}; pg-slave: {1}; arbiter {2} => pg-master {3}")

@@ -172,7 +172,7 @@ class AnotherSiteTest {
     ReplicationView view = ((Event.ReplicationSeen) current).view();
     Event delayed =
         new Event.ReplicationSeen(
-            view.following(new ReplicationView.Remote(Duration.ofHours(1), "")));
+            view.withRemote(new ReplicationView.Remote(Duration.ofHours(1), "")));
     TestNode node = TestNode.standby(rules(THIRD), STATE).on(current);
     assertThat(node.effects()).contains(new Effect.AdmitReaders(true));
     assertThat(node.on(delayed).effects()).contains(new Effect.AdmitReaders(false));
@@ -258,7 +258,7 @@ class AnotherSiteTest {
         .containsExactly(THIRD);
     assertThat(StatusBuilder.of(node.rules(), node.state(), node.now()).trouble())
         .isEqualTo("waits for an answer from pg-third in another site");
-    node.answered(new MemberId(from), knowing(STATE).heardPrimary(heard));
+    node.answered(new MemberId(from), knowing(STATE).withHeardPrimary(heard));
     assertThat(asksForVotes(node)).isEqualTo(elects);
   }
 

@@ -337,7 +337,7 @@ class PromotionPolicyTest {
     node.on(new Event.WitnessReported(Epoch.NONE, Optional.empty(), Optional.empty(), Epoch.NONE));
     Answer.Known nothing =
         new Answer.Known(true, false, Epoch.NONE, Optional.empty(), Optional.empty(), 0, 0)
-            .configured(Fixtures.pair(MASTER).memberList().names());
+            .withConfigured(Fixtures.pair(MASTER).memberList().names());
     return node.answered(SLAVE, nothing).answered(ARBITER, nothing);
   }
 

@@ -75,7 +75,7 @@ final class SampleStates {
         TestNode.started(Fixtures.pair(SLAVE)).on(TICK, TestNode.witnessed(PAIR)));
     Answer nothing =
         new Answer.Known(true, false, Epoch.NONE, Optional.empty(), Optional.empty(), 0, 0)
-            .configured(Fixtures.pair(MASTER).memberList().names());
+            .withConfigured(Fixtures.pair(MASTER).memberList().names());
     all.put(
         "pg-master starts, and nobody knows of a cluster",
         TestNode.started(Fixtures.pair(MASTER))

@@ -158,7 +158,7 @@ class ServerFaultPolicyTest {
         new Event.ReplicationSeen(
             new ReplicationView(
                     true, 2, lsn("0/6000000"), List.of(), true, Lsn.ZERO, lsn("0/3000000"))
-                .following(new ReplicationView.Remote(Duration.ofHours(1), "", true)));
+                .withRemote(new ReplicationView.Remote(Duration.ofHours(1), "", true)));
     TestNode node = stillFaultyAfterRestart().on(delayed, TestNode.witnessed(ALONE), NO_LOGINS);
     node.answered(MASTER, reported(primary(ALONE)));
     assertThat(node.phase()).isInstanceOf(Phase.Standby.class);

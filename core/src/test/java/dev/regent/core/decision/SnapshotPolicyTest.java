@@ -416,7 +416,7 @@ class SnapshotPolicyTest {
     Event backlog =
         new Event.ReplicationSeen(
             new ReplicationView(true, 2, NEW.lsn(), List.of(), false, Lsn.ZERO, lsn("0/3000000"))
-                .following(new ReplicationView.Remote(Duration.ofHours(1), "", true)));
+                .withRemote(new ReplicationView.Remote(Duration.ofHours(1), "", true)));
     TestNode ahead = oldPrimary(failover(), Position.NONE).on(backlog);
     assertThat(ahead.passes(Duration.ofSeconds(30), SLAVE_HEARTBEATS).effects()).isEmpty();
 

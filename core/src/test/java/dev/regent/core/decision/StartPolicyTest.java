@@ -55,7 +55,7 @@ class StartPolicyTest {
             Optional.empty(),
             0,
             0)
-        .configured(Fixtures.pair(MASTER).memberList().names());
+        .withConfigured(Fixtures.pair(MASTER).memberList().names());
   }
 
   private static TestNode started(MemberId me) {

@@ -49,7 +49,10 @@ class VoterPolicyTest {
         Facts.none(new Moment(0))
             .learn(new Event.WitnessesHeard(some(answering), some(silent)), new Moment(0));
     return VoterPolicy.next(
-        Voters.of(members(now)), soleVoter, new DecisionContext(rules, facts, new Moment(0)));
+        Voters.of(members(now)),
+        soleVoter,
+        some(silent),
+        new DecisionContext(rules, facts, new Moment(0)));
   }
 
   @ParameterizedTest(name = "of {0}, {1} answer and {2} are silent => {3}")

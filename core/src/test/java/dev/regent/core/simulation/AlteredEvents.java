@@ -225,7 +225,7 @@ final class AlteredEvents {
   /** S16: every member claims to have been running while there was a primary. */
   static Event everybodyHeardAPrimary(Rules rules, State state, Event event) {
     return event instanceof Event.Answered(long round, var from, Answer.Known known)
-        ? new Event.Answered(round, from, known.heardPrimary(true))
+        ? new Event.Answered(round, from, known.withHeardPrimary(true))
         : event;
   }
 

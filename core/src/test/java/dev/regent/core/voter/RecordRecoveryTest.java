@@ -99,8 +99,8 @@ class RecordRecoveryTest {
     WitnessRecord record =
         recover(
                 false,
-                known(5, Optional.of(older), Optional.of(resignation), 2).leasing(1_000),
-                known(3, Optional.of(newer), Optional.empty(), 7).leasing(3_000))
+                known(5, Optional.of(older), Optional.of(resignation), 2).withLeaseNanos(1_000),
+                known(3, Optional.of(newer), Optional.empty(), 7).withLeaseNanos(3_000))
             .orElseThrow();
     assertThat(record.promise()).isEqualTo(new Epoch(5));
     assertThat(record.clusterState()).contains(newer);

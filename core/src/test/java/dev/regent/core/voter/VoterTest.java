@@ -503,7 +503,7 @@ class VoterTest {
       long in, String claimant, long number, boolean granted) {
     WitnessFixture witness = witness();
     assertThat(witness.asks(SLAVE, new Request.ClaimRing(3))).isEqualTo(new Answer.RingGranted(3));
-    witness.memory = witness.memory.inRing(in);
+    witness.memory = witness.memory.withRing(in);
     Answer answer = witness.asks(new MemberId(claimant), new Request.ClaimRing(number));
     if (granted) {
       assertThat(answer).isEqualTo(new Answer.RingGranted(number));

@@ -183,7 +183,7 @@ final class ReplicationOperations implements Replication {
     boolean archived = said.isWalRemoved() && archivedWal.isConfigured();
     upstreamLackingWal = archived ? upstream : Optional.empty();
     ProcessFailure told = said.isWalRemoved() ? said.withLimit() : said;
-    return upstreamLackingWal.isPresent() ? told.withRestart() : told;
+    return upstreamLackingWal.isPresent() ? told.withRestartMayHelp(true) : told;
   }
 
   @Override
@@ -326,7 +326,7 @@ final class ReplicationOperations implements Replication {
           if (from.isPresent() && seen.inRecovery()) {
             holdBack(from.get());
           }
-          return seen.following(remote);
+          return seen.withRemote(remote);
         });
   }
 

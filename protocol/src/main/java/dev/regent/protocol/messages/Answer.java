@@ -183,29 +183,9 @@ public sealed interface Answer {
           false);
     }
 
-    /** Adds the database that is to be adopted, if there is one. */
-    public Known adopting(Optional<String> system) {
-      return withToAdopt(system);
-    }
-
-    /** Adds the members in the sender's configuration. */
-    public Known configured(List<MemberId> members) {
-      return withConfigured(members);
-    }
-
     /** Adds how far the sender's WAL reaches. */
     public Known withWal(Optional<Position> end, boolean isStarting) {
       return KnownBuilder.from(this).walEnd(end).starting(isStarting).build();
-    }
-
-    /** Adds the lease that the witness last granted. */
-    public Known leasing(long nanos) {
-      return withLeaseNanos(nanos);
-    }
-
-    /** Adds whether the witness has acknowledged a heartbeat since its node started. */
-    public Known heardPrimary(boolean heard) {
-      return withHeardPrimary(heard);
     }
   }
 

@@ -36,7 +36,8 @@ public record Finding(
     Optional<Long> forMillis,
     ProblemCode code,
     Map<String, String> details,
-    Optional<ProblemCode> causedBy) {
+    Optional<ProblemCode> causedBy)
+    implements FindingBuilder.With {
 
   /**
    * Fills in the fields that earlier versions do not send. Also removes the final period of a
@@ -84,12 +85,7 @@ public record Finding(
 
   /** Returns a copy that names the affected members. */
   public Finding on(List<String> affected) {
-    return FindingBuilder.from(this).members(affected).build();
-  }
-
-  /** Returns a copy with another remedy. */
-  public Finding withRemedy(String advice) {
-    return FindingBuilder.from(this).remedy(advice).build();
+    return withMembers(affected);
   }
 
   /** Returns a copy with a command that helps. */
@@ -97,19 +93,9 @@ public record Finding(
     return withCommand(Optional.of(line));
   }
 
-  /** Returns a copy with this command, or without one. */
-  public Finding withCommand(Optional<String> line) {
-    return FindingBuilder.from(this).command(line).build();
-  }
-
   /** Returns a copy that says how long the problem has lasted. */
   public Finding since(Optional<Long> millis) {
-    return FindingBuilder.from(this).forMillis(millis).build();
-  }
-
-  /** Returns a copy with values for programs. */
-  public Finding withDetails(Map<String, String> values) {
-    return FindingBuilder.from(this).details(values).build();
+    return withForMillis(millis);
   }
 
   /** Returns a copy whose texts have no control characters and are cut at this length. */

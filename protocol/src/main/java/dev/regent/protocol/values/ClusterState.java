@@ -308,9 +308,7 @@ public record ClusterState(
 
   /** Returns the next revision, from which a rollback is no longer possible. */
   public ClusterState withoutFormerSystem() {
-    return revised()
-        .upgrade(upgrade.map(it -> UpgradeBuilder.from(it).former(Optional.empty()).build()))
-        .build();
+    return revised().upgrade(upgrade.map(it -> it.withFormer(Optional.empty()))).build();
   }
 
   private Upgrade upgradeOrNone() {
@@ -319,6 +317,16 @@ public record ClusterState(
 
   private ClusterStateBuilder revised() {
     return ClusterStateBuilder.from(this).revision(revision + 1);
+  }
+
+  /** The primary, followed by the members of the in-sync set. */
+  public List<MemberId> primaryAndInSync() {
+    return Stream.concat(Stream.of(primary), inSync.members().stream()).toList();
+  }
+
+  /** The newest promotion in the history; empty before the first one. */
+  public Optional<PromotionRecord> lastPromotion() {
+    return history.isEmpty() ? Optional.empty() : Optional.of(history.getLast());
   }
 
   /** The timeline on which the primary writes; 0 before the first promotion. */

@@ -43,6 +43,11 @@ public record InSyncSet(List<Copy> copies, int acks) {
     return copies.contains(copy);
   }
 
+  /** The members that own the copies, sorted. */
+  public List<MemberId> members() {
+    return copies.stream().map(Copy::member).toList();
+  }
+
   /** The member's copy in this set. */
   public Optional<Copy> copyOf(MemberId member) {
     return copies.stream().filter(copy -> copy.member().equals(member)).findFirst();

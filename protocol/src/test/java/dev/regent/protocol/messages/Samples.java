@@ -139,9 +139,9 @@ final class Samples {
                 Long.MAX_VALUE),
             new Answer.Known(false, false, Epoch.NONE, Optional.empty(), Optional.empty(), 0, 0),
             new Answer.Known(false, false, Epoch.NONE, Optional.empty(), Optional.empty(), 0, 0)
-                .adopting(Optional.of("7412345678901234567"))
-                .configured(List.of(MASTER, SLAVE))
-                .leasing(1_500_000_000L),
+                .withToAdopt(Optional.of("7412345678901234567"))
+                .withConfigured(List.of(MASTER, SLAVE))
+                .withLeaseNanos(1_500_000_000L),
             new Answer.RingGranted(7),
             new Answer.Accepted("pg-master hands over"),
             new Answer.Declined("Umlaut ü and \"quotes\"", true),

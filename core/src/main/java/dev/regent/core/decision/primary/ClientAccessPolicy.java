@@ -20,7 +20,7 @@ public final class ClientAccessPolicy {
     Primary phase =
         before.access().shown() || !mayAdmitClients(before, context)
             ? before
-            : before.withAccess(before.access().shownNow());
+            : before.withAccess(before.access().withShown(true));
     if (!phase.access().shown()) {
       return phase;
     }

@@ -32,7 +32,7 @@ public final class ClusterStateChange {
   /** Describes which standbys can take over from a new primary. */
   public static String standbys(ClusterState clusterState, Rules rules) {
     if (!clusterState.inSync().isEmpty()) {
-      return "in sync: " + names(members(clusterState.inSync().copies()));
+      return "in sync: " + names(clusterState.inSync().members());
     }
     return rules.commits().strict()
         ? "no standby in sync: clients are blocked until a standby is in sync (replication.strict)"
@@ -60,7 +60,7 @@ public final class ClusterStateChange {
     if (asynchronous) {
       return "commits wait for no standby (synchronous_commit is off or local)";
     }
-    String names = names(members(now.copies()));
+    String names = names(now.members());
     if (now.isEmpty()) {
       return "commits wait for no standby";
     }
@@ -70,11 +70,8 @@ public final class ClusterStateChange {
   }
 
   private static String are(List<Copy> copies) {
-    return names(members(copies)) + (copies.size() == 1 ? " is" : " are");
-  }
-
-  private static List<MemberId> members(Collection<Copy> copies) {
-    return copies.stream().map(Copy::member).toList();
+    return names(copies.stream().map(Copy::member).toList())
+        + (copies.size() == 1 ? " is" : " are");
   }
 
   private static String names(Collection<MemberId> members) {

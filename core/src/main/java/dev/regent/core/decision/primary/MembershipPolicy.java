@@ -8,7 +8,6 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
-import dev.regent.protocol.values.MemberBuilder;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import dev.regent.protocol.values.Voters;
@@ -49,7 +48,7 @@ public final class MembershipPolicy {
   public static MemberList wanted(OperatorCommand.Move command, DecisionContext context) {
     MemberList now = context.rules().memberList();
     return now.member(command.member())
-        .map(before -> now.with(MemberBuilder.from(before).host(command.host()).build()))
+        .map(before -> now.with(before.withHost(command.host())))
         .orElse(now);
   }
 
@@ -67,7 +66,7 @@ public final class MembershipPolicy {
     if (member.equals(context.me())) {
       return Optional.of("%s is the primary: run regent switchover first".formatted(member));
     }
-    Member after = MemberBuilder.from(before.get()).host(command.host()).build();
+    Member after = before.get().withHost(command.host());
     Optional<String> taken = takenBy(after, context);
     if (taken.isPresent()) {
       return taken;

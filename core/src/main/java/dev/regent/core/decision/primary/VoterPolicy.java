@@ -141,12 +141,9 @@ public final class VoterPolicy {
    * change is needed, or if too few members answer to record the change.
    *
    * @param soleVoter the only voter when just two members are left
+   * @param silent the voters that lose their vote unless they answer
    */
-  public static Optional<Voters> next(Voters current, MemberId soleVoter, DecisionContext context) {
-    return next(current, soleVoter, context.facts().heard().silent(), context);
-  }
-
-  private static Optional<Voters> next(
+  public static Optional<Voters> next(
       Voters current, MemberId soleVoter, Set<MemberId> silent, DecisionContext context) {
     Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
     answering.add(context.me());

@@ -21,15 +21,7 @@ public record ClientAccess(
     return new ClientAccess(false, now, now, now, false);
   }
 
-  public ClientAccess shownNow() {
-    return withShown(true);
-  }
-
   public ClientAccess withLeaseExtendedTo(Moment until) {
     return withLease(Moment.later(lease, until));
-  }
-
-  public ClientAccess changed(boolean isOpen) {
-    return withOpen(isOpen);
   }
 }

@@ -1,8 +1,6 @@
 package dev.regent.core.decision.state;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,8 +28,7 @@ public record Crashes(int inARow, Optional<Moment> at) {
 
   /** The delay before the next restart: 1 s for every hundred crashes, at most 30 s. */
   public Duration delay() {
-    return Collections.min(
-        List.of(LONGEST_DELAY, Duration.ofSeconds(inARow / CRASHES_PER_SECOND_OF_DELAY)));
+    return Durations.min(LONGEST_DELAY, Duration.ofSeconds(inARow / CRASHES_PER_SECOND_OF_DELAY));
   }
 
   public boolean isRestartDelayed(Moment now) {

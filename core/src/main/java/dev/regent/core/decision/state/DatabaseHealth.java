@@ -83,10 +83,6 @@ public record DatabaseHealth(
     return DatabaseHealthBuilder.from(this).exited(true).crashes(crashes.withCrashAt(now)).build();
   }
 
-  public DatabaseHealth seenKilled() {
-    return withKilled(true);
-  }
-
   /** Clears the failed probes, because all processes of the probed server have exited. */
   public DatabaseHealth ended() {
     return healthy().withFault(fault.restarted());

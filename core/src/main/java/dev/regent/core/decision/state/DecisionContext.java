@@ -46,9 +46,14 @@ public final class DecisionContext {
     return rules.me();
   }
 
+  /** Whether this state's primary has sent a heartbeat within the last lease period. */
+  public boolean hears(ClusterState state) {
+    return facts.witnesses().hears(state, now);
+  }
+
   /** Sends a request to these members; answers to earlier requests no longer count. */
   public long ask(Set<MemberId> members, Request request) {
-    facts = facts.withNextRound();
+    facts = facts.withRound(facts.round() + 1);
     effects.add(new Effect.Ask(facts.round(), Set.copyOf(members), request));
     return facts.round();
   }
@@ -60,10 +65,11 @@ public final class DecisionContext {
 
   /**
    * Admits read-only clients, and notes in the facts that such clients may be connected from now on
-   * (S9).
+   * (S9). They can connect as soon as the fence has been told to admit them, before it reports
+   * back.
    */
   public DecisionContext admitReaders() {
-    facts = facts.admittingReaders();
+    facts = facts.withData(facts.data().withReaders(true));
     return emit(new Effect.AdmitReaders(true));
   }
 
@@ -72,7 +78,7 @@ public final class DecisionContext {
    * primary, and remembers that list.
    */
   public void setSyncStandbysAhead(InSyncSet list) {
-    facts = facts.settingSyncStandbysAhead(list);
+    facts = facts.withData(facts.data().withSyncStandbysAhead(Optional.of(list)));
     emit(new Effect.SetSyncStandbys(list));
   }
 
@@ -85,20 +91,22 @@ public final class DecisionContext {
     int taken = elected.isForcedPromotionPending() ? facts.snapshotCheck().newestTimeline() : 0;
     int timeline =
         TimelineNumbers.next(elected, Math.max(taken, facts.data().position().timeline()));
-    facts = facts.promoting(new BegunPromotion(elected.epoch(), timeline));
+    facts = facts.withData(facts.data().promoting(new BegunPromotion(elected.epoch(), timeline)));
     return emit(new Effect.Promote(elected.epoch(), timeline));
   }
 
   /** Requests a rewind. The data directory counts as missing until the rewind is complete. */
   public DecisionContext rewind(MemberId primary, Retention retention) {
-    facts = facts.withoutDirectory().withRejoinAttempts(facts.data().rejoinAttempts().rewinding());
+    // The directory may be gone at any time after its replacement has been requested.
+    facts = facts.withData(facts.data().of(Event.Directory.ABSENT));
+    facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().rewinding());
     return emit(new Effect.BlockUpstream(Optional.empty()), new Effect.Rewind(primary, retention));
   }
 
   /** Stops PostgreSQL for a restart that may repair replication. */
   public DecisionContext restart(String reason) {
     warn("%s", reason);
-    facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().restarting());
+    facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().withRestarted(true));
     return emit(new Effect.AdmitReaders(false), new Effect.Kill());
   }
 
@@ -114,7 +122,7 @@ public final class DecisionContext {
 
   /** Stores, for the status, how many bytes of WAL are lost when the data directory is replaced. */
   public void recordDiscardedWal(long bytes) {
-    facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().discarding(bytes));
+    facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().withDiscardedBytes(bytes));
   }
 
   /**
@@ -122,7 +130,7 @@ public final class DecisionContext {
    * (S16). An empty reason clears the previous one.
    */
   public void recordKeptData(Optional<String> reason) {
-    facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().keeping(reason));
+    facts = facts.withRejoinAttempts(facts.data().rejoinAttempts().withKept(reason));
   }
 
   public void recordSnapshotCheck(SnapshotCheck next) {
@@ -132,7 +140,7 @@ public final class DecisionContext {
   }
 
   public void recordForcedPromotion(ForcedPromotion next) {
-    facts = FactsBuilder.from(facts).forced(Optional.of(next)).build();
+    facts = facts.withForced(Optional.of(next));
   }
 
   public void recordFault(ServerFault fault) {
@@ -156,7 +164,7 @@ public final class DecisionContext {
   }
 
   public void recordSiteCheck(SiteCheck next) {
-    facts = FactsBuilder.from(facts).siteCheck(next).build();
+    facts = facts.withSiteCheck(next);
   }
 
   public DecisionContext log(String sentence, Object... values) {
@@ -180,6 +188,10 @@ public final class DecisionContext {
    */
   public DecisionContext decline(long replyId, String reason, boolean passing) {
     return emit(new Effect.Reply(replyId, new Answer.Declined(reason, passing)));
+  }
+
+  public DecisionContext declineWhilePaused(long replyId) {
+    return decline(replyId, "the cluster is paused: run regent resume first", false);
   }
 
   /** Returns its argument, so that a policy can end a chain of effects with the next phase. */

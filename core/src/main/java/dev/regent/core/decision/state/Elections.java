@@ -46,7 +46,6 @@ public record Elections(
   }
 
   Elections heartbeatHeard() {
-    return new Elections(
-        Epoch.NONE, Optional.empty(), 0, Optional.empty(), promotionTimeouts, Optional.empty());
+    return NONE.withPromotionTimeouts(promotionTimeouts);
   }
 }

@@ -129,10 +129,6 @@ public record Facts(
       return DataBuilder.from(this).replayed(seen).remote(how).build();
     }
 
-    public Data receivingFrom(Source from) {
-      return withSource(Optional.of(from));
-    }
-
     public Data diskSpaceSeen(Optional<String> why, Moment now) {
       return DataBuilder.from(this)
           .shortage(why)
@@ -148,7 +144,7 @@ public record Facts(
       Directory marked = directory.orElse(Directory.ABSENT).promoting(begun);
       return DataBuilder.from(this)
           .directory(Optional.of(marked))
-          .rejoinAttempts(rejoinAttempts.keeping(Optional.empty()))
+          .rejoinAttempts(rejoinAttempts.withKept(Optional.empty()))
           .build();
     }
   }
@@ -209,10 +205,8 @@ public record Facts(
     return switch (event) {
       case Event.FromMembers told -> learn(told, now);
       case Event.FromDatabase seen -> learn(seen, now);
-      case Event.StopRequested e ->
-          FactsBuilder.from(this).stoppingSince(stoppingSince.or(() -> Optional.of(now))).build();
-      case Event.CommitsChanged e ->
-          FactsBuilder.from(this).commits(Optional.of(e.commits())).build();
+      case Event.StopRequested e -> withStoppingSince(stoppingSince.or(() -> Optional.of(now)));
+      case Event.CommitsChanged e -> withCommits(Optional.of(e.commits()));
       case Event.FailoverModeSet e -> withFailover(failover.withManual(e.manual()));
       case Event.CommandReceived e -> this;
       case Event.PromotionRequested e -> this;
@@ -223,19 +217,19 @@ public record Facts(
   private Facts learn(Event.FromMembers event, Moment now) {
     return switch (event) {
       case Event.WitnessReported e ->
-          with(
+          withWitnesses(
               witnesses
                   .merge(e.promise(), e.clusterState(), e.resignation(), now)
                   .witnessed(e.detached()));
       case Event.HeartbeatHeard e ->
           isOfThePrimary(e)
-              ? with(witnesses.heard(e, now)).withElections(elections.heartbeatHeard())
+              ? withWitnesses(witnesses.heard(e, now)).withElections(elections.heartbeatHeard())
               : this;
       case Event.HeartbeatRefused e ->
-          with(witnesses.merge(e.promise(), e.clusterState(), e.resignation(), now));
+          withWitnesses(witnesses.merge(e.promise(), e.clusterState(), e.resignation(), now));
       case Event.Answered e -> learn(e.answer(), now);
-      case Event.GossipObserved e -> FactsBuilder.from(this).lost(Set.copyOf(e.lost())).build();
-      case Event.WitnessesHeard e -> FactsBuilder.from(this).heard(e).build();
+      case Event.GossipObserved e -> withLost(Set.copyOf(e.lost()));
+      case Event.WitnessesHeard e -> withHeard(e);
       case Event.DetachmentRecorded e -> this;
       case Event.DetachRequested e -> this;
       case Event.CandidacyRequested e -> this;
@@ -249,13 +243,13 @@ public record Facts(
   private Facts learn(Answer answer, Moment now) {
     return switch (answer) {
       case Answer.VoteGranted a ->
-          with(
+          withWitnesses(
               witnesses.merge(
                   WitnessKnowledge.lastUsedEpoch(a), a.clusterState(), a.resignation(), now));
       case Answer.Refused a ->
-          with(witnesses.merge(a.promise(), a.clusterState(), a.resignation(), now));
+          withWitnesses(witnesses.merge(a.promise(), a.clusterState(), a.resignation(), now));
       case Answer.Known a ->
-          with(witnesses.merge(a.promise(), a.clusterState(), a.resignation(), now));
+          withWitnesses(witnesses.merge(a.promise(), a.clusterState(), a.resignation(), now));
       case Answer.Confirmation a -> this;
       case Answer.ToOperator a -> this;
     };
@@ -263,38 +257,37 @@ public record Facts(
 
   private Facts learn(Event.FromDatabase event, Moment now) {
     return switch (event) {
-      case Event.DirectoryFound e -> with(data.of(e.directory()));
+      case Event.DirectoryFound e -> withData(data.of(e.directory()));
       case Event.DirectoryMade e ->
-          with(data.of(e.directory()).withRejoinAttempts(data.rejoinAttempts().completed(now)));
+          withData(data.of(e.directory()).withRejoinAttempts(data.rejoinAttempts().completed(now)));
       case Event.Started e ->
-          with(data.at(e.end(), false)
-                  .replayed(Lsn.ZERO, data.remote())
-                  .withBacklog(Optional.empty())
-                  .withSyncStandbys(Optional.empty())
-                  .withSyncStandbysAhead(Optional.empty())
-                  .withRejoinAttempts(data.rejoinAttempts().started()))
-              .with(health.started());
-      case Event.Detached e -> with(data.at(e.position(), false));
-      case Event.ReplicationSeen e -> with(seen(e.view(), now));
-      case Event.ReaderAccessChanged e -> with(data.withReaders(e.admitted()));
-      case Event.Promoted e -> with(promoted(e));
-      case Event.SyncStandbysSet e -> with(data.withSyncStandbys(Optional.of(e.list())));
-      case Event.Failed e -> with(failed(e, now));
-      case Event.Exited e -> with(stopped()).with(health.seenExiting(now));
-      case Event.Killed e -> with(health.seenKilled());
-      case Event.Stopped e -> with(stopped()).with(health.ended());
+          withData(
+                  data.at(e.end(), false)
+                      .replayed(Lsn.ZERO, data.remote())
+                      .withBacklog(Optional.empty())
+                      .withSyncStandbys(Optional.empty())
+                      .withSyncStandbysAhead(Optional.empty())
+                      .withRejoinAttempts(data.rejoinAttempts().started()))
+              .withHealth(health.started());
+      case Event.Detached e -> withData(data.at(e.position(), false));
+      case Event.ReplicationSeen e -> withData(seen(e.view(), now));
+      case Event.ReaderAccessChanged e -> withData(data.withReaders(e.admitted()));
+      case Event.Promoted e -> withData(promoted(e));
+      case Event.SyncStandbysSet e -> withData(data.withSyncStandbys(Optional.of(e.list())));
+      case Event.Failed e -> withData(failed(e, now));
+      case Event.Exited e -> withData(stopped()).withHealth(health.seenExiting(now));
+      case Event.Killed e -> withHealth(health.withKilled(true));
+      case Event.Stopped e -> withData(stopped()).withHealth(health.ended());
       case Event.ProcessFailed e ->
-          with(data.withRejoinAttempts(data.rejoinAttempts().withError(e.failure())));
-      case Event.DiskSpaceSeen e -> with(data.diskSpaceSeen(e.shortage(), now));
-      case Event.Probed e -> with(health.probed(e.health(), now));
-      case Event.ClientAccessChanged e ->
-          FactsBuilder.from(this).fence(fence.moved(e.open(), now)).build();
+          withData(data.withRejoinAttempts(data.rejoinAttempts().withError(e.failure())));
+      case Event.DiskSpaceSeen e -> withData(data.diskSpaceSeen(e.shortage(), now));
+      case Event.Probed e -> withHealth(health.probed(e.health(), now));
+      case Event.ClientAccessChanged e -> withFence(fence.moved(e.open(), now));
       case Event.HoldChanged e -> withFence(fence.withHoldArmed(e.armed()));
       case Event.RenewalOverdue e -> this;
-      case Event.PoolerSeen e ->
-          FactsBuilder.from(this).poolers(poolers.seen(e.pooler(), e.paused(), now)).build();
-      case Event.WalFetched e -> with(data.at(e.result().end(), false));
-      case Event.WalFound e -> with(data.withOnDisk(Optional.of(e.end())));
+      case Event.PoolerSeen e -> withPoolers(poolers.seen(e.pooler(), e.paused(), now));
+      case Event.WalFetched e -> withData(data.at(e.result().end(), false));
+      case Event.WalFound e -> withData(data.withOnDisk(Optional.of(e.end())));
       case Event.Followed e -> this;
       case Event.Checkpointed e -> this;
       case Event.ShutDown e -> this;
@@ -344,41 +337,18 @@ public record Facts(
     return witnesses.resignation().filter(it -> it.epoch().equals(epoch));
   }
 
+  /** The end of the WAL of this epoch's primary, if it has resigned after a clean shutdown. */
+  public Optional<Position> finalPosition(Epoch epoch) {
+    return resignation(epoch).flatMap(Resignation::finalPosition);
+  }
+
   /** Whether a cluster state with a higher epoch is known. */
   public boolean hasSuccessor(ClusterState of) {
     return clusterState().filter(newest -> newest.epoch().isAfter(of.epoch())).isPresent();
   }
 
-  public Facts withNextRound() {
-    return withRound(round + 1);
-  }
-
-  /**
-   * Notes that read-only clients may be connected. They can connect as soon as the fence has been
-   * told to admit them, before the fence reports back.
-   */
-  public Facts admittingReaders() {
-    return with(data.withReaders(true));
-  }
-
-  public Facts settingSyncStandbysAhead(InSyncSet list) {
-    return with(data.withSyncStandbysAhead(Optional.of(list)));
-  }
-
-  public Facts promoting(BegunPromotion begun) {
-    return with(data.promoting(begun));
-  }
-
   public Facts withRejoinAttempts(RejoinAttempts next) {
-    return with(data.withRejoinAttempts(next));
-  }
-
-  /**
-   * Treats the data directory as missing. It may be gone at any time after its replacement has been
-   * requested.
-   */
-  public Facts withoutDirectory() {
-    return with(data.of(Directory.ABSENT));
+    return withData(data.withRejoinAttempts(next));
   }
 
   /** Replaces the expected promotion, which was noted in advance, with the actual promotion. */
@@ -412,7 +382,7 @@ public record Facts(
         view.sourceEnd().isAfter(view.lsn())
             ? data.source().filter(it -> it.epoch().equals(epoch)).flatMap(Source::completeAt)
             : Optional.of(now);
-    return next.receivingFrom(new Source(epoch, end, completeAt));
+    return next.withSource(Optional.of(new Source(epoch, end, completeAt)));
   }
 
   private Data stopped() {
@@ -441,17 +411,5 @@ public record Facts(
     return clusterState()
         .filter(m -> m.primary().equals(heartbeat.from()) && m.epoch().equals(heartbeat.epoch()))
         .isPresent();
-  }
-
-  public Facts with(WitnessKnowledge next) {
-    return withWitnesses(next);
-  }
-
-  private Facts with(Data next) {
-    return withData(next);
-  }
-
-  private Facts with(DatabaseHealth next) {
-    return withHealth(next);
   }
 }

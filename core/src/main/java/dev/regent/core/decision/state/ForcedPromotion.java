@@ -21,8 +21,5 @@ public record ForcedPromotion(
     ClusterState last,
     WitnessKnowledge witnesses,
     Set<MemberId> off,
-    Optional<String> loss) {
-  public ForcedPromotion withLoss(String sentence) {
-    return ForcedPromotionBuilder.from(this).loss(Optional.of(sentence)).build();
-  }
-}
+    Optional<String> loss)
+    implements ForcedPromotionBuilder.With {}

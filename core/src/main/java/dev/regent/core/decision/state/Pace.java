@@ -1,10 +1,8 @@
 package dev.regent.core.decision.state;
 
 import dev.regent.core.decision.state.Phase.Primary;
-import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.protocol.values.InSyncSet;
-import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 
 /**
@@ -110,8 +108,7 @@ public enum Pace {
   private static boolean lacksWal(Facts facts) {
     return facts
         .clusterState()
-        .flatMap(known -> facts.resignation(known.epoch()))
-        .flatMap(Resignation::finalPosition)
+        .flatMap(known -> facts.finalPosition(known.epoch()))
         .filter(end -> end.isAfter(facts.data().position()))
         .isPresent();
   }
@@ -121,7 +118,7 @@ public enum Pace {
    * primary soon.
    */
   private static boolean isCalm(Standby standby, Facts facts, Moment now) {
-    return standby.server() == ServerState.RUNNING
+    return standby.isRunning()
         && standby.upstreamChange() == Phase.UpstreamChange.DONE
         && standby.upstream().isPresent()
         && standby.leaving().isEmpty()
@@ -144,8 +141,7 @@ public enum Pace {
     SyncReplication replication = primary.replication();
     InSyncSet inSync = primary.committed().inSync();
     Standbys standbys = replication.standbys();
-    return primary.update().isEmpty()
-        && primary.renewal().isEmpty()
+    return !primary.isChanging()
         && replication.pending().isEmpty()
         && primary.access().open()
         && inSync.copies().stream().allMatch(standbys::keepsUp)

@@ -2,7 +2,6 @@ package dev.regent.core.decision.state;
 
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
@@ -180,11 +179,7 @@ public sealed interface Phase {
 
     /** Describes the standby without an upstream. */
     public Standby withoutUpstream(Moment now) {
-      return StandbyBuilder.from(this)
-          .upstream(Optional.empty())
-          .upstreamChange(UpstreamChange.DONE)
-          .since(now)
-          .build();
+      return withServerState(server, now);
     }
 
     public Standby leavingSince(Moment now) {
@@ -198,10 +193,7 @@ public sealed interface Phase {
 
     /** Describes the standby after a request to become a candidate. */
     public Standby candidacyRequested(Moment from, CandidacyRequest next) {
-      return StandbyBuilder.from(this)
-          .candidateAt(from)
-          .candidacyRequest(Optional.of(next))
-          .build();
+      return withCandidateAt(from).withCandidacyRequest(Optional.of(next));
     }
 
     public Standby withoutCandidacyRequest() {
@@ -257,8 +249,7 @@ public sealed interface Phase {
 
     /** The in-sync standbys that have not detached yet. */
     public List<MemberId> awaited() {
-      return newestClusterState.inSync().copies().stream()
-          .map(Copy::member)
+      return newestClusterState.inSync().members().stream()
           .filter(member -> !detachedStandbys.containsKey(member))
           .toList();
     }
@@ -270,7 +261,7 @@ public sealed interface Phase {
     public Elected withDetachedStandby(MemberId member, Answer.Detached answer) {
       Map<MemberId, Answer.Detached> all = new HashMap<>(detachedStandbys);
       all.put(member, answer);
-      return ElectedBuilder.from(this).detachedStandbys(all).build();
+      return withDetachedStandbys(all);
     }
   }
 
@@ -287,7 +278,7 @@ public sealed interface Phase {
       Optional<Position> position,
       boolean requested,
       Moment until)
-      implements InRecovery {}
+      implements InRecovery, DetachingBuilder.With {}
 
   enum PromotionStep {
     /** The witnesses are recording the election. */
@@ -347,10 +338,7 @@ public sealed interface Phase {
     }
 
     public Promoting promoted(PromotionRecord made) {
-      return PromotingBuilder.from(this)
-          .step(PromotionStep.RECORDING_PROMOTION)
-          .promotion(Optional.of(made))
-          .build();
+      return withStep(PromotionStep.RECORDING_PROMOTION).withPromotion(Optional.of(made));
     }
   }
 
@@ -408,6 +396,11 @@ public sealed interface Phase {
 
     public Primary update(ClusterStateUpdate next) {
       return PrimaryBuilder.from(this).update(Optional.of(next)).renewal(Optional.empty()).build();
+    }
+
+    /** Whether a revision is being recorded, or a re-election is in progress. */
+    public boolean isChanging() {
+      return update.isPresent() || renewal.isPresent();
     }
 
     /**
@@ -605,7 +598,7 @@ public sealed interface Phase {
     public HandingOver notified(MemberId member) {
       Set<MemberId> all = new HashSet<>(notified);
       all.add(member);
-      return HandingOverBuilder.from(this).notified(all).build();
+      return withNotified(all);
     }
   }
 

@@ -74,10 +74,6 @@ public record RejoinAttempts(
     return rewinds >= MAX_REWINDS;
   }
 
-  public RejoinAttempts restarting() {
-    return withRestarted(true);
-  }
-
   public RejoinAttempts cloning(boolean thePrimary) {
     return RejoinAttemptsBuilder.from(this)
         .clones(clones + 1)
@@ -141,14 +137,6 @@ public record RejoinAttempts(
    */
   public RejoinAttempts reset() {
     return NONE.withDiscardedBytes(discardedBytes);
-  }
-
-  public RejoinAttempts discarding(long bytes) {
-    return withDiscardedBytes(bytes);
-  }
-
-  public RejoinAttempts keeping(Optional<String> reason) {
-    return withKept(reason);
   }
 
   public boolean isDue(Moment now) {

@@ -46,7 +46,8 @@ public record SnapshotCheck(
     boolean busy,
     Optional<Moment> retryAt,
     int newestTimeline,
-    Optional<PromotionRecord> followed) {
+    Optional<PromotionRecord> followed)
+    implements SnapshotCheckBuilder.With {
   static final SnapshotCheck NONE =
       new SnapshotCheck(
           false,
@@ -83,6 +84,8 @@ public record SnapshotCheck(
     reports = Map.copyOf(reports);
   }
 
+  /** A change of the result also discards the evidence that has been collected. */
+  @Override
   public SnapshotCheck withPassed(boolean next) {
     return next == passed
         ? this
@@ -94,23 +97,9 @@ public record SnapshotCheck(
             .build();
   }
 
-  public SnapshotCheck withRestored(boolean next) {
-    return next == restored ? this : SnapshotCheckBuilder.from(this).restored(next).build();
-  }
-
-  public SnapshotCheck withFollowed(Optional<PromotionRecord> next) {
-    return next.equals(followed) ? this : SnapshotCheckBuilder.from(this).followed(next).build();
-  }
-
   /** Notes that another member has answered. */
   public SnapshotCheck contacted(Moment now) {
-    return contactAt.isPresent()
-        ? this
-        : SnapshotCheckBuilder.from(this).contactAt(Optional.of(now)).build();
-  }
-
-  public SnapshotCheck fetching() {
-    return SnapshotCheckBuilder.from(this).busy(true).build();
+    return contactAt.isPresent() ? this : withContactAt(Optional.of(now));
   }
 
   public boolean mayWork(Moment now) {
@@ -137,7 +126,7 @@ public record SnapshotCheck(
                 // would make this member wait for the position again.
                 .filter(it -> it.isRecent(now) || it.end().isPresent())
                 .orElse(new Report(now, now, true, end)));
-    return SnapshotCheckBuilder.from(this).reports(all).build();
+    return withReports(all);
   }
 
   /**
@@ -154,17 +143,10 @@ public record SnapshotCheck(
     }
     if (event instanceof Event.Started(Position end, Position recorded)) {
       SnapshotCheck checked = withPassed(passed && !reached.lsn().isAfter(end.lsn()));
-      return SnapshotCheckBuilder.from(checked)
-          .reached(end)
-          .confirmed(recorded)
-          .busy(false)
-          .build();
+      return checked.withReached(end).withConfirmed(recorded).withBusy(false);
     }
     if (event instanceof Event.WalFetched(FetchedWal result)) {
-      return SnapshotCheckBuilder.from(resting(now))
-          .reached(result.end())
-          .newestTimeline(result.newestTimeline())
-          .build();
+      return resting(now).withReached(result.end()).withNewestTimeline(result.newestTimeline());
     }
     // A fetch that a start has superseded reports nothing.
     boolean failed =
@@ -175,10 +157,7 @@ public record SnapshotCheck(
   }
 
   private SnapshotCheck resting(Moment now) {
-    return SnapshotCheckBuilder.from(this)
-        .busy(false)
-        .retryAt(Optional.of(now.plus(RETRY_DELAY)))
-        .build();
+    return withBusy(false).withRetryAt(Optional.of(now.plus(RETRY_DELAY)));
   }
 
   /**
@@ -198,7 +177,7 @@ public record SnapshotCheck(
                     .isPresent());
     SnapshotCheck next = withPassed(passed || caughtUp);
     return whole.isAfter(reached.lsn())
-        ? SnapshotCheckBuilder.from(next).reached(new Position(view.timeline(), whole)).build()
+        ? next.withReached(new Position(view.timeline(), whole))
         : next;
   }
 }

@@ -25,7 +25,8 @@ import java.util.Optional;
  */
 @RecordBuilder
 public record Standbys(
-    Map<Copy, StandbyProgress> standbys, Map<MemberId, Moment> leaving, Lsn lsn, Moment polledAt) {
+    Map<Copy, StandbyProgress> standbys, Map<MemberId, Moment> leaving, Lsn lsn, Moment polledAt)
+    implements StandbysBuilder.With {
 
   /**
    * The longest time for which a standby that was removed from the in-sync set cannot rejoin it.
@@ -203,7 +204,7 @@ public record Standbys(
   public Standbys leaving(MemberId member, Moment now) {
     Map<MemberId, Moment> all = new HashMap<>(leaving);
     all.put(member, now);
-    return StandbysBuilder.from(this).leaving(all).build();
+    return withLeaving(all);
   }
 
   /** Restarts the deadlines of these copies, because commits begin to wait for them now. */
@@ -212,13 +213,13 @@ public record Standbys(
     copies.forEach(
         copy ->
             next.computeIfPresent(copy, (same, standby) -> standby.restartDeadlines(target, now)));
-    return StandbysBuilder.from(this).standbys(next).build();
+    return withStandbys(next);
   }
 
   public Standbys dropped(Copy copy, Moment now) {
     Map<Copy, StandbyProgress> next = new HashMap<>(standbys);
     next.computeIfPresent(copy, (same, standby) -> standby.dropped(now));
-    return StandbysBuilder.from(this).standbys(next).build();
+    return withStandbys(next);
   }
 
   public boolean streams(Copy copy) {

@@ -35,10 +35,7 @@ public record SyncReplication(
   }
 
   public SyncReplication requesting(InSyncSet list) {
-    return SyncReplicationBuilder.from(this)
-        .pending(Optional.of(list))
-        .again(Optional.empty())
-        .build();
+    return withPending(Optional.of(list)).withAgain(Optional.empty());
   }
 
   public SyncReplication applied(InSyncSet list, Lsn after) {

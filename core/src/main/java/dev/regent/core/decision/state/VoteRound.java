@@ -92,17 +92,14 @@ public record VoteRound(
    * there is no primary that an election could disturb, and clients are waiting.
    */
   public static VoteRound begin(ClusterState known, DecisionContext context) {
+    WitnessKnowledge witnesses = context.facts().witnesses();
+    Epoch epoch = witnesses.promise().next();
     boolean vacant =
         context.facts().hasResigned(known.epoch())
-            && context
-                .facts()
-                .witnesses()
-                .resignedAt()
-                .isNewerThan(context.rules().lease(), context.now());
+            && witnesses.resignedAt().isNewerThan(context.rules().lease(), context.now());
     if (vacant && !context.needsFailoverCommand()) {
-      return requestPromise(context.facts().witnesses().promise().next(), context);
+      return requestPromise(epoch, context);
     }
-    Epoch epoch = context.facts().witnesses().promise().next();
     long round = context.ask(context.rules().members(), new Request.PreVote(epoch));
     return stage(Stage.ASKING_WOULD_YOU, epoch, round, context);
   }
@@ -201,7 +198,7 @@ public record VoteRound(
               && !context.facts().witnesses().isForeign(vote.clusterState()) -> {
         Map<MemberId, Answer.VoteGranted> votes = new HashMap<>(granted);
         votes.put(event.from(), vote);
-        yield VoteRoundBuilder.from(this).granted(votes).build().advance(context);
+        yield withGranted(votes).advance(context);
       }
       case Answer.Refused no -> refused(event.from(), no.reason());
       case Answer.WithRecord other -> this;
@@ -231,11 +228,7 @@ public record VoteRound(
     Set<MemberId> unconvinced = new HashSet<>(context.rules().members());
     unconvinced.removeAll(granted.keySet());
     long asked = context.ask(unconvinced, new Request.PreVote(epoch));
-    return VoteRoundBuilder.from(this)
-        .round(asked)
-        .refusals(Map.of())
-        .askedAt(context.now())
-        .build();
+    return withRound(asked).withRefusals(Map.of()).withAskedAt(context.now());
   }
 
   /**
@@ -265,9 +258,7 @@ public record VoteRound(
           yield elected();
         }
         long asked = context.ask(context.rules().others(), new Request.RequestVote(epoch));
-        yield VoteRoundBuilder.from(stage(Stage.COLLECTING, epoch, asked, context))
-            .granted(granted)
-            .build();
+        yield stage(Stage.COLLECTING, epoch, asked, context).withGranted(granted);
       }
       case COLLECTING -> majority ? elected() : this;
       case PROBING_PRIMARY, WITHHELD, ELECTED -> this;

@@ -203,7 +203,7 @@ final class Messages {
     }
     return Optional.of(
         said.answer() instanceof Answer.Known known
-            ? known.configured(play.rules(to).memberList().names())
+            ? known.withConfigured(play.rules(to).memberList().names())
             : said.answer());
   }
 

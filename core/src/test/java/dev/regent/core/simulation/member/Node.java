@@ -250,8 +250,8 @@ public final class Node {
 
   private Answer.Known told(Answer.Known known) {
     return SnapshotPolicy.describe(known, state)
-        .adopting(toAdopt)
-        .configured(member.rules().memberList().names());
+        .withToAdopt(toAdopt)
+        .withConfigured(member.rules().memberList().names());
   }
 
   /** Whether that is a member, as far as this node knows. */

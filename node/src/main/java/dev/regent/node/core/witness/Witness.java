@@ -141,7 +141,7 @@ public final class Witness {
             case Asked asked ->
                 asked.reply().accept(silence.answer(asked.request(), memory.ring()));
             case JoinedRing(long number) -> {
-              return silent(silence, memory.inRing(number), timers);
+              return silent(silence, memory.withRing(number), timers);
             }
             case Detach detach -> {}
           }
@@ -218,7 +218,7 @@ public final class Witness {
         WitnessRecord record = state.record();
         WitnessRecord next =
             number > record.ring() ? record.ring(number, Optional.empty()) : record;
-        Voter.Memory memory = state.memory().inRing(number);
+        Voter.Memory memory = state.memory().withRing(number);
         yield new Step(new VoterState(next, memory), () -> {}, new VoterState(record, memory));
       }
       case Answered late -> new Step(state, () -> {}, state);
@@ -246,7 +246,7 @@ public final class Witness {
         .reply()
         .accept(
             result.answer() instanceof Answer.Known known
-                ? known.adopting(identity.toAdopt()).configured(identity.configured())
+                ? known.withToAdopt(identity.toAdopt()).withConfigured(identity.configured())
                 : result.answer());
     if (result.answer() instanceof Answer.HeartbeatAcked acked) {
       coordinator.tell(
