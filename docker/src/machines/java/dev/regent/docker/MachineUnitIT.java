@@ -48,14 +48,23 @@ final class MachineUnitIT {
       """
           .formatted(DATA);
 
+  /** The cluster is created again, because overlayfs cannot rename a directory of the image. */
+  private static final String DEBIANS_CLUSTER =
+      """
+      pg_dropcluster --stop 17 main
+      pg_createcluster 17 main
+      echo 'host all all 10.0.7.0/24 scram-sha-256' >>/etc/postgresql/17/main/pg_hba.conf
+      systemctl start postgresql@17-main""";
+
   /** Compiles the suite's C functions for the installed version of PostgreSQL. */
   private static final String BUILD_SUITE =
       """
       apt-get install --no-install-recommends gcc libc6-dev bzip2 >/dev/null
       version=$(dpkg-query --show --showformat='${Version}' postgresql-17)
-      mkdir /srv/suite && cd /srv/suite
-      echo "deb-src $(apt-get indextargets --format '$(SITE) $(RELEASE)' 'Created-By: Packages' | sort -u | sed '2,$s/^/deb-src /')" |
-        sed 's/$/ main/' >/etc/apt/sources.list.d/source.list
+      mkdir /srv/suite
+      cd /srv/suite
+      apt-get indextargets --format 'deb-src $(SITE) $(RELEASE) main' 'Created-By: Packages' 'Component: main' |
+        sort -u >/etc/apt/sources.list.d/source.list
       apt-get update -qq -o Dir::Etc::sourcelist=sources.list.d/source.list -o Dir::Etc::sourceparts=- --no-list-cleanup
       apt-get source -qq --download-only postgresql-17=$version
       apt-get download -qq postgresql-server-dev-17=$version
@@ -63,7 +72,7 @@ final class MachineUnitIT {
       tar --extract --file ./*.orig.tar.* --strip-components=4 --wildcards '*/src/test/regress/*'
       gcc -shared -fPIC -D_GNU_SOURCE -I headers/usr/include/postgresql/17/server -o regress.so regress.c
       cp /usr/lib/postgresql/17/lib/{autoinc,refint}.so .
-      chown -R postgres .""";
+      chown -R postgres /srv/suite""";
 
   private static final String RUN_SUITE =
       """
@@ -88,7 +97,7 @@ final class MachineUnitIT {
           SECOND.type("apt install regent postgresql-17");
           ARBITER.type("apt install --no-install-recommends regent");
         });
-    FIRST.type("systemctl start postgresql@17-main");
+    FIRST.type(DEBIANS_CLUSTER);
     sql(FIRST, "create table kept as select generate_series(1, 1000) as number");
     underDebian = postmaster();
     MachineCluster.joinOthers("");
