@@ -58,6 +58,13 @@ final class PrimaryFinder extends AbstractMatchingBehavior<PrimaryFinder.Command
   private record Answered(Address host, Optional<Session> session, boolean primary)
       implements Command {}
 
+  private record Unreachable(Address host, String reason) implements Command {}
+
+  private record Overdue() implements Command {}
+
+  /** A search that takes longer than a failover reports why it cannot connect to a host. */
+  private static final Duration REPORT_AFTER = Duration.ofSeconds(5);
+
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(15);
   private static final Duration DEADLINE = Duration.ofSeconds(1);
 
@@ -69,6 +76,7 @@ final class PrimaryFinder extends AbstractMatchingBehavior<PrimaryFinder.Command
   private final Map<ActorRef<Primary>, Find> questions = new HashMap<>();
   private final Map<Address, Session> sessions = new HashMap<>();
   private final Set<Address> probed = new HashSet<>();
+  private final Set<Address> toReport = new HashSet<>();
   private Optional<Address> current = Optional.empty();
   private long withoutSince = System.nanoTime();
   private long searchingSince;
@@ -96,6 +104,8 @@ final class PrimaryFinder extends AbstractMatchingBehavior<PrimaryFinder.Command
       case Find question -> {
         if (questions.isEmpty()) {
           searchingSince = System.nanoTime();
+          toReport.clear();
+          timers.startSingleTimer(new Overdue(), REPORT_AFTER);
         }
         questions.put(question.replyTo(), question);
         hosts.forEach(this::probe);
@@ -108,6 +118,13 @@ final class PrimaryFinder extends AbstractMatchingBehavior<PrimaryFinder.Command
       case Due(Address host) -> {
         probed.remove(host);
         probe(host);
+      }
+      case Overdue overdue -> toReport.addAll(hosts);
+      case Unreachable(Address host, String reason) -> {
+        if (toReport.remove(host)) {
+          recorder.tell(new Recorder.Announce("cannot connect to " + host + " (" + reason + ")"));
+        }
+        return onMessage(new Answered(host, Optional.empty(), false));
       }
       case Answered answer -> {
         answer.session().ifPresent(session -> sessions.put(answer.host(), session));
@@ -137,7 +154,7 @@ final class PrimaryFinder extends AbstractMatchingBehavior<PrimaryFinder.Command
         .pipeToSelf(
             session.thenCompose(s -> ask(host, s)),
             (answer, failure) ->
-                failure == null ? answer : new Answered(host, Optional.empty(), false));
+                failure == null ? answer : new Unreachable(host, Database.cause(failure)));
   }
 
   private static CompletionStage<Answered> ask(Address host, Session session) {

@@ -6,7 +6,6 @@ import dev.regent.writer.load.postgres.Session;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -104,7 +103,7 @@ final class RetriedTask<T> {
           context.pipeToSelf(
               run(task, database, primary),
               (done, thrown) ->
-                  thrown == null ? new Succeeded<>(done) : new Missed<>(cause(thrown)));
+                  thrown == null ? new Succeeded<>(done) : new Missed<>(Database.cause(thrown)));
       case Missed<T>(String why) -> {
         failure = why;
         timers.startSingleTimer(new Again<>(), RETRY_INTERVAL);
@@ -121,14 +120,6 @@ final class RetriedTask<T> {
       }
     }
     return Behaviors.same();
-  }
-
-  private static String cause(Throwable thrown) {
-    Throwable cause =
-        thrown instanceof CompletionException && thrown.getCause() != null
-            ? thrown.getCause()
-            : thrown;
-    return String.valueOf(cause.getMessage());
   }
 
   private static <T> CompletionStage<Done<T>> run(

@@ -53,6 +53,24 @@ class PrimaryFinderTest {
   }
 
   @Test
+  void aLongSearchReportsOnceWhyItCannotConnect() {
+    servers.set(MASTER, STANDBY);
+    finder.tell(find());
+
+    Recorder.Announce report = new Recorder.Announce("cannot connect to pg-slave:5432 (refused)");
+
+    recorder.awaitAssert(
+        Duration.ofMinutes(1),
+        () -> {
+          time.timePasses(Duration.ofSeconds(2));
+          return recorder.expectMessage(Duration.ofMillis(1), report);
+        });
+
+    pass(Duration.ofMillis(45));
+    recorder.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
   void aHostThatNeverAnswersDelaysNoOther() {
     servers.set(MASTER, SILENT);
     servers.set(SLAVE, REFUSING);

@@ -1,6 +1,7 @@
 package dev.regent.writer.load.postgres;
 
 import java.time.Duration;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** Opens sessions with servers. Must not block: actors call it. */
@@ -16,4 +17,13 @@ public interface Database {
    * Fails when every host has failed or timed out, and then leaves no session open.
    */
   CompletionStage<Session> connectReader();
+
+  /** Returns the message of the exception with which a call has failed. */
+  static String cause(Throwable thrown) {
+    Throwable cause =
+        thrown instanceof CompletionException && thrown.getCause() != null
+            ? thrown.getCause()
+            : thrown;
+    return String.valueOf(cause.getMessage());
+  }
 }
