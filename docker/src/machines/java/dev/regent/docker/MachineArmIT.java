@@ -45,7 +45,7 @@ final class MachineArmIT {
       [Service]
       TimeoutStartSec=480
       Environment=QEMU_CPU=cortex-a72
-      ExecStartPost=-/usr/bin/curl --silent --retry 60 --retry-delay 2 --retry-all-errors http://127.0.0.1:7626/regent/openapi
+      ExecStartPost=-/usr/bin/curl --silent --output /dev/null --retry 60 --retry-delay 2 --retry-all-errors http://127.0.0.1:7626/regent/openapi
       END""";
 
   private final MachineCluster cluster = new MachineCluster();

@@ -48,6 +48,7 @@ public record Startup(
   private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private static final String WAITS_FOR_WAL =
@@ -183,15 +184,15 @@ public record Startup(
   private Position recover() throws Exception {
     Progress progress = new Progress("WAL replay", server.replay(), TIMEOUT);
     CompletableFuture<Boolean> told = CompletableFuture.completedFuture(false);
+    Deadline retry = Deadline.after(RETRY_INTERVAL);
     while (!server.waitsForWal()) {
-      if (told.isDone() && !told.isCompletedExceptionally()) {
-        if (told.join()) {
-          break;
-        }
-        if (postmaster.acceptsConnections()) {
-          told =
-              Calls.call("asking whether all WAL is replayed", ANSWER_TIMEOUT, this::waitsForWal);
-        }
+      boolean isAnswered = told.isDone() && !told.isCompletedExceptionally();
+      if (isAnswered && told.join()) {
+        break;
+      }
+      if ((isAnswered || retry.hasPassed()) && postmaster.acceptsConnections()) {
+        told = Calls.call("asking whether all WAL is replayed", ANSWER_TIMEOUT, this::waitsForWal);
+        retry.renew();
       }
       await(progress);
     }
