@@ -30,6 +30,11 @@ final class RepeatedStopsIT {
 
     Report report = run.finish().assertNothingLost();
     Output.measured(STOPS + " planned stops of the primary: longest outage", report.outage());
-    assertThat(report.outage()).isLessThan(Duration.ofSeconds(1));
+    // A single handover is slower if the successor's node is still starting its gossip.
+    assertThat(report.outage()).isLessThan(Duration.ofSeconds(2));
+    assertThat(report.longestOutages(STOPS / 2))
+        .filteredOn(outage -> outage.compareTo(Duration.ofSeconds(1)) >= 0)
+        .as("outages of a second or more")
+        .hasSizeLessThan(STOPS / 4);
   }
 }
