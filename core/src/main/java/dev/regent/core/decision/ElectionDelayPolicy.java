@@ -15,6 +15,7 @@ import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -84,7 +85,7 @@ public final class ElectionDelayPolicy {
   /** The pause after this member's start or demotion, or after a candidacy that failed. */
   private static Optional<Delay> untilCandidateAt(
       Standby phase, ClusterState state, DecisionContext context) {
-    if (!context.now().isBefore(phase.candidateAt())) {
+    if (!context.now().isBefore(phase.candidateAt()) || isFirstTurnOfSuccessor(state, context)) {
       return Optional.empty();
     }
     Delay first =
@@ -98,6 +99,17 @@ public final class ElectionDelayPolicy {
         .elections()
         .backOff()
         .or(() -> Optional.of(first.endingAt(phase.candidateAt())));
+  }
+
+  /** Whether the primary has handed over to this member, which has not tried to take over yet. */
+  private static boolean isFirstTurnOfSuccessor(ClusterState state, DecisionContext context) {
+    Facts facts = context.facts();
+    return facts
+            .resignation(state.epoch())
+            .flatMap(Resignation::target)
+            .equals(Optional.of(context.me()))
+        && facts.elections().backOff().isEmpty()
+        && !facts.elections().requested().isAfter(state.epoch());
   }
 
   /**

@@ -176,6 +176,15 @@ class ElectionPolicyTest {
                 : TestNode.asked(new Request.RequestVote(epoch(2)), SLAVE));
   }
 
+  @Test
+  void aSuccessorThatHasJustBecomeAStandbyRequestsVotesAtOnce() {
+    TestNode node = slave();
+    node.in(node.phase(Standby.class).withCandidateAt(node.now().plus(Duration.ofSeconds(3))));
+    node.on(TestNode.resigned(PAIR, HANDED_OVER));
+    assertThat(node.asked())
+        .containsExactly(TestNode.asked(new Request.RequestVote(epoch(2)), SLAVE));
+  }
+
   // S2
 
   @Test
