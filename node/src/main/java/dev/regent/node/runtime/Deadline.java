@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * The end of a wait, by the monotonic clock. Every wait checks its condition at least once, even if
@@ -14,12 +15,14 @@ import java.util.function.BooleanSupplier;
 public final class Deadline {
   private static final Duration CENTURY = Duration.ofDays(36_500);
 
+  private final LongSupplier clock;
   private final long limitNanos;
   private volatile long end;
 
-  private Deadline(Duration limit, Duration remaining) {
+  private Deadline(Duration limit, Duration remaining, LongSupplier clock) {
+    this.clock = clock;
     this.limitNanos = limit.toNanos();
-    this.end = System.nanoTime() + remaining.toNanos();
+    this.end = clock.getAsLong() + remaining.toNanos();
   }
 
   /** A condition whose check may fail. */
@@ -36,12 +39,17 @@ public final class Deadline {
 
   /** Returns the deadline that is this far in the future. */
   public static Deadline after(Duration limit) {
-    return new Deadline(limit, limit);
+    return after(limit, System::nanoTime);
+  }
+
+  /** Returns a deadline by a clock that counts nanoseconds, which a test can replace. */
+  public static Deadline after(Duration limit, LongSupplier clock) {
+    return new Deadline(limit, limit, clock);
   }
 
   /** Returns a deadline that has already passed. {@link #renew} grants it this limit. */
   public static Deadline expired(Duration limit) {
-    return new Deadline(limit, Duration.ZERO);
+    return new Deadline(limit, Duration.ZERO, System::nanoTime);
   }
 
   /**
@@ -86,17 +94,24 @@ public final class Deadline {
   }
 
   public boolean hasPassed() {
-    return System.nanoTime() - end >= 0;
+    return clock.getAsLong() - end >= 0;
+  }
+
+  /**
+   * Whether the deadline would have passed if it had been granted this limit instead of its own.
+   */
+  public boolean hasPassedWithLimit(Duration limit) {
+    return clock.getAsLong() - (end - limitNanos) >= limit.toNanos();
   }
 
   /** Returns the time that is left, which is zero if the deadline has passed. */
   public Duration remaining() {
-    return Duration.ofNanos(Math.max(0, end - System.nanoTime()));
+    return Duration.ofNanos(Math.max(0, end - clock.getAsLong()));
   }
 
   /** Grants the whole limit again, for example after progress or after periodic work. */
   public synchronized void renew() {
-    end = System.nanoTime() + limitNanos;
+    end = clock.getAsLong() + limitNanos;
   }
 
   /** Postpones the deadline. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class DeadlineTest {
@@ -38,6 +39,19 @@ class DeadlineTest {
 
     assertThat(deadline.hasPassed()).isTrue();
     deadline.renew();
+    assertThat(deadline.hasPassed()).isFalse();
+  }
+
+  @Test
+  void anotherLimitCountsFromTheLastRenewal() {
+    AtomicLong now = new AtomicLong(Long.MAX_VALUE - 10);
+    Deadline deadline = Deadline.after(HOUR, now::get);
+    now.addAndGet(5);
+    deadline.renew();
+    now.addAndGet(20);
+
+    assertThat(deadline.hasPassedWithLimit(Duration.ofNanos(20))).isTrue();
+    assertThat(deadline.hasPassedWithLimit(Duration.ofNanos(21))).isFalse();
     assertThat(deadline.hasPassed()).isFalse();
   }
 

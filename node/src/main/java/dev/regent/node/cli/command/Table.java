@@ -2,14 +2,16 @@ package dev.regent.node.cli.command;
 
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Aligns and colors text for the terminal. */
 public final class Table {
   private static final String PLAIN = "\u001b[0m";
+  private static final Pattern COLOR = Pattern.compile("\u001b\\[\\d+m");
 
   private Table() {}
 
-  /** Returns a line for each row, without a line terminator. Cells may be {@link #coloured}. */
+  /** Returns a line for each row, without a line terminator. Cells may be {@link #colored}. */
   public static List<String> lines(List<List<String>> rows) {
     int[] widths = new int[rows.isEmpty() ? 0 : rows.getFirst().size()];
     for (List<String> row : rows) {
@@ -21,7 +23,7 @@ public final class Table {
   }
 
   /** Returns the text in green, yellow or red. */
-  public static String coloured(String text, Tone tone) {
+  public static String colored(String text, Tone tone) {
     return switch (tone) {
       case GOOD -> "\u001b[32m" + text + PLAIN;
       case WARNING, UNKNOWN -> "\u001b[33m" + text + PLAIN;
@@ -39,6 +41,6 @@ public final class Table {
   }
 
   private static int width(String cell) {
-    return cell.replaceAll("\u001b\\[\\d+m", "").length();
+    return COLOR.matcher(cell).replaceAll("").length();
   }
 }

@@ -144,7 +144,7 @@ final class StatusTable {
         member.member(),
         // The role of an unreachable member is unknown: it may be the primary.
         member.reachable() ? member.role() : NONE,
-        colours ? Table.coloured(state(member), tone(member)) : state(member),
+        colours ? Table.colored(state(member), tone(member)) : state(member),
         shown(member.epoch().map(Epoch::new)),
         shown(member.timeline()),
         shown(member.lsn()),

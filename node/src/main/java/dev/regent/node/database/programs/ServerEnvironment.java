@@ -24,7 +24,7 @@ public final class ServerEnvironment {
               "NOTIFY_SOCKET|WATCHDOG_.*",
               // The launcher sets this for the JVM. It would slow down extensions that use threads.
               "MALLOC_ARENA_MAX",
-              // Regent parses the programs' output, which must be neither coloured nor translated.
+              // Regent parses the programs' output, which must be neither colored nor translated.
               "PG_COLOR|LANGUAGE"));
 
   private ServerEnvironment() {}

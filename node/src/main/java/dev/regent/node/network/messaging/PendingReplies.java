@@ -1,9 +1,8 @@
 package dev.regent.node.network.messaging;
 
+import dev.regent.node.runtime.BoundedMap;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * Holds the requests that the coordinator will answer later. At the limit the oldest request is
@@ -13,7 +12,7 @@ public final class PendingReplies {
   private static final int MAX_PENDING = 64;
 
   private final Peers peers;
-  private final Map<Long, Envelope> open = new LinkedHashMap<>();
+  private final BoundedMap<Long, Envelope> open = new BoundedMap<>(MAX_PENDING);
   private long last;
 
   public PendingReplies(Peers peers) {
@@ -21,10 +20,7 @@ public final class PendingReplies {
   }
 
   synchronized long open(Envelope envelope) {
-    if (open.size() >= MAX_PENDING) {
-      open.remove(open.keySet().iterator().next());
-    }
-    open.put(++last, envelope);
+    open.putLast(++last, envelope);
     return last;
   }
 

@@ -10,7 +10,7 @@ class TableTest {
   @Test
   void colorsDoNotCountTowardsTheWidthOfAColumn() {
     List<List<String>> rows =
-        List.of(List.of("STATE", "LAG"), List.of(Table.coloured("up", Tone.GOOD), "-"));
+        List.of(List.of("STATE", "LAG"), List.of(Table.colored("up", Tone.GOOD), "-"));
 
     assertThat(Table.lines(rows)).containsExactly("STATE  LAG", "\u001b[32mup\u001b[0m     -");
   }

@@ -50,7 +50,7 @@ record FleetTable(CommandSpec spec, boolean json, boolean colours) {
     StringBuilder text = new StringBuilder(lines.getFirst()).append('\n');
     for (int row = 1; row < lines.size(); row++) {
       Tone tone = status.clusters().get(row - 1).tone();
-      text.append(colours ? Table.coloured(lines.get(row), tone) : lines.get(row)).append('\n');
+      text.append(colours ? Table.colored(lines.get(row), tone) : lines.get(row)).append('\n');
     }
     status
         .warning()

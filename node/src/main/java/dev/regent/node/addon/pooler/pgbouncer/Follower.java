@@ -96,7 +96,7 @@ public final class Follower {
     loggedMembers = members.read();
     try (watch) {
       watch.watch(loggedMembers);
-      Route route = Route.begin(loggedMembers.getFirst(), System.nanoTime());
+      Route route = Route.begin(loggedMembers.getFirst(), System::nanoTime);
       Deadline firstAnswers = Deadline.after(FIRST_ANSWERS);
       while (watch.admitting(POLL_INTERVAL).isEmpty() && !firstAnswers.hasPassed()) {
         // Wait for the first health checks. Without their results, this process would pause the
@@ -110,7 +110,7 @@ public final class Follower {
                 watch.admitting(POLL_INTERVAL),
                 watch.isUpgrading(),
                 watch.timeouts(),
-                System.nanoTime());
+                System::nanoTime);
         follow(route);
         if (nextFileCheck.hasPassed()) {
           nextFileCheck.renew();

@@ -1,18 +1,20 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
 import dev.regent.node.addon.pooler.polling.Endpoint;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.ConnectionTimeouts;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Which member PgBouncer connects to, and whether its clients wait. An immutable value.
  *
  * @param server the member to which PgBouncer connects
  * @param paused whether clients wait because no member accepts them
- * @param admittedAt when a member last accepted clients, in monotonic nanoseconds
+ * @param pauseEnd counts from the time when a member last accepted clients
  */
-record Route(Endpoint server, boolean paused, long admittedAt) {
+record Route(Endpoint server, boolean paused, Deadline pauseEnd) {
   /**
    * The longest time that clients wait, except during a major upgrade, or if the lease and the hold
    * time together are longer. After that, PgBouncer tries the last known primary and reports any
@@ -21,8 +23,8 @@ record Route(Endpoint server, boolean paused, long admittedAt) {
    */
   static final Duration MAX_PAUSE = Duration.ofSeconds(10);
 
-  static Route begin(Endpoint first, long now) {
-    return new Route(first, false, now);
+  static Route begin(Endpoint first, LongSupplier clock) {
+    return new Route(first, false, Deadline.after(MAX_PAUSE, clock));
   }
 
   /**
@@ -31,15 +33,16 @@ record Route(Endpoint server, boolean paused, long admittedAt) {
    * @param admitting the members that accept clients
    * @param upgrading whether a major upgrade is running, during which the pause has no limit
    */
-  Route next(Set<Endpoint> admitting, boolean upgrading, ConnectionTimeouts timeouts, long now) {
+  Route next(
+      Set<Endpoint> admitting, boolean upgrading, ConnectionTimeouts timeouts, LongSupplier clock) {
     if (admitting.isEmpty() && upgrading) {
-      return new Route(server, true, now);
+      return new Route(server, true, Deadline.after(MAX_PAUSE, clock));
     }
     if (admitting.isEmpty()) {
       Duration limit =
           Duration.ofSeconds(Math.max(MAX_PAUSE.toSeconds(), timeouts.silenceSeconds()));
-      return new Route(server, now - admittedAt <= limit.toNanos(), admittedAt);
+      return new Route(server, !pauseEnd.hasPassedWithLimit(limit), pauseEnd);
     }
-    return new Route(admitting.contains(server) ? server : admitting.iterator().next(), false, now);
+    return begin(admitting.contains(server) ? server : admitting.iterator().next(), clock);
   }
 }

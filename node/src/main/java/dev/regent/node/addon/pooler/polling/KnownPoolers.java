@@ -1,13 +1,13 @@
 package dev.regent.node.addon.pooler.polling;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.runtime.BoundedMap;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainText;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,12 +23,12 @@ public final class KnownPoolers implements Check {
   /** A pooler that has not polled for this long has been stopped. */
   private static final Duration MAX_SILENCE = Duration.ofSeconds(2);
 
-  private static final int MAX_POOLERS = 100;
+  static final int MAX_POOLERS = 100;
   private static final int MAX_TEXT_LENGTH = 250;
 
   private final BooleanSupplier isPrimary;
   private final Duration timeout;
-  private final Map<String, Poll> polls = new LinkedHashMap<>();
+  private final BoundedMap<String, Poll> polls = new BoundedMap<>(MAX_POOLERS);
 
   /** The ID of the check that poolers are asked to run; empty if there is none. */
   private String request = "";
@@ -58,11 +58,7 @@ public final class KnownPoolers implements Check {
     if (!query.containsKey("address")) {
       return Optional.empty();
     }
-    polls.remove(name); // Reinsert, so that the oldest poll stays first.
-    polls.put(name, new Poll(query, Deadline.after(MAX_SILENCE)));
-    if (polls.size() > MAX_POOLERS) {
-      polls.remove(polls.keySet().iterator().next());
-    }
+    polls.putLast(name, new Poll(query, Deadline.after(MAX_SILENCE)));
     notifyAll();
     return Optional.of(request).filter(id -> !id.isEmpty());
   }

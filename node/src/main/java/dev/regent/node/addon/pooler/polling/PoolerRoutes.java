@@ -8,15 +8,14 @@ import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeaders;
 
 import dev.regent.node.api.MemberContext;
+import dev.regent.node.runtime.BoundedMap;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -56,12 +55,11 @@ public final class PoolerRoutes {
   /** A handover may be waiting for the repetition of a pause. */
   private static final Duration PAUSE_REPEAT_INTERVAL = Duration.ofMillis(100);
 
-  private static final int MAX_POOLERS = 100;
   private static final String NAME = "[\\w.:-]{1,80}";
 
   private final MemberContext member;
   private final KnownPoolers known;
-  private final Map<String, Report> last = new LinkedHashMap<>();
+  private final BoundedMap<String, Report> last = new BoundedMap<>(KnownPoolers.MAX_POOLERS);
 
   private record Report(boolean paused, Deadline repeat) {}
 
@@ -125,13 +123,9 @@ public final class PoolerRoutes {
       if (before != null && before.paused() == paused && !before.repeat().hasPassed()) {
         return;
       }
-      last.remove(name); // Reinsert, so that the oldest report stays first.
-      last.put(
+      last.putLast(
           name,
           new Report(paused, Deadline.after(paused ? PAUSE_REPEAT_INTERVAL : REPEAT_INTERVAL)));
-      if (last.size() > MAX_POOLERS) {
-        last.remove(last.keySet().iterator().next());
-      }
     }
     member.reportPooler(name, paused);
   }

@@ -43,8 +43,8 @@ public final class Proxy implements AutoCloseable {
   /** The member that last accepted clients as the primary. */
   private Optional<Endpoint> lastPrimary = Optional.empty();
 
-  /** When {@link #lastPrimary} last accepted clients, in monotonic nanoseconds. */
-  private long admittedAt;
+  /** Renewed whenever {@link #lastPrimary} accepts clients. */
+  private final Deadline fallback;
 
   /** The member to which new connections are forwarded; empty while they must wait. */
   private volatile Optional<Endpoint> primary = Optional.empty();
@@ -71,6 +71,7 @@ public final class Proxy implements AutoCloseable {
     this.members = members;
     this.settings = settings;
     this.log = log;
+    this.fallback = Deadline.after(settings.fallbackAfter());
   }
 
   /** Opens the ports. Connections wait until {@link #run} has found a server. */
@@ -129,15 +130,14 @@ public final class Proxy implements AutoCloseable {
     if (!admitting.isEmpty()) {
       Endpoint next = lastPrimary.filter(admitting::contains).orElse(admitting.iterator().next());
       lastPrimary = Optional.of(next);
-      admittedAt = System.nanoTime();
+      fallback.renew();
       primary = lastPrimary;
       sessions.forEach(session -> session.closeUnlessPrimary(it -> watch.isSameMember(it, next)));
       return "routing clients to " + next;
     }
     // PostgreSQL may be reachable although its health check is not. Trying it is safe, because a
     // member that has lost its lease is fenced.
-    boolean isOverdue = System.nanoTime() - admittedAt > settings.fallbackAfter().toNanos();
-    primary = lastPrimary.filter(server -> isOverdue && watch.isSilent(server));
+    primary = lastPrimary.filter(server -> fallback.hasPassed() && watch.isSilent(server));
     if (primary.isPresent()) {
       return "the health check of the last known primary does not answer: trying its PostgreSQL at "
           + primary.get();

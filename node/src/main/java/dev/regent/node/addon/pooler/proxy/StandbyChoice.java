@@ -1,10 +1,9 @@
 package dev.regent.node.addon.pooler.proxy;
 
 import dev.regent.node.addon.pooler.polling.Endpoint;
+import dev.regent.node.runtime.BoundedMap;
 import java.net.InetAddress;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -17,21 +16,18 @@ final class StandbyChoice {
   private static final int MAX_CLIENTS = 10_000;
 
   /** The standby of each client address, with the least recently used address first. */
-  private final Map<InetAddress, Endpoint> chosen = new LinkedHashMap<>();
+  private final BoundedMap<InetAddress, Endpoint> chosen = new BoundedMap<>(MAX_CLIENTS);
 
   /** Returns one of the standbys, or empty if there are none. */
   synchronized Optional<Endpoint> choose(InetAddress client, List<Endpoint> standbys) {
     if (standbys.isEmpty()) {
       return Optional.empty();
     }
-    Endpoint standby = chosen.remove(client);
+    Endpoint standby = chosen.get(client);
     if (standby == null || !standbys.contains(standby)) {
       standby = standbys.get(ThreadLocalRandom.current().nextInt(standbys.size()));
     }
-    chosen.put(client, standby);
-    if (chosen.size() > MAX_CLIENTS) {
-      chosen.remove(chosen.keySet().iterator().next());
-    }
+    chosen.putLast(client, standby);
     return Optional.of(standby);
   }
 }
