@@ -116,7 +116,7 @@ final class ServingPolicy {
       }
       case Event.RenewalOverdue overdue -> {
         // S10: only a running node that knows of no successor arms the hold. The sessions of a
-        // primary that hangs or has died are reset as soon as the lease expires.
+        // node that hangs are held only provisionally, until a successor is elected.
         context.emit(new Effect.HoldSessions(true));
         yield phase;
       }

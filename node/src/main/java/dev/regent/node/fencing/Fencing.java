@@ -265,11 +265,11 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
   }
 
   /**
-   * Whether it is too late to arm the hold. That happens if this process was paused beyond the end
-   * of the lease, and the kernel has begun to reset sessions.
+   * Whether it is too late to arm the hold. The end of the lease is not too late, because the fence
+   * may have held the sessions provisionally while this process was paused.
    */
   private boolean isTooLateToHold() {
-    return leaseEnd.filter(end -> hasHold || end - System.nanoTime() > 0).isEmpty();
+    return leaseEnd.isEmpty() || holdEnd() - System.nanoTime() <= 0;
   }
 
   private long holdEnd() {

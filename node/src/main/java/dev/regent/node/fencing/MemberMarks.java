@@ -1,5 +1,9 @@
 package dev.regent.node.fencing;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SocketChannel;
 import java.util.Optional;
 
 /**
@@ -10,6 +14,9 @@ import java.util.Optional;
  * connection to the real port, and writes a mark into the window field of its SYN segment. The
  * receiving kernel remembers each connection that began with that mark. Addresses and ports are
  * those of any other connection, so firewalls and NAT between the members see no difference.
+ *
+ * <p>A SYN segment with another mark is a <em>notice</em> that its sender no longer follows the
+ * receiver. It ends the provisional hold of a primary without a lease, even if that node hangs.
  */
 record MemberMarks(int port) {
   /**
@@ -17,6 +24,11 @@ record MemberMarks(int port) {
    * by accident. The third segment of the handshake announces the real window.
    */
   private static final String MARK = "509";
+
+  private static final String NOTICE = "510";
+
+  /** A socket requests a notice with this DSCP value, which is reserved for local use. */
+  private static final int NOTICE_DSCP = 59;
 
   /**
    * The sets and chains that accept the members' packets, as part of the table's definition. An
@@ -32,6 +44,8 @@ record MemberMarks(int port) {
           tcp window != MARK delete @members6 { ip6 saddr . ip6 daddr . tcp sport }
           tcp window MARK ip saddr @peers4 update @members4 { ip saddr . ip daddr . tcp sport }
           tcp window MARK ip6 saddr @peers6 update @members6 { ip6 saddr . ip6 daddr . tcp sport }
+          tcp window NOTICE ip saddr @peers4 tcp dport != @lease delete @provisional { tcp dport }
+          tcp window NOTICE ip6 saddr @peers6 tcp dport != @lease delete @provisional { tcp dport }
         }
         chain members_in {
           tcp flags & syn == syn jump handshake
@@ -51,11 +65,20 @@ record MemberMarks(int port) {
           ip6 daddr @unmarked6 accept
         }
       """
-          .replace("MARK", MARK);
+          .replace("MARK", MARK)
+          .replace("NOTICE", NOTICE);
 
   /** Returns the destination port that PostgreSQL uses for another member's server. */
   int entrance() {
     return port ^ 0x8000;
+  }
+
+  /** Sends a notice to this IP address, without waiting for an answer. */
+  void sendNotice(String address) throws IOException {
+    try (SocketChannel socket = SocketChannel.open()) {
+      socket.setOption(StandardSocketOptions.IP_TOS, NOTICE_DSCP << 2).configureBlocking(false);
+      socket.connect(new InetSocketAddress(address, entrance()));
+    }
   }
 
   /**
@@ -71,6 +94,8 @@ record MemberMarks(int port) {
         add chain TABLE marks { type filter hook output priority -110; }
         add rule TABLE marks tcp dport ENTRANCE ip daddr @peers4 tcp flags & syn == syn tcp window set MARK
         add rule TABLE marks tcp dport ENTRANCE ip6 daddr @peers6 tcp flags & syn == syn tcp window set MARK
+        add rule TABLE marks tcp dport ENTRANCE ip daddr @peers4 ip dscp DSCP tcp flags & syn == syn tcp window set NOTICE
+        add rule TABLE marks tcp dport ENTRANCE ip6 daddr @peers6 ip6 dscp DSCP tcp flags & syn == syn tcp window set NOTICE
         add chain TABLE to_members { type nat hook output priority -100; }
         add rule TABLE to_members ip daddr @peers4 tcp dport ENTRANCE dnat to :PORT
         add rule TABLE to_members ip6 daddr @peers6 tcp dport ENTRANCE dnat to :PORT
@@ -120,6 +145,8 @@ record MemberMarks(int port) {
         .replace("TABLE", "inet regent_PORT")
         .replace("PORT", Integer.toString(port))
         .replace("ENTRANCE", Integer.toString(entrance()))
+        .replace("DSCP", Integer.toString(NOTICE_DSCP))
+        .replace("NOTICE", NOTICE)
         .replace("MARK", MARK);
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.fencing;
 
+import dev.regent.core.values.Marking;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -188,9 +189,21 @@ public final class NftablesFence implements Fence {
     return calls.run(
         "blocking the connection to the old primary",
         () -> {
+          oldPrimary.forEach(this::sendNotice);
           detached = List.copyOf(oldPrimary);
           applyOrInstall(rules.detach(detached));
         });
+  }
+
+  /** Without the notice, the clients of a node that hangs would wait until their hold expires. */
+  private void sendNotice(String oldPrimary) {
+    try {
+      if (marking) {
+        rules.marks().sendNotice(oldPrimary);
+      }
+    } catch (IOException | RuntimeException e) { // No failure may prevent the block (S5).
+      LOG.debug("no notice was sent to the old primary at {}: {}", oldPrimary, e.getMessage());
+    }
   }
 
   /** If the rules were removed, their next installation includes these members. */
@@ -262,7 +275,7 @@ public final class NftablesFence implements Fence {
   }
 
   private void blockClients() throws IOException, InterruptedException {
-    applyOrInstall(rules.close() + rules.endHold());
+    applyOrInstall(rules.close() + rules.endHold() + rules.holdProvisionally(0));
     blocked = true;
   }
 
@@ -292,8 +305,9 @@ public final class NftablesFence implements Fence {
   }
 
   private boolean openUntil(long untilNanos) throws IOException, InterruptedException {
+    LongFunction<String> extend = millis -> rules.extend(millis) + provisionalHold(millis);
     if (!blocked) {
-      if (setUntil(untilNanos, rules::extend, rules::extend)) {
+      if (setUntil(untilNanos, extend, extend)) {
         return true;
       }
       // The extension failed, so access was interrupted. Report that, even if the code below
@@ -308,7 +322,17 @@ public final class NftablesFence implements Fence {
     // element to the set may_open, which expires with the lease. The second opens access, and
     // succeeds only while that element exists.
     return setUntil(untilNanos, rules::prepare, rules::prepare)
-        && setUntil(untilNanos, rules::open, rules::extend);
+        && setUntil(untilNanos, millis -> rules.open(millis) + provisionalHold(millis), extend);
+  }
+
+  /**
+   * Each renewal prepares a hold, because a node that stalls cannot arm one. That requires that
+   * every possible successor can send the notice that ends it.
+   */
+  private String provisionalHold(long leaseMillis) {
+    boolean holds =
+        hold.isPositive() && peers.stream().map(Peer::marking).allMatch(Marking.USUAL::equals);
+    return rules.holdProvisionally(holds ? leaseMillis + hold.toMillis() : 0);
   }
 
   /**

@@ -212,7 +212,8 @@ public final class ProcessFence implements Fence {
       return false;
     }
     leased = Optional.of(until);
-    time.at(until - margin.toNanos(), () -> blockBeforeEnd(until));
+    long due = until - margin.toNanos();
+    time.at(due, () -> onRenewalOverdue(due, until));
     boolean open = admit(true);
     if (until - time.nanos() <= 0) {
       endLease();
@@ -302,6 +303,20 @@ public final class ProcessFence implements Fence {
       return due && guard.isPresent() && guard.get().suspends();
     } catch (IOException e) {
       return false; // The attempt to block access will report the problem.
+    }
+  }
+
+  /**
+   * A late alarm means that this node was paused, so its heartbeat is only now being sent. Blocking
+   * ends all sessions, and therefore waits briefly for that renewal. The guard still enforces the
+   * lease meanwhile.
+   */
+  private void onRenewalOverdue(long due, long until) {
+    long grace = margin.toNanos() / 8;
+    if (time.nanos() - due > grace) {
+      time.at(time.nanos() + grace, () -> blockBeforeEnd(until));
+    } else {
+      var unused = blockBeforeEnd(until);
     }
   }
 

@@ -9,9 +9,9 @@ import java.util.function.Predicate;
  * Generates the {@code nft} commands that create and change the fence's nftables table.
  *
  * <p>The rules ignore the state of a connection, so that established sessions are blocked too: they
- * are held while the set {@code hold} has the port, and reset otherwise. The rules also apply to
- * the loopback interface, because a connection pooler may connect from there. Each cluster on a
- * machine has its own table.
+ * are held while the set {@code hold} or {@code provisional} has the port, and reset otherwise. The
+ * rules also apply to the loopback interface, because a connection pooler may connect from there.
+ * Each cluster on a machine has its own table.
  *
  * <p>Applications may run on the members' machines too, so the source address does not identify a
  * member. {@link MemberMarks} has the rules that do.
@@ -69,7 +69,9 @@ final class Ruleset {
         }
         chain no_lease {
           tcp sport @probes jump pass_empty
+          tcp sport @provisional jump pass_empty
           tcp sport @hold drop
+          tcp sport @provisional drop
           goto to_reset
         }
       """;
@@ -148,6 +150,7 @@ final class Ruleset {
           set lease { type inet_service; flags timeout; }
           set may_open { type inet_service; flags timeout; }
           set hold { type inet_service; flags timeout; }
+          set provisional { type inet_service; size 65535; flags dynamic, timeout; }
           set probes { type inet_service; }
           set readers { type inet_service; }
           set orphans4 { type ipv4_addr . ipv4_addr . inet_service; }
@@ -168,6 +171,7 @@ final class Ruleset {
             tcp dport PORT jump members_in
             tcp dport PORT tcp dport @lease accept
             tcp dport @hold tcp flags & syn != syn accept
+            tcp dport @provisional tcp flags & syn != syn accept
             tcp dport PORT tcp dport != @lease tcp dport != @readers reject with tcp reset
           }
           chain clients_out {
@@ -240,13 +244,24 @@ final class Ruleset {
 
   /** Returns the batch that holds established sessions for this long whenever there is no lease. */
   String hold(long millis) {
-    return endHold()
-        + add("hold", List.of("%d timeout %dms".formatted(port, millis)))
-        + add("probes", List.of(Integer.toString(port)));
+    return endHold() + holdIn("hold", millis);
   }
 
   String endHold() {
     return flush("hold") + flush("probes");
+  }
+
+  /**
+   * Returns the batch that holds sessions like {@link #hold}, but only until a successor has sent
+   * its notice (see {@link MemberMarks}). A time of 0 ends that hold.
+   */
+  String holdProvisionally(long millis) {
+    return flush("provisional") + (millis > 0 ? holdIn("provisional", millis) : "");
+  }
+
+  private String holdIn(String set, long millis) {
+    return add(set, List.of("%d timeout %dms".formatted(port, millis)))
+        + add("probes", List.of(Integer.toString(port)));
   }
 
   /** Returns the batch that resets exactly these connections. */

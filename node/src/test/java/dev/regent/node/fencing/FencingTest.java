@@ -126,8 +126,15 @@ class FencingTest {
   }
 
   @Test
-  void holdIsNotArmedAfterTheLeaseHasExpired() {
-    renew(Duration.ZERO);
+  void nodeThatWasPausedBeyondItsLeaseStillArmsTheHold() {
+    long end = renew(Duration.ZERO);
+
+    assertThat(arm()).isEqualTo(end + HOLD.toNanos());
+  }
+
+  @Test
+  void holdIsNotArmedAfterItsTimeHasPassed() {
+    renew(HOLD.negated());
 
     fencing.tell(new Fencing.Execute(new Effect.HoldSessions(true)));
 

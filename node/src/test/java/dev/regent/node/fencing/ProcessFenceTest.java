@@ -94,6 +94,33 @@ class ProcessFenceTest {
   }
 
   @Test
+  void aPausedNodeWaitsOnceForARenewalBeforeItEndsSessions() {
+    done(fence.open(SECOND));
+    deeds.clear();
+    time.now = 3 * SECOND / 4;
+
+    time.lastAlarm.run();
+    done(fence.verify());
+    assertThat(deeds).doesNotContain("shut");
+    assertThat(time.alarms).endsWith(4 * SECOND / 5);
+
+    time.lastAlarm.run();
+    done(fence.verify());
+    assertThat(deeds).containsSequence("shut", "release");
+  }
+
+  @Test
+  void aPunctualAlarmBlocksClientsAtOnce() {
+    done(fence.open(SECOND));
+    time.now = time.alarms.getLast();
+
+    time.lastAlarm.run();
+
+    done(fence.verify());
+    assertThat(deeds).containsSequence("shut", "release");
+  }
+
+  @Test
   void marginOfALongLeaseIsBounded() {
     ProcessFence slow = new ProcessFence(server, this::startGuard, Duration.ofSeconds(10), time);
     done(slow.install());
@@ -442,6 +469,7 @@ class ProcessFenceTest {
   private static final class PlayedTime implements LeaseClock {
     private final List<Long> alarms = new CopyOnWriteArrayList<>();
     private volatile long now;
+    private volatile Runnable lastAlarm = () -> {};
 
     @Override
     public long nanos() {
@@ -451,6 +479,7 @@ class ProcessFenceTest {
     @Override
     public void at(long nanos, Runnable alarm) {
       alarms.add(nanos);
+      lastAlarm = alarm;
     }
   }
 }

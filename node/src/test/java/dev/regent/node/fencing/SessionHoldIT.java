@@ -15,6 +15,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests held sessions against the real kernel, in a network namespace (S10). */
 @NeedsRoot
@@ -76,6 +78,68 @@ class SessionHoldIT {
       for (Socket client : clients) {
         assertThat(response(client)).isOne();
       }
+    }
+  }
+
+  /** Neither a member's new connection nor a notice during the lease ends the hold. */
+  @Test
+  void sessionSurvivesANodeThatStallsBeforeItArmsTheHold() throws Exception {
+    try (Socket client = Net.connect()) {
+      prepareHold(LONG, Marking.USUAL);
+      electSuccessor(Net.INSIDE);
+      Net.echo(client);
+      expireLease();
+      assertHeld(client, 1);
+      assertThatThrownBy(Net::connect).isInstanceOf(ConnectException.class);
+      String member = "exec 3<>/dev/tcp/%s/%d".formatted(Net.INSIDE, fence.portTo(Net.PORT));
+      assertThat(Net.inside("bash", "-c", member)).isTrue();
+      assertHeld(client, 1);
+      assertThat(done(fence.verify())).isTrue();
+
+      renew();
+
+      assertThat(response(client)).isOne();
+      assertThat(response(client)).isOne();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {Net.INSIDE, Net.INSIDE6})
+  void successorResetsTheSessionsOfAStalledNode(String address) throws Exception {
+    assumeTrue(address.equals(Net.INSIDE) || Net.addIpv6(), "SKIPPED: this needs IPv6");
+    try (Socket client = Net.connect();
+        Socket waiting = Net.connect()) {
+      prepareHold(LONG.multipliedBy(10), Marking.USUAL);
+      expireLease();
+      assertHeld(client, 1);
+
+      electSuccessor(address);
+
+      assertReset(client);
+      assertReset(waiting);
+      assertThat(done(fence.verify())).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"blocked", "expired", "disabled", "member cannot send a notice"})
+  void sessionIsNotHeldProvisionally(String reason) throws Exception {
+    try (Socket client = Net.connect()) {
+      prepareHold(LONG.multipliedBy(10), Marking.USUAL);
+      switch (reason) {
+        case "blocked" -> done(fence.close());
+        case "expired" -> {
+          fence.setTiming(SILENCE, SILENCE);
+          var unused = done(fence.open(System.nanoTime() + SILENCE.toNanos()));
+        }
+        case "disabled" -> prepareHold(Duration.ZERO, Marking.USUAL);
+        default -> prepareHold(LONG.multipliedBy(10), new Marking(false, false));
+      }
+      expireLease();
+
+      client.getOutputStream().write(1);
+
+      assertReset(client);
     }
   }
 
@@ -168,7 +232,42 @@ class SessionHoldIT {
   /** Arms the hold, and ends the lease. */
   private void holdFor(Duration hold) {
     done(fence.hold(System.nanoTime() + hold.toNanos()));
+    expireLease();
+  }
+
+  private void expireLease() {
     assertThat(done(fence.open(System.nanoTime()))).isFalse();
+  }
+
+  /** Renews the lease with this {@code timing.hold}. The namespace is its own peer. */
+  private void prepareHold(Duration hold, Marking marking) {
+    done(fence.peers(List.of(new Fence.Peer(List.of(Net.INSIDE, Net.INSIDE6), marking))));
+    fence.setTiming(LONG, hold);
+    renew();
+  }
+
+  private static void electSuccessor(String oldPrimary) throws InterruptedException {
+    String java = Path.of(System.getProperty("java.home", ""), "bin", "java").toString();
+    String classes = System.getProperty("java.class.path", "");
+    assertThat(Net.inside(java, "-cp", classes, Successor.class.getName(), oldPrimary)).isTrue();
+  }
+
+  /** Detaches from an old primary. Its packets pass the rules that the test has installed. */
+  static final class Successor {
+    private Successor() {}
+
+    public static void main(String[] oldPrimary) {
+      Fence fence =
+          new NftablesFence(
+              batch -> new Nft.Outcome(true, ""),
+              System::nanoTime,
+              new Ruleset(Net.PORT, 0),
+              Set::of,
+              List.of(),
+              Duration.ofSeconds(1));
+      fence.install().toCompletableFuture().join();
+      fence.block(List.of(oldPrimary)).toCompletableFuture().join();
+    }
   }
 
   private void renew() {

@@ -41,7 +41,7 @@ final class FenceQueue {
   }
 
   private void next() {
-    if (!busy && leaseEnd.filter(end -> hasHold || end > node.now()).isEmpty()) {
+    if (!busy && leaseEnd.filter(end -> end + HOLD > node.now()).isEmpty()) {
       waiting.remove(new Effect.HoldSessions(true));
     }
     if (busy || waiting.isEmpty()) {
@@ -66,7 +66,9 @@ final class FenceQueue {
         long left = armed ? left(leaseEnd.orElseThrow()) + HOLD : 0;
         apply(
             () -> {
-              node.member().kernel().hold(end(Math.max(0, left)));
+              if (armed) { // Disarming leaves the provisional hold.
+                node.member().kernel().hold(end(Math.max(0, left)));
+              }
               return true;
             },
             done -> {
@@ -275,6 +277,8 @@ final class FenceQueue {
   private void set(long left) {
     boolean timed = node.environment().keeps(ShellClause.S10_THE_KERNEL_HOLDS_THE_LEASE);
     node.member().kernel().open(timed ? end(left) : Long.MAX_VALUE);
+    // The provisional hold lasts longest if the successor's notice is lost.
+    node.member().kernel().hold(end(left + HOLD));
   }
 
   private long end(long left) {
