@@ -8,6 +8,9 @@ import dev.regent.protocol.MemberClient;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,9 +20,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -34,8 +42,19 @@ public final class MemberWatch implements AutoCloseable {
   /** The poll interval while the pooler is paused. It is short, because clients are waiting. */
   private static final Duration SHORT_INTERVAL = Duration.ofMillis(20);
 
-  /** A member that does not answer within this time counts as not accepting clients. */
+  /** A member that does not answer within this time is slow, or has failed. */
   private static final Duration TIMEOUT = Duration.ofMillis(500);
+
+  /** A slow member's answer is still needed, because it may announce a handover or a promotion. */
+  private static final Duration SLOW_TIMEOUT = Duration.ofSeconds(5);
+
+  /** The kernel accepts a connection, so the server's load does not delay that. */
+  private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(100);
+
+  private static final Executor REQUESTS = Threads.virtualPerTask("health check");
+
+  /** The status of a member that has not answered yet, while PostgreSQL's port is open. */
+  private static final int SLOW = -1;
 
   private static final int NO_ANSWER = 0;
   private static final int OK = 200;
@@ -75,7 +94,7 @@ public final class MemberWatch implements AutoCloseable {
   /**
    * The result of one health check.
    *
-   * @param status the HTTP status, or 0 if the member did not answer
+   * @param status the HTTP status, or {@link #NO_ANSWER} or {@link #SLOW}
    * @param itself the member's own address, which older versions do not report
    * @param members all data members that the member knows
    * @param upgrading whether a major upgrade is running
@@ -87,7 +106,11 @@ public final class MemberWatch implements AutoCloseable {
       Optional<Endpoint> itself,
       List<Endpoint> members,
       boolean upgrading,
-      Optional<ConnectionTimeouts> timeouts) {}
+      Optional<ConnectionTimeouts> timeouts) {
+    static Answer missing(Endpoint member, int status) {
+      return new Answer(member, status, Optional.empty(), List.of(), false, Optional.empty());
+    }
+  }
 
   private MemberWatch(
       Function<Boolean, String> path, Duration interval, Consumer<String> checkRequests) {
@@ -149,8 +172,9 @@ public final class MemberWatch implements AutoCloseable {
   }
 
   /**
-   * Waits up to the timeout for the next answer, and returns the members that accept clients. The
-   * caller acts on the result before it calls this method again.
+   * Waits up to the timeout for the next answer, and returns the members that accept clients. A
+   * slow primary remains among them until another member accepts clients. The caller acts on the
+   * result before it calls this method again.
    */
   public Set<Endpoint> admitting(Duration timeout) throws InterruptedException {
     pendingAdmissions.addAndGet(-takenAdmissions);
@@ -198,7 +222,7 @@ public final class MemberWatch implements AutoCloseable {
     } else {
       upgrading.remove(answer.member());
     }
-    if (answer.status() == NO_ANSWER) {
+    if (answer.status() == NO_ANSWER || answer.status() == SLOW) {
       silent.add(answer.member());
     } else {
       silent.remove(answer.member());
@@ -213,9 +237,12 @@ public final class MemberWatch implements AutoCloseable {
       known =
           known.withReported(
               answer.members()); // Only the primary's list is certain to be up to date.
-    } else {
+    } else if (answer.status() != SLOW) {
       admitting.remove(answer.member());
       known = known.withCandidates(answer.members());
+    }
+    if (!silent.containsAll(admitting)) {
+      admitting.removeAll(silent);
     }
     if (!known.equals(before)) {
       updatePollers();
@@ -249,10 +276,12 @@ public final class MemberWatch implements AutoCloseable {
       boolean isSettled = pendingAdmissions.get() == 0;
       boolean waiting = paused;
       String request = path.apply(isSettled && waiting);
-      Answer answer = answer(member, request);
+      boolean seeksPrimary = request.startsWith("pooler");
+      Answer answer =
+          seeksPrimary ? awaitAnswer(member, request) : answer(member, request, TIMEOUT);
       // Older versions do not have /pooler.
-      if (answer.status() == NOT_FOUND && request.startsWith("pooler")) {
-        answer = answer(member, "primary");
+      if (answer.status() == NOT_FOUND && seeksPrimary) {
+        answer = awaitAnswer(member, "primary");
       }
       pendingAdmissions.addAndGet(answer.status() == OK ? 1 : 0);
       answers.add(answer);
@@ -262,10 +291,45 @@ public final class MemberWatch implements AutoCloseable {
     }
   }
 
-  private Answer answer(Endpoint member, String request) {
+  /**
+   * Waits for a slow answer as long as PostgreSQL's port is open. The port is closed or silent if
+   * the machine has failed, and with the nftables fence also if the lease has expired.
+   */
+  private Answer awaitAnswer(Endpoint member, String request) {
+    Future<Answer> pending =
+        CompletableFuture.supplyAsync(() -> answer(member, request, SLOW_TIMEOUT), REQUESTS);
+    while (true) {
+      try {
+        return pending.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException e) {
+        if (!isPortOpen(member)) {
+          return Answer.missing(member, NO_ANSWER);
+        }
+        answers.add(Answer.missing(member, SLOW));
+      } catch (ExecutionException e) {
+        return Answer.missing(member, NO_ANSWER);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return Answer.missing(member, NO_ANSWER);
+      }
+    }
+  }
+
+  private static boolean isPortOpen(Endpoint member) {
+    try (Socket socket = new Socket()) {
+      socket.connect(
+          new InetSocketAddress(member.host(), member.postgresPort()),
+          (int) CONNECT_TIMEOUT.toMillis());
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private Answer answer(Endpoint member, String request, Duration timeout) {
     try {
       HttpURLConnection response =
-          MemberClient.check(member.healthCheck(request, InetAddress::getByName), TIMEOUT);
+          MemberClient.check(member.healthCheck(request, InetAddress::getByName), timeout);
       Function<String, Optional<String>> headers =
           name -> Optional.ofNullable(response.getHeaderField(name));
       if (response.getResponseCode() == OK) {
@@ -282,8 +346,10 @@ public final class MemberWatch implements AutoCloseable {
                   lease ->
                       millis(headers, PoolerRoutes.HOLD)
                           .map(hold -> new ConnectionTimeouts(lease, hold))));
+    } catch (SocketTimeoutException e) {
+      return Answer.missing(member, timeout.equals(SLOW_TIMEOUT) ? SLOW : NO_ANSWER);
     } catch (IOException | IllegalArgumentException e) { // The address may not be a valid URI.
-      return new Answer(member, NO_ANSWER, Optional.empty(), List.of(), false, Optional.empty());
+      return Answer.missing(member, NO_ANSWER);
     }
   }
 

@@ -7,15 +7,20 @@ import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each member is only an HTTP server. */
 class MemberWatchTest {
@@ -27,6 +32,7 @@ class MemberWatchTest {
   private HttpServer added;
 
   private final BlockingQueue<String> queries = new LinkedBlockingQueue<>();
+  private final AtomicBoolean hasAnswered = new AtomicBoolean();
   private volatile String told = "";
   private volatile boolean handedOver;
   private volatile boolean upgrading;
@@ -96,6 +102,44 @@ class MemberWatchTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"another member is primary", "the port closes", "the answer arrives"})
+  void aSlowPrimaryKeepsItsClientsUntil(String event) throws Exception {
+    ServerSocket postgres = new ServerSocket(0, 1000, InetAddress.getLoopbackAddress());
+    Semaphore answers = new Semaphore(1);
+    HttpServer slow = server(() -> isFirstAnswer(answers));
+    Endpoint busy =
+        Endpoint.parse(
+            "127.0.0.1:%d:%d".formatted(postgres.getLocalPort(), slow.getAddress().getPort()));
+    told = "";
+    List<Endpoint> both = List.of(busy, endpoint(added));
+    try (MemberWatch watch = MemberWatch.forPrimary()) {
+      watch.watch(both);
+      Deadline deadline = Deadline.after(DEADLINE);
+      while (!watch.admitting(POLL_INTERVAL).contains(busy) || !watch.isSilent(busy)) {
+        assertThat(deadline.hasPassed()).isFalse();
+      }
+
+      switch (event) {
+        case "another member is primary" -> handedOver = true;
+        case "the port closes" -> postgres.close();
+        default -> answers.release();
+      }
+
+      await(watch, handedOver ? Set.of(endpoint(added)) : Set.of(), both);
+    } finally {
+      answers.release(1000);
+      slow.stop(0);
+      postgres.close();
+    }
+  }
+
+  /** Each answer needs a permit, and only the first one admits clients. */
+  private boolean isFirstAnswer(Semaphore answers) {
+    answers.acquireUninterruptibly();
+    return !hasAnswered.getAndSet(true);
+  }
+
   private static void awaitUpgrading(MemberWatch watch, boolean wanted)
       throws InterruptedException {
     long end = System.nanoTime() + DEADLINE.toNanos();
@@ -123,8 +167,10 @@ class MemberWatchTest {
     server.createContext(
         "/pooler",
         exchange -> {
-          exchange.getResponseHeaders().add("Regent-Member", address(server));
-          exchange.getResponseHeaders().add("Regent-Members", told);
+          if (!told.isEmpty()) {
+            exchange.getResponseHeaders().add("Regent-Member", address(server));
+            exchange.getResponseHeaders().add("Regent-Members", told);
+          }
           if (upgrading) {
             exchange.getResponseHeaders().add("Regent-Upgrade", "yes");
           }

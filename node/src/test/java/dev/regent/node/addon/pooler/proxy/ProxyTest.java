@@ -72,14 +72,14 @@ class ProxyTest {
   void aSessionSurvivesFailedHealthChecksButNotANewPrimary() throws Exception {
     start();
     try (Socket client = new Socket(LOOPBACK, settings.port());
-        Socket server = firstServer.accept()) {
+        Socket server = accept(firstServer, client)) {
       first.role = "down";
       awaitLog("new connections are waiting");
       assertLinked(client, server);
 
       try (Socket waiting = new Socket(LOOPBACK, settings.port())) {
         second.role = "primary";
-        try (Socket next = secondServer.accept()) {
+        try (Socket next = accept(secondServer, waiting)) {
           assertLinked(waiting, next);
         }
       }
@@ -93,7 +93,7 @@ class ProxyTest {
     second.role = "standby";
     start();
     try (Socket client = new Socket(LOOPBACK, settings.readPort());
-        Socket server = secondServer.accept()) {
+        Socket server = accept(secondServer, client)) {
       first.role = "primary";
       awaitLog("routing clients to");
       assertLinked(client, server);
@@ -104,7 +104,7 @@ class ProxyTest {
   void withoutAStandbyTheReadPortLeadsToThePrimary() throws Exception {
     start();
     try (Socket client = new Socket(LOOPBACK, settings.readPort());
-        Socket server = firstServer.accept()) {
+        Socket server = accept(firstServer, client)) {
       assertLinked(client, server);
       client.shutdownOutput();
       assertThat(server.getInputStream().read()).isNegative();
@@ -131,19 +131,16 @@ class ProxyTest {
     byte[] cancel = ByteBuffer.allocate(16).putInt(16).putInt(80_877_102).putLong(42).array();
     start();
     try (Socket client = new Socket(LOOPBACK, settings.readPort());
-        Socket server = firstServer.accept()) {
+        Socket server = accept(firstServer, client)) {
       assertLinked(client, server);
       first.role = "down";
       awaitLog("new connections are waiting");
       second.role = "standby";
 
-      try (Socket canceller = new Socket(LOOPBACK, settings.readPort());
-          Socket atStandby = secondServer.accept()) {
+      try (Socket canceller = new Socket(LOOPBACK, settings.readPort())) {
         canceller.getOutputStream().write(cancel);
-        try (Socket atPrimary = firstServer.accept()) {
-          assertThat(atPrimary.getInputStream().readNBytes(16)).isEqualTo(cancel);
-        }
-        assertThat(atStandby.getInputStream().readNBytes(16)).isEqualTo(cancel);
+        acceptRequest(firstServer, cancel).close();
+        acceptRequest(secondServer, cancel).close();
       }
     }
   }
@@ -165,7 +162,7 @@ class ProxyTest {
   void aSessionSurvivesAnotherNameForThePrimary() throws Exception {
     start();
     try (Socket client = new Socket(LOOPBACK, settings.port());
-        Socket server = firstServer.accept()) {
+        Socket server = accept(firstServer, client)) {
       assertLinked(client, server);
 
       Files.writeString(
@@ -184,7 +181,7 @@ class ProxyTest {
     first.silent = true;
     awaitLog("trying its PostgreSQL");
     try (Socket client = new Socket(LOOPBACK, settings.port());
-        Socket server = firstServer.accept()) {
+        Socket server = accept(firstServer, client)) {
       assertLinked(client, server);
     }
 
@@ -213,6 +210,25 @@ class ProxyTest {
   private void awaitLog(String fragment) throws InterruptedException {
     while (!log.take().contains(fragment)) {
       // Skips earlier messages.
+    }
+  }
+
+  /** Returns the server's end of this client's session. */
+  private static Socket accept(ServerSocket server, Socket client) throws IOException {
+    client.getOutputStream().write(0);
+    return acceptRequest(server, new byte[1]);
+  }
+
+  /** Skips the empty connections with which the proxy tests the port of a slow member. */
+  private static Socket acceptRequest(ServerSocket server, byte[] request) throws IOException {
+    while (true) {
+      Socket socket = server.accept();
+      byte[] received = socket.getInputStream().readNBytes(request.length);
+      if (received.length > 0) {
+        assertThat(received).isEqualTo(request);
+        return socket;
+      }
+      socket.close();
     }
   }
 
