@@ -33,13 +33,14 @@ final class PatroniInterruptionIT {
           + " s,data_dir: .*,data_dir: /srv/patroni,;"
           + " s/^      password: *$/      password: super-pass/";
 
-  /** Replaces a program, and kills setup when setup runs a command that matches $STEP. */
+  /** Replaces a program, and kills setup before or after a command that matches $STEP. */
   private static final String TRAP =
       """
       mkdir trap
       cat >trap/systemctl <<'END'
       #!/bin/sh
       case "${0##*/} $*" in $STEP) kill -KILL $SETUP; exit 1 ;; esac
+      case "after ${0##*/} $*" in $STEP) PATH=${PATH#*:} "${0##*/}" "$@"; kill -KILL $SETUP; exit 1 ;; esac
       PATH=${PATH#*:} exec "${0##*/}" "$@"
       END
       chmod +x trap/systemctl
@@ -58,7 +59,7 @@ final class PatroniInterruptionIT {
           "* stop patroni@*",
           STOPPING,
           "* move-data *",
-          "* --property=NRestarts *");
+          "after * move-data *");
 
   private static final String STARTED = "* enable regent";
   private static final String DROPPING_SLOTS = "* --host=/var/run/postgresql,/tmp *";

@@ -52,12 +52,12 @@ public record Takeover(Host host, PatroniServer server, int port) {
         subdirectory.enter();
       }
     }
-    long restarts = restarts();
     gate.open();
     units.control("start", Units.MEMBER);
     // Enabling takes time, and the node must not start after a crash that precedes the clean stop.
     units.control("enable", Units.MEMBER);
     if (server.primary()) {
+      long restarts = restarts(); // Asking before the gate opens would prolong the outage.
       host.network()
           .await(
               DEADLINE,
