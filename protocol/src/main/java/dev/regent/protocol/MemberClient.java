@@ -56,13 +56,18 @@ public final class MemberClient<T> {
 
   /** Creates a client for the cluster status of members that serve it without authentication. */
   public static MemberClient<ClusterStatus> forStatus(Duration deadline) {
+    return plain("status", deadline, ClusterStatus.class);
+  }
+
+  /** Creates a client for a resource below {@code /regent} that needs no authentication. */
+  public static <T> MemberClient<T> plain(String resource, Duration deadline, Class<T> type) {
     return new MemberClient<>(
         address ->
-            URI.create("http://%s/regent/status".formatted(address))
+            URI.create("http://%s/regent/%s".formatted(address, resource))
                 .toURL()
                 .openConnection(Proxy.NO_PROXY),
         deadline,
-        ClusterStatus.class);
+        type);
   }
 
   /** A member's response, or the reason why there is none. */

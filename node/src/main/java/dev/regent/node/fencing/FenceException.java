@@ -2,8 +2,6 @@ package dev.regent.node.fencing;
 
 /** The fence could not be changed. The message contains the error of the kernel or the program. */
 public final class FenceException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public FenceException(String message) {
     super(message);
   }

@@ -110,8 +110,6 @@ public final class Node {
    * this member.
    */
   public static final class StartException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     private final int status;
 
     private StartException(int status, String message) {

@@ -2,8 +2,6 @@ package dev.regent.playground.machine;
 
 /** Thrown when the machine lacks a prerequisite. The message says how to fix that. */
 public final class MachineException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public MachineException(String message) {
     super(message);
   }

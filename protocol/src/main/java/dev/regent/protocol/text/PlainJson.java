@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class PlainJson extends JsonNodeFactory {
   public static final PlainJson NODES = new PlainJson();
 
-  private static final long serialVersionUID = 1;
-
   private PlainJson() {}
 
   /** Creates a mapper that sanitizes strings and ignores unknown keys. */

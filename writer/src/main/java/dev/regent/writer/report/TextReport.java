@@ -20,15 +20,9 @@ public final class TextReport {
   public static List<String> of(Report report) {
     List<String> lines = new ArrayList<>();
     lines.add(
-        String.format(
-            Locale.ROOT,
-            "run      %s, %.1f s, %.0f rows/s",
-            report.run(),
-            report.seconds(),
-            report.rate()));
+        format("run      %s, %.1f s, %.0f rows/s", report.run(), report.seconds(), report.rate()));
     lines.add(
-        String.format(
-            Locale.ROOT,
+        format(
             "rows     %d acknowledged, %d failed, %d unknown%s",
             report.counts().acknowledged(),
             report.counts().failed(),
@@ -36,8 +30,7 @@ public final class TextReport {
             report.verdict().map(TextReport::presentNote).orElse("")));
     for (HostTally host : report.hosts()) {
       lines.add(
-          String.format(
-              Locale.ROOT,
+          format(
               "host     %s acknowledged %d rows from %s to %s",
               host.host(),
               host.acknowledged(),
@@ -62,29 +55,20 @@ public final class TextReport {
   }
 
   private static String latency(Latency latency) {
-    return String.format(
-        Locale.ROOT,
+    return format(
         "latency  p50 %.1f ms, p99 %.1f ms, max %.1f ms",
-        latency.p50Millis(),
-        latency.p99Millis(),
-        latency.maxMillis());
+        latency.p50Millis(), latency.p99Millis(), latency.maxMillis());
   }
 
   private static List<String> reads(Reads reads, double rate) {
     List<String> lines = new ArrayList<>();
     lines.add(
-        String.format(
-            Locale.ROOT,
+        format(
             "reads    %d by %d readers, %.0f reads/s: %d from standbys, %d from the primary",
-            reads.served(),
-            reads.readers(),
-            rate,
-            reads.served(true),
-            reads.served(false)));
+            reads.served(), reads.readers(), rate, reads.served(true), reads.served(false)));
     for (HostReads host : reads.hosts()) {
       lines.add(
-          String.format(
-              Locale.ROOT,
+          format(
               "         %s %s served %d from %s to %s, at most %d rows behind",
               host.role(),
               host.host(),
@@ -96,8 +80,7 @@ public final class TextReport {
     lines.add("         %d failed; outage %s".formatted(reads.failed(), outages(reads.outages())));
     for (ReadFault fault : reads.listed()) {
       lines.add(
-          String.format(
-              Locale.ROOT,
+          format(
               "         fault of %s, began %s: %d failed, %.0f reads/s, none for %s",
               seconds(fault.length()),
               TIME.format(fault.beganAt()),
@@ -114,22 +97,23 @@ public final class TextReport {
 
   private static String gap(Gap gap) {
     return gap.length().isPositive()
-        ? String.format(
-            Locale.ROOT, "%s, began %s", seconds(gap.length()), TIME.format(gap.beganAt()))
+        ? format("%s, began %s", seconds(gap.length()), TIME.format(gap.beganAt()))
         : "0 s";
   }
 
   private static String outages(Outages outages) {
-    return String.format(
-        Locale.ROOT,
+    return format(
         "longest %s; %d over %d ms",
-        gap(outages.longest()),
-        outages.notable(),
-        Gaps.NOTABLE.toMillis());
+        gap(outages.longest()), outages.notable(), Gaps.NOTABLE.toMillis());
   }
 
   static String seconds(Duration duration) {
-    return String.format(Locale.ROOT, "%.3f s", duration.toNanos() / 1e9);
+    return format("%.3f s", duration.toNanos() / 1e9);
+  }
+
+  /** Formats numbers in the same way in every locale. */
+  private static String format(String pattern, Object... values) {
+    return String.format(Locale.ROOT, pattern, values);
   }
 
   static String timeOfDay(Instant at) {

@@ -39,8 +39,6 @@ record RollingRestart(
 
   /** A step has failed; the message says why. */
   static final class Failure extends Exception {
-    private static final long serialVersionUID = 1;
-
     Failure(String reason) {
       super(reason);
     }

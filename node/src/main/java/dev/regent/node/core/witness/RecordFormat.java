@@ -70,8 +70,6 @@ public final class RecordFormat {
 
   /** The bytes are not a record that this version can use. */
   public static final class UnusableException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     UnusableException(String message) {
       super(message);
     }

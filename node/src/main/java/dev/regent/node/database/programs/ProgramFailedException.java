@@ -4,8 +4,6 @@ import dev.regent.node.database.values.PostgresException;
 
 /** One of PostgreSQL's programs has exited with a status other than 0. */
 public final class ProgramFailedException extends PostgresException {
-  private static final long serialVersionUID = 1L;
-
   private final int status;
   private final String output;
 

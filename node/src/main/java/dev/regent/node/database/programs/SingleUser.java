@@ -46,10 +46,7 @@ public record SingleUser(Commands commands) {
    */
   public String run(Path directory, String database, List<String> lines)
       throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(List.of("postgres", "--single", "-D", directory.toString()));
-    OPTIONS.forEach(option -> command.addAll(List.of("-c", option)));
-    command.add(database);
+    List<String> command = command(directory, OPTIONS, database);
     return commands.run(TIMEOUT, command, String.join("\n", lines) + "\n");
   }
 
@@ -58,14 +55,18 @@ public record SingleUser(Commands commands) {
    * PostgreSQL then starts a new timeline and shuts down.
    */
   public void recover(Path directory) throws IOException, InterruptedException {
+    List<String> settings =
+        List.of("recovery_target_action=promote", "hot_standby=off", "log_min_messages=fatal");
+    commands.run(RECOVERY_TIMEOUT, command(directory, settings, "template1"), "");
+  }
+
+  /** Returns the command that starts a server with these settings, followed by the last words. */
+  public static List<String> command(Path directory, List<String> settings, String... last) {
     List<String> command =
         new ArrayList<>(List.of("postgres", "--single", "-D", directory.toString()));
-    for (String option :
-        List.of("recovery_target_action=promote", "hot_standby=off", "log_min_messages=fatal")) {
-      command.addAll(List.of("-c", option));
-    }
-    command.add("template1");
-    commands.run(RECOVERY_TIMEOUT, command, "");
+    settings.forEach(setting -> command.addAll(List.of("-c", setting)));
+    command.addAll(List.of(last));
+    return command;
   }
 
   /** Runs a query with one column, and returns its values. */

@@ -1,13 +1,11 @@
 package dev.regent.node.database.sql;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import javax.net.SocketFactory;
 
 /** Connects the JDBC driver to a Unix-domain socket. The driver instantiates this class by name. */
-public final class LocalSocketFactory extends SocketFactory {
+public final class LocalSocketFactory extends DriverSocketFactory {
   private final Path file;
 
   /** Connects to this socket file, and ignores the driver's host and port. */
@@ -18,27 +16,5 @@ public final class LocalSocketFactory extends SocketFactory {
   @Override
   public Socket createSocket() throws IOException {
     return new LocalSocket(file);
-  }
-
-  @Override
-  public Socket createSocket(String host, int port) throws IOException {
-    return createSocket();
-  }
-
-  @Override
-  public Socket createSocket(String host, int port, InetAddress from, int fromPort)
-      throws IOException {
-    return createSocket();
-  }
-
-  @Override
-  public Socket createSocket(InetAddress host, int port) throws IOException {
-    return createSocket();
-  }
-
-  @Override
-  public Socket createSocket(InetAddress host, int port, InetAddress from, int fromPort)
-      throws IOException {
-    return createSocket();
   }
 }

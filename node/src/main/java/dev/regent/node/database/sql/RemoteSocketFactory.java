@@ -2,17 +2,15 @@ package dev.regent.node.database.sql;
 
 import dev.regent.node.runtime.MemberSockets;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import javax.net.SocketFactory;
 
 /**
  * Creates the sockets for sessions with other members. They notice a lost connection even while the
  * session waits for a long checkpoint. The driver connects each socket itself.
  */
-public final class RemoteSocketFactory extends SocketFactory {
+public final class RemoteSocketFactory extends DriverSocketFactory {
   /** A clone survives an outage that is shorter than this. */
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
@@ -21,25 +19,5 @@ public final class RemoteSocketFactory extends SocketFactory {
     SocketChannel channel = SocketChannel.open();
     MemberSockets.outgoing(channel, SILENCE);
     return channel.socket();
-  }
-
-  @Override
-  public Socket createSocket(String host, int port) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public Socket createSocket(String host, int port, InetAddress from, int fromPort) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public Socket createSocket(InetAddress host, int port) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public Socket createSocket(InetAddress host, int port, InetAddress from, int fromPort) {
-    throw new UnsupportedOperationException();
   }
 }

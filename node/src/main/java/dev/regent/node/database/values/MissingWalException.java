@@ -2,8 +2,6 @@ package dev.regent.node.database.values;
 
 /** The data directory lacks WAL that its control file requires, so it must be replaced. */
 public final class MissingWalException extends PostgresException {
-  private static final long serialVersionUID = 1L;
-
   public MissingWalException(String message) {
     super(message);
   }

@@ -2,8 +2,6 @@ package dev.regent.node.database.values;
 
 /** An operation on PostgreSQL failed. The message tells an operator what failed and why. */
 public class PostgresException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public PostgresException(String message, Throwable cause) {
     super(message, cause);
   }

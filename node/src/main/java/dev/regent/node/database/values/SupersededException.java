@@ -2,8 +2,6 @@ package dev.regent.node.database.values;
 
 /** A request was cancelled because a later request replaced it. */
 public final class SupersededException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public SupersededException(String order) {
     super(order + " was cancelled by a later request");
   }

@@ -54,8 +54,6 @@ public final class SettingsCommand {
 
   /** The command failed. The message says whether anything was changed. */
   public static final class FailedException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     FailedException(String message) {
       super(message);
     }

@@ -16,16 +16,9 @@ public final class OperationResults {
   /**
    * Reports the result of an operation, or why it failed. Reports nothing if a later operation has
    * superseded it, because the later operation reports its own result.
+   *
+   * @param wording rewrites the reason for a failure
    */
-  public static <T> void to(
-      ActorRef<Event> coordinator,
-      Event.Operation operation,
-      CompletionStage<T> stage,
-      Function<T, Event> event) {
-    to(coordinator, operation, stage, event, UnaryOperator.identity());
-  }
-
-  /** Does the same, and passes the reason for a failure through {@code wording}. */
   static <T> void to(
       ActorRef<Event> coordinator,
       Event.Operation operation,

@@ -256,8 +256,6 @@ public record Startup(
 
   /** The server has exited before it finished its start. */
   private static final class ExitedException extends PostgresException {
-    private static final long serialVersionUID = 1L;
-
     ExitedException(String log) {
       super("PostgreSQL exited during startup; its log: " + log);
     }

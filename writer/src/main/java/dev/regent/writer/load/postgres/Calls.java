@@ -42,4 +42,11 @@ final class Calls {
   static void background(Runnable task) {
     THREADS.execute(task);
   }
+
+  /** Returns the failure of a call without the wrapper that a future adds. */
+  static Throwable unwrapped(Throwable thrown) {
+    return thrown instanceof CompletionException && thrown.getCause() != null
+        ? thrown.getCause()
+        : thrown;
+  }
 }

@@ -1,7 +1,6 @@
 package dev.regent.writer.load.postgres;
 
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** Opens sessions with servers. Must not block: actors call it. */
@@ -20,10 +19,6 @@ public interface Database {
 
   /** Returns the message of the exception with which a call has failed. */
   static String cause(Throwable thrown) {
-    Throwable cause =
-        thrown instanceof CompletionException && thrown.getCause() != null
-            ? thrown.getCause()
-            : thrown;
-    return String.valueOf(cause.getMessage());
+    return String.valueOf(Calls.unwrapped(thrown).getMessage());
   }
 }

@@ -9,7 +9,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.postgresql.core.BaseConnection;
@@ -134,8 +133,7 @@ final class JdbcSession implements Session {
   }
 
   private static Outcome outcomeOf(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure;
+    Throwable cause = Calls.unwrapped(failure);
     return cause instanceof SQLException e
         ? Classifier.ofFailure(e)
         : new Outcome.Unknown(

@@ -4,8 +4,6 @@ import dev.regent.node.cli.command.NodeClient;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.FleetStatus;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.URI;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,13 +23,7 @@ public final class FleetClient {
 
   /** Returns a client that fetches the status of all clusters from a shared arbiter. */
   public static MemberClient<FleetStatus> client() {
-    return new MemberClient<>(
-        to ->
-            URI.create("http://%s/regent/clusters".formatted(to))
-                .toURL()
-                .openConnection(Proxy.NO_PROXY),
-        NodeClient.DEADLINE.multipliedBy(2),
-        FleetStatus.class);
+    return MemberClient.plain("clusters", NodeClient.DEADLINE.multipliedBy(2), FleetStatus.class);
   }
 
   /** Returns the error message for an arbiter that does not answer. */

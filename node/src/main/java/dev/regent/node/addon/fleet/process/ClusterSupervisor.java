@@ -1,5 +1,6 @@
 package dev.regent.node.addon.fleet.process;
 
+import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.node.addon.fleet.clusters.ClusterFile;
 import dev.regent.node.addon.fleet.clusters.RecordLock;
@@ -210,8 +211,7 @@ final class ClusterSupervisor {
     if (wanted) {
       CompletableFuture.delayedExecutor(restartDelay.toMillis(), TimeUnit.MILLISECONDS, starts)
           .execute(log.wrap(this::start));
-      Duration twice = restartDelay.plus(restartDelay);
-      restartDelay = twice.compareTo(MAX_RESTART_DELAY) < 0 ? twice : MAX_RESTART_DELAY;
+      restartDelay = Durations.min(restartDelay.plus(restartDelay), MAX_RESTART_DELAY);
     }
   }
 

@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An HTTP handler that creates the real handler when the first request arrives. */
 final class LazyHandler implements Function<HttpRequest, CompletionStage<HttpResponse>> {
-  private static final long serialVersionUID = 1L;
-
   private final transient Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> source;
   private transient @Nullable Function<HttpRequest, CompletionStage<HttpResponse>> answers;
 

@@ -70,8 +70,6 @@ final class MessageRelay {
    * forwarded, so the connection must be closed before PostgreSQL receives the rest.
    */
   static final class RejectedException extends IOException {
-    private static final long serialVersionUID = 1;
-
     RejectedException(String statement) {
       super(
           "closing a client connection, because %s needs a session: connect that application through regent proxy"

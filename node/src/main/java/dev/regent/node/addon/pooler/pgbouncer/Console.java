@@ -38,8 +38,6 @@ final class Console implements Closeable {
 
   /** PgBouncer has rejected a command. */
   static final class RejectedException extends IOException {
-    private static final long serialVersionUID = 1;
-
     RejectedException(String reason) {
       super(reason);
     }

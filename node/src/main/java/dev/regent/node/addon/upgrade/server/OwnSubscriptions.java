@@ -76,15 +76,10 @@ final class OwnSubscriptions {
 
   /** Reports the subscriptions that no upgrade can migrate at the moment. */
   static List<Finding> obstacles(AllDatabases databases) throws SQLException {
-    List<String> names = databases.ask(COPYING);
-    return names.isEmpty()
-        ? List.of()
-        : List.of(
-            UpgradeFindings.obstacle(
-                ProblemCode.UPGRADE_SUBSCRIPTIONS,
-                "these subscriptions are still copying tables, and cannot be migrated: "
-                    + String.join(", ", names),
-                "wait until the initial copy has finished, or drop the subscriptions"));
+    return obstacle(
+        databases.ask(COPYING),
+        "these subscriptions are still copying tables, and cannot be migrated: ",
+        "wait until the initial copy has finished, or drop the subscriptions");
   }
 
   /**
@@ -92,17 +87,19 @@ final class OwnSubscriptions {
    * together with the writers, so they could not confirm the last changes.
    */
   static List<Finding> internal(Session session) throws SQLException {
-    List<String> names = session.column(INTERNAL);
+    return obstacle(
+        session.column(INTERNAL),
+        "these subscriptions read from another database of this cluster, and cannot"
+            + " confirm the last changes during an upgrade: ",
+        "stop the writes to the publishing database, let each subscription catch up, and"
+            + " disable it with ALTER SUBSCRIPTION; enable it again after the upgrade");
+  }
+
+  private static List<Finding> obstacle(List<String> names, String problem, String remedy) {
+    String text = problem + String.join(", ", names);
     return names.isEmpty()
         ? List.of()
-        : List.of(
-            UpgradeFindings.obstacle(
-                ProblemCode.UPGRADE_SUBSCRIPTIONS,
-                "these subscriptions read from another database of this cluster, and cannot"
-                    + " confirm the last changes during an upgrade: "
-                    + String.join(", ", names),
-                "stop the writes to the publishing database, let each subscription catch up, and"
-                    + " disable it with ALTER SUBSCRIPTION; enable it again after the upgrade"));
+        : List.of(UpgradeFindings.obstacle(ProblemCode.UPGRADE_SUBSCRIPTIONS, text, remedy));
   }
 
   /**

@@ -2,13 +2,13 @@ package dev.regent.node.addon.upgrade.server;
 
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.programs.LastLines;
+import dev.regent.node.database.programs.SingleUser;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -35,11 +35,8 @@ record SingleUserServer(Commands programs, Path directory) {
   /** Runs each statement in its own transaction. A statement must not contain a line break. */
   void run(String database, List<String> statements, String... settings)
       throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(List.of("postgres", "--single", "-D", directory.toString()));
-    Stream.concat(SETTINGS.stream(), Stream.of(settings))
-        .forEach(setting -> command.addAll(List.of("-c", setting)));
-    command.addAll(List.of("--", database));
+    List<String> all = Stream.concat(SETTINGS.stream(), Stream.of(settings)).toList();
+    List<String> command = SingleUser.command(directory, all, "--", database);
     try {
       programs.run(TIMEOUT, command, String.join("\n", statements) + "\n");
     } catch (PostgresException e) {
