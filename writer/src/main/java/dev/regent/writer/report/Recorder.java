@@ -132,7 +132,7 @@ public final class Recorder extends AbstractMatchingBehavior<Recorder.Command> {
       }
       case Announce(String sentence) -> console.alarm(sentence);
       case Phase phase -> enter(phase);
-      case Tick due -> console.progress(progress());
+      case Tick due -> console.progress(nextProgressLine());
       case Conclude(Optional<Evidence> evidence, ActorRef<Report> replyTo) -> {
         console.finish();
         replyTo.tell(report(evidence));
@@ -163,11 +163,11 @@ public final class Recorder extends AbstractMatchingBehavior<Recorder.Command> {
     }
   }
 
-  private String progress() {
+  private String nextProgressLine() {
     long now = System.nanoTime();
     Ledger.Counts counts = statistics.ledger().counts();
     double rate = (counts.acknowledged() - acknowledgedAtTick) * 1e9 / (now - tickNanos);
-    String reads = readProgress(now - tickNanos);
+    String reads = nextReadRates(now - tickNanos);
     acknowledgedAtTick = counts.acknowledged();
     tickNanos = now;
     Latency latency = statistics.tally().intervalLatency();
@@ -187,7 +187,7 @@ public final class Recorder extends AbstractMatchingBehavior<Recorder.Command> {
         reads);
   }
 
-  private String readProgress(long nanos) {
+  private String nextReadRates(long nanos) {
     ReadTally.Counts now = statistics.reads().counts();
     ReadTally.Counts then = readsAtTick;
     readsAtTick = now;

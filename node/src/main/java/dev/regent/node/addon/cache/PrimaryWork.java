@@ -61,7 +61,9 @@ final class PrimaryWork implements Work {
       return Duration.ofHours(1);
     }
     if (Publisher.isWorthwhile(data, RelationFile.list(data))) {
-      status = Optional.of(Publisher.publish(data, RelationFile.list(data), buffers(), pageCache));
+      status =
+          Optional.of(
+              Publisher.publish(data, RelationFile.list(data), tryToReadBuffers(), pageCache));
     } else {
       status = Optional.empty();
     }
@@ -70,7 +72,7 @@ final class PrimaryWork implements Work {
   }
 
   /** Reading large shared buffers takes memory and a temporary file, which the server may lack. */
-  private SharedBuffers buffers() throws IOException, SQLException {
+  private SharedBuffers tryToReadBuffers() throws IOException, SQLException {
     try {
       return readsBuffers
           ? SharedBuffers.read(server.sessions(), server.ownTransactions())

@@ -192,7 +192,7 @@ public final class Heartbeat {
                 reported = Optional.empty();
                 yield idle(pending.cleared());
               }
-              case Replied(Reply reply) when peers.isOurs(reply) ->
+              case Replied(Reply reply) when peers.recordAndCheckSender(reply) ->
                   onReply(effect, pending, liveness, reply);
               case Replied stranger -> Behaviors.same();
             });

@@ -43,7 +43,7 @@ final class StartWithoutRecord {
    * it. Blocks.
    */
   Optional<WitnessRecord> recover(Reply reply) {
-    if (!(peers.isOurs(reply) && reply.answer() instanceof Answer.Known answer)) {
+    if (!(peers.recordAndCheckSender(reply) && reply.answer() instanceof Answer.Known answer)) {
       return Optional.empty();
     }
     known.put(reply.from(), answer);

@@ -99,7 +99,7 @@ public final class Peers {
    * Whether the reply comes from a member of this cluster. If so, records how its sender marks
    * connections.
    */
-  public boolean isOurs(Reply reply) {
+  public boolean recordAndCheckSender(Reply reply) {
     boolean ours = reply.cluster().equals(cluster) && isKnown(reply.from());
     if (ours) {
       currentMembers.setMarking(reply.from(), new Marking(reply.reservedPorts(), !reply.anyPort()));

@@ -79,7 +79,7 @@ public final class RetryingRequest {
                 yield Behaviors.same();
               }
               case Replied(Reply reply)
-                  when peers.isOurs(reply)
+                  when peers.recordAndCheckSender(reply)
                       && question.filter(q -> q.round() == reply.nonce()).isPresent() -> {
                 Set<MemberId> left = new HashSet<>(waiting);
                 left.remove(reply.from());
@@ -90,7 +90,8 @@ public final class RetryingRequest {
                 yield in(question, left, peers, replyTo, timers, coordinator);
               }
               case Replied(Reply late)
-                  when late.answer() instanceof Answer.Known && peers.isOurs(late) -> {
+                  when late.answer() instanceof Answer.Known
+                      && peers.recordAndCheckSender(late) -> {
                 coordinator.tell(new Event.Answered(late.nonce(), late.from(), late.answer()));
                 yield Behaviors.same();
               }

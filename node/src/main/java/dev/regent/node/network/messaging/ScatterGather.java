@@ -83,7 +83,7 @@ public final class ScatterGather extends AbstractMatchingBehavior<ScatterGather.
       }
       case Replied(Reply reply) -> {
         Open request = open.get(reply.nonce());
-        if (request != null && peers.isOurs(reply)) {
+        if (request != null && peers.recordAndCheckSender(reply)) {
           request.received().put(reply.from(), reply.answer());
           closeIfComplete(reply.nonce());
         }

@@ -137,7 +137,7 @@ public final class Probes {
       nextConnection.renew();
     }
     try {
-      if (current.answers(deadline)) {
+      if (current.probe(deadline)) {
         secondSession.close();
         return new Health.Well();
       }
@@ -156,7 +156,7 @@ public final class Probes {
         "the health check (a query and, on a primary, a WAL flush) did not finish within %d ms"
             .formatted(deadline.toMillis());
     try {
-      if (!secondSession.answers(deadline)) {
+      if (!secondSession.probe(deadline)) {
         return waitsForLock() && disk.testWrite(deadline)
             ? new Health.Busy("its sessions wait for a lock on a system catalog")
             : new Health.Unresponsive(silence + " in either of two sessions");

@@ -68,7 +68,7 @@ final class SessionCheck {
    *
    * @throws PostgresException with the server's reason if it refuses a session
    */
-  boolean answers(Duration deadline) throws InterruptedException {
+  boolean probe(Duration deadline) throws InterruptedException {
     boolean old = unanswered != null;
     CompletableFuture<Boolean> question =
         unanswered == null ? Calls.repeat("health check query", TIMEOUT, this::ask) : unanswered;
@@ -83,7 +83,7 @@ final class SessionCheck {
       unanswered = null;
       // An earlier query failed. That says nothing about the server's current state, so ask again.
       if (old) {
-        return answers(deadline);
+        return probe(deadline);
       }
       throw e.getCause() instanceof PostgresException known
           ? known

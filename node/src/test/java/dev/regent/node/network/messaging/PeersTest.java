@@ -77,7 +77,7 @@ class PeersTest {
             new Answer.Noted(),
             marking.marksConnections(),
             !marking.needsReservedPorts());
-    assertThat(stage.peers().isOurs(reply)).isTrue();
+    assertThat(stage.peers().recordAndCheckSender(reply)).isTrue();
   }
 
   private static void send(MessagingFixture stage, MemberId to) {

@@ -177,12 +177,12 @@ final class SqlTokens {
         depth += in.take() == '/' ? 1 : -1;
       }
       in.take();
-    } while (depth > 0 && hasMore());
+    } while (depth > 0 && recordAndCheckMore());
   }
 
   /** A string continues if the next line begins with a quote, and keeps its kind of escapes. */
   private Kind readQuoted(int quote, boolean hasEscapes) throws IOException {
-    while (hasMore()) {
+    while (recordAndCheckMore()) {
       int next = in.take();
       if (next != quote || in.accept(quote)) {
         append(next);
@@ -202,7 +202,7 @@ final class SqlTokens {
       return Kind.SYMBOL; // PostgreSQL reports a syntax error.
     }
     text.setLength(0);
-    while (hasMore()) {
+    while (recordAndCheckMore()) {
       int length = text.length();
       int next = in.take();
       append(next);
@@ -225,7 +225,7 @@ final class SqlTokens {
   }
 
   /** Whether the text goes on, at a place where it must. */
-  private boolean hasMore() {
+  private boolean recordAndCheckMore() {
     isUnterminated = in.peek() == 0;
     return !isUnterminated;
   }
