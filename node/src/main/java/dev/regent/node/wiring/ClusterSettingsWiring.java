@@ -21,12 +21,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Connects this member's cluster settings to the other members and to {@link SettingsReload}. No
@@ -56,12 +58,20 @@ final class ClusterSettingsWiring {
     this.spread = new SettingsSpread(replica, this::others, members, this::runBlocking);
   }
 
-  /** Applies changes from now on, and returns the actor that sends them to other members. */
-  Behavior<Poller.Command> start() {
-    replica.onChange(() -> reload.tell(SettingsReload.ApplyClusterSettings.NOW));
+  /** Spawns the actor that sends changes to other members, and applies changes from now on. */
+  void start(Function<Behavior<Poller.Command>, ActorRef<Poller.Command>> spawn) {
+    ActorRef<Poller.Command> poller = spawn.apply(Behaviors.setup(context -> poller()));
+    replica.onChange(
+        () -> {
+          reload.tell(SettingsReload.ApplyClusterSettings.NOW);
+          poller.tell(new Poller.Every(spread.period()));
+        });
+  }
+
+  private Behavior<Poller.Command> poller() {
     return Poller.create(
         Duration.ZERO,
-        SettingsSpread.PERIOD,
+        spread.period(),
         () -> CompletableFuture.runAsync(spread::tick, system.executionContext()),
         (unused, failure) -> {});
   }

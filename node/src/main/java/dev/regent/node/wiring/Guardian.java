@@ -231,7 +231,7 @@ final class Guardian {
             DispatcherSelector.blocking());
     ClusterSettingsWiring clusterSettings =
         new ClusterSettingsWiring(context.getSystem(), members, replica, settingsReload, status);
-    context.spawn(restarting(clusterSettings.start()), "settings-spread");
+    clusterSettings.start(poller -> context.spawn(restarting(poller), "settings-spread"));
     RingRoutes pages = new RingRoutes();
     Liveness liveness = new Liveness(currentMembers, context.getSystem(), data.isPresent());
     RingWiring ring = new RingWiring(members, witness, events, answers, pages, liveness);

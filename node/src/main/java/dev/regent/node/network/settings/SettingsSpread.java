@@ -17,8 +17,7 @@ import java.util.function.Supplier;
  * without cluster settings sends nothing. Thread-safe; no method blocks.
  */
 public final class SettingsSpread {
-  /** How often {@link #tick} must be called. */
-  public static final Duration PERIOD = Duration.ofSeconds(10);
+  private static final Duration PERIOD = Duration.ofSeconds(10);
 
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
@@ -48,6 +47,13 @@ public final class SettingsSpread {
     this.others = others;
     this.members = members;
     this.blocking = blocking;
+  }
+
+  /**
+   * Returns how often {@link #tick} must be called: hardly ever until there is a cluster setting.
+   */
+  public Duration period() {
+    return replica.current().changes().isEmpty() ? Duration.ofDays(1) : PERIOD;
   }
 
   public synchronized void tick() {

@@ -148,6 +148,16 @@ class SettingsCommandTest {
   }
 
   @Test
+  void theSpreadIsIdleUntilThereIsAClusterSetting() throws Exception {
+    SettingsSpread spread = spread(ONE);
+    assertThat(spread.period()).isEqualTo(Duration.ofDays(1));
+
+    set(ONE, "1MB", 1);
+
+    assertThat(spread.period()).isEqualTo(Duration.ofSeconds(10));
+  }
+
+  @Test
   void nothingIsSentWithoutClusterSettingsOrToMembersThatHaveThem() throws Exception {
     SettingsSpread spread = spread(ONE);
     spread.tick();
