@@ -3,6 +3,7 @@ package dev.regent.node;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.codeUnits;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -11,7 +12,9 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -51,6 +54,7 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.Date;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 @AnalyzeClasses(packages = "dev.regent.node", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -214,12 +218,38 @@ class ArchitectureTest {
           .because("a wait needs a deadline by the monotonic clock, or must say that it has none");
 
   @ArchTest
+  static final ArchRule noMethodComputesADeadline =
+      codeUnits()
+          .that()
+          .areDeclaredInClassesThat(
+              are(
+                  not(
+                      folders(
+                          "fencing",
+                          "core.heartbeat")))) // The lease ends at a time that other code chooses.
+          .and()
+          .areDeclaredInClassesThat()
+          .doNotBelongToAnyOf(Deadline.class, EventLoop.class)
+          .should(
+              ArchCondition.from(
+                  DescribedPredicate.describe(
+                      "not compute a deadline", (JavaCodeUnit code) -> !computesDeadline(code))))
+          .because("Deadline does that once, and correctly when the clock wraps around");
+
+  /** Recognizes only the usual form, which reads the clock and converts a limit in one method. */
+  private static boolean computesDeadline(JavaCodeUnit code) {
+    Set<JavaMethodCall> all = code.getMethodCallsFromSelf();
+    return all.stream()
+            .anyMatch(
+                calls("java.lang.System", "nanoTime").or(calls(".*LongSupplier", "getAsLong")))
+        && all.stream().anyMatch(calls("java.time.Duration", "toNanos"));
+  }
+
+  @ArchTest
   static final ArchRule noMethodSearchesTheMessageOfAnException =
       methods()
           .that()
           .areNotDeclaredIn(ConfigurationText.class) // The parser's errors differ only in text.
-          .and()
-          .areNotDeclaredIn(Regent.class) // It adds a hint if an error names a cluster setting.
           .should(
               ArchCondition.from(
                   DescribedPredicate.describe(

@@ -26,6 +26,7 @@ record Demo(Plan plan, Fault fault, boolean keep, boolean open, Screen screen) {
   static final Path CHECKOUT = Path.of(System.getProperty("playground.checkout", "."));
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Duration STEADY_LOAD = Duration.ofSeconds(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final int RATE = 200;
 
   /** Runs the demo. On return, all of its processes have exited, unless the cluster is kept. */
@@ -137,14 +138,11 @@ record Demo(Plan plan, Fault fault, boolean keep, boolean open, Screen screen) {
   }
 
   private static void awaitRows(Load load, long rows) {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (load.isRunning() && load.acknowledged() < rows) {
-      if (System.nanoTime() - end > 0) {
-        throw new ClusterException(
-            "the writer has only %d acknowledged rows after %d s; expected %d"
-                .formatted(load.acknowledged(), TIMEOUT.toSeconds(), rows));
-      }
-      Pause.of(Duration.ofMillis(100));
+    if (!Pause.until(
+        TIMEOUT, POLL_INTERVAL, () -> !load.isRunning() || load.acknowledged() >= rows)) {
+      throw new ClusterException(
+          "the writer has only %d acknowledged rows after %d s; expected %d"
+              .formatted(load.acknowledged(), TIMEOUT.toSeconds(), rows));
     }
   }
 

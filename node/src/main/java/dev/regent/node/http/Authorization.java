@@ -5,9 +5,11 @@ import static org.apache.pekko.http.javadsl.server.Directives.mapRequest;
 
 import dev.regent.node.api.JsonResponse;
 import dev.regent.node.http.port.Connection;
+import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.tls.CertificateName;
 import dev.regent.node.runtime.OncePerMinute;
 import dev.regent.node.settings.NodeSettings.Management.Reading;
+import dev.regent.node.settings.SettingsInForce;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +59,18 @@ public final class Authorization {
     this.trusted = trusted;
   }
 
+  /**
+   * Returns the test whether the holder of a certificate may run commands that change the cluster.
+   * Removed members and former operators may not, even though their certificates are still valid.
+   */
+  public static Predicate<CertificateName> trusting(
+      CurrentMembers members, SettingsInForce settings) {
+    return subject ->
+        subject.isOperator()
+            ? !settings.isFormerOperator(subject.name())
+            : members.members().stream().anyMatch(each -> each.name().equals(subject.name()));
+  }
+
   /** Wraps the routes so that only authorized requests reach them. */
   public Route before(Route routes) {
     return extractRequest(
@@ -71,7 +85,7 @@ public final class Authorization {
             Operator operator = new Operator(proof.get(), connection.from());
             return mapRequest(operator::mark, () -> routes);
           }
-          if (order && refused.tryAcquire(connection.network(), System.nanoTime())) {
+          if (order && refused.tryAcquire(connection.network())) {
             LOG.warn(
                 "rejected an unauthorized command from {}", connection.from().getHostAddress());
           }

@@ -1,6 +1,7 @@
 package dev.regent.node.http;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.runtime.SecretFile;
 import java.io.IOException;
@@ -12,12 +13,15 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The bearer token that authenticates an operator. It is stored in a file that by default only the
  * node's user and root can read.
  */
 public record OperatorToken(String word) {
+  private static final Logger LOG = LoggerFactory.getLogger(OperatorToken.class);
   private static final String BEARER = "Bearer ";
   private static final int BYTES = 16;
   private static final int MAX_BYTES = 4096;
@@ -39,6 +43,21 @@ public record OperatorToken(String word) {
       Durable.write(file, random().word);
     }
     return read(file);
+  }
+
+  /**
+   * Like {@link #in}, but lets the node keep serving if the file is unusable, as on a full disk.
+   */
+  public static OperatorToken inOrRandom(Path file) {
+    try {
+      return in(file);
+    } catch (IOException e) {
+      LOG.error(
+          "cannot use the token file, so regent commands that change the cluster"
+              + " will fail on this member: {}",
+          Failures.describe(e));
+      return random();
+    }
   }
 
   /**

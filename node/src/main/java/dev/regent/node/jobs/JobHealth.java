@@ -1,5 +1,6 @@
 package dev.regent.node.jobs;
 
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
@@ -14,7 +15,7 @@ public final class JobHealth {
   /** Jobs fail for a while during every restart and failover, which needs no operator. */
   private static final Duration TOLERANCE = Duration.ofMinutes(5);
 
-  private record Trouble(long since, boolean isReported, String problem) {}
+  private record Trouble(Deadline tolerance, boolean isReported, String problem) {}
 
   private final Map<String, Trouble> troubles = new ConcurrentSkipListMap<>();
   private final Map<String, Integer> consecutiveFailures = new ConcurrentHashMap<>();
@@ -44,15 +45,14 @@ public final class JobHealth {
    * @return the number of failures since the job last succeeded
    */
   public int failed(String job, String message) {
-    long now = nanoTime.getAsLong();
     troubles.compute(
         job,
         (same, before) ->
             before == null
-                ? new Trouble(now, false, message)
+                ? new Trouble(Deadline.after(TOLERANCE, nanoTime), false, message)
                 : new Trouble(
-                    before.since(),
-                    before.isReported() || now - before.since() >= TOLERANCE.toNanos(),
+                    before.tolerance(),
+                    before.isReported() || before.tolerance().hasPassed(),
                     "a background job keeps failing: " + message));
     return consecutiveFailures.merge(job, 1, Integer::sum);
   }
@@ -62,7 +62,7 @@ public final class JobHealth {
     String problem =
         "a background job hangs: %s did not finish within %d minutes"
             .formatted(job, deadline.toMinutes());
-    troubles.put(job, new Trouble(nanoTime.getAsLong(), true, problem));
+    troubles.put(job, new Trouble(Deadline.none(), true, problem));
   }
 
   public List<Finding> findings() {

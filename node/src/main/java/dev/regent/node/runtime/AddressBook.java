@@ -114,20 +114,19 @@ public final class AddressBook {
     private final String name;
     private Entry entry = new Entry(List.of(), false);
     private boolean isLookingUp;
-    private long begunAt;
-    private long dueAt = clock.getAsLong();
+    private final Deadline slow = Deadline.after(SLOW_LOOKUP, clock);
+    private Deadline nextLookup = Deadline.after(Duration.ZERO, clock);
 
     Name(String name) {
       this.name = name;
     }
 
     synchronized Entry use() {
-      long now = clock.getAsLong();
-      if (isLookingUp && isSlow(now)) {
+      if (isLookingUp && slow.hasPassed()) {
         entry = new Entry(entry.addresses(), true);
-      } else if (!isLookingUp && now - dueAt >= 0) {
+      } else if (!isLookingUp && nextLookup.hasPassed()) {
         isLookingUp = true;
-        begunAt = now;
+        slow.renew();
         lookups.execute(this::lookUp);
       }
       return entry;
@@ -135,10 +134,6 @@ public final class AddressBook {
 
     synchronized void restore(Entry stored) {
       entry = entry.addresses().isEmpty() ? stored : entry;
-    }
-
-    private boolean isSlow(long now) {
-      return now - begunAt > SLOW_LOOKUP.toNanos();
     }
 
     private void lookUp() {
@@ -153,12 +148,11 @@ public final class AddressBook {
     }
 
     private synchronized void update(List<InetAddress> found) {
-      long now = clock.getAsLong();
       // A name server that rotates its answers does not move the name.
       boolean isSame = found.isEmpty() || Set.copyOf(found).equals(Set.copyOf(entry.addresses()));
-      entry = new Entry(isSame ? entry.addresses() : found, found.isEmpty() || isSlow(now));
+      entry = new Entry(isSame ? entry.addresses() : found, found.isEmpty() || slow.hasPassed());
       Duration interval = entry.addresses().isEmpty() ? RETRY_INTERVAL : REFRESH_INTERVAL;
-      dueAt = now + interval.toNanos();
+      nextLookup = Deadline.after(interval, clock);
       isLookingUp = false;
     }
   }

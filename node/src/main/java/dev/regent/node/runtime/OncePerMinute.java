@@ -3,6 +3,7 @@ package dev.regent.node.runtime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** Limits a log message to once per minute for each key, such as the name of a sender. */
 public final class OncePerMinute<K> {
@@ -11,17 +12,21 @@ public final class OncePerMinute<K> {
   /** Limits memory use when a client sends many different names. */
   private static final int MAX_KEYS = 100;
 
-  private final Map<K, Long> loggedAt = new HashMap<>();
+  private final Map<K, Deadline> silenced = new HashMap<>();
+  private final LongSupplier clock;
 
-  /**
-   * Whether to log a message for this key now. A result of true starts the next minute.
-   *
-   * @param now the current {@link System#nanoTime}
-   */
-  public synchronized boolean tryAcquire(K key, long now) {
-    loggedAt.values().removeIf(at -> now - at > INTERVAL.toNanos());
-    return !loggedAt.containsKey(key)
-        && loggedAt.size() < MAX_KEYS
-        && loggedAt.put(key, now) == null;
+  public OncePerMinute() {
+    this(System::nanoTime);
+  }
+
+  OncePerMinute(LongSupplier clock) {
+    this.clock = clock;
+  }
+
+  /** Whether to log a message for this key now. A result of true starts the next minute. */
+  public synchronized boolean tryAcquire(K key) {
+    silenced.values().removeIf(Deadline::hasPassed);
+    return silenced.size() < MAX_KEYS
+        && silenced.putIfAbsent(key, Deadline.after(INTERVAL, clock)) == null;
   }
 }

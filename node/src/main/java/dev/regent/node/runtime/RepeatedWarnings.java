@@ -17,7 +17,7 @@ public final class RepeatedWarnings extends Filter<ILoggingEvent> {
     boolean isRepeated =
         line.getLevel().equals(Level.WARN)
             && line.getLoggerName().startsWith("org.apache.pekko.")
-            && !logged.tryAcquire(line.getFormattedMessage(), System.nanoTime());
+            && !logged.tryAcquire(line.getFormattedMessage());
     return isRepeated ? FilterReply.DENY : FilterReply.NEUTRAL;
   }
 }

@@ -33,19 +33,16 @@ import dev.regent.node.http.health.PatroniRoutes;
 import dev.regent.node.http.port.HttpPort;
 import dev.regent.node.jobs.Poller;
 import dev.regent.node.network.gossip.CurrentMembers;
-import dev.regent.node.network.tls.CertificateName;
 import dev.regent.node.network.tls.HttpTls;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.history.LastHour;
 import dev.regent.node.observation.metrics.Metrics;
 import dev.regent.node.observation.status.FindingsWatch;
 import dev.regent.node.runtime.ClusterLog;
-import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,12 +58,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.japi.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Starts the HTTP server with all routes of this member. */
 final class HttpWiring {
-  private static final Logger LOG = LoggerFactory.getLogger(HttpWiring.class);
+
   private static final Duration OPENING_DELAY = Duration.ofSeconds(1);
 
   /**
@@ -186,7 +181,10 @@ final class HttpWiring {
                 anyOf(addOns.collect(MemberExtension::openRoutes)),
                 PatroniRoutes.member(settings.cluster(), member::observe, this::query),
                 ApiRoutes.routes(),
-                new Authorization(token(), settings.management().reading(), this::maySendCommands)
+                new Authorization(
+                        OperatorToken.inOrRandom(settings.management().tokenFile()),
+                        settings.management().reading(),
+                        Authorization.trusting(currentMembers, node.inForce()))
                     .before(
                         concat(
                             sites.readable(
@@ -235,27 +233,5 @@ final class HttpWiring {
   private CompletionStage<WalUsage> walUsage() {
     return data.map(side -> side.postgres().diagnostics().walUsage())
         .orElseGet(() -> CompletableFuture.completedStage(WalUsage.NONE));
-  }
-
-  private OperatorToken token() {
-    try {
-      return OperatorToken.in(settings.management().tokenFile());
-    } catch (IOException e) { // Keep serving even if the disk is full.
-      LOG.error(
-          "cannot use the token file, so regent commands that change the cluster"
-              + " will fail on this member: {}",
-          Failures.describe(e));
-      return OperatorToken.random();
-    }
-  }
-
-  /**
-   * Whether the holder of a certificate may run commands that change the cluster. Removed members
-   * and former operators may not, even though their certificates are still valid.
-   */
-  private boolean maySendCommands(CertificateName subject) {
-    return subject.isOperator()
-        ? !node.inForce().isFormerOperator(subject.name())
-        : currentMembers.members().stream().anyMatch(each -> each.name().equals(subject.name()));
   }
 }

@@ -10,20 +10,24 @@ class OncePerMinuteTest {
   private static final String D = "d";
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
-  private final OncePerMinute<String> said = new OncePerMinute<>();
+  private long now;
+  private final OncePerMinute<String> said = new OncePerMinute<>(() -> now);
 
   @Test
   void eachNameIsDueOnceAMinute() {
-    assertThat(said.tryAcquire(D, 0)).isTrue();
-    assertThat(said.tryAcquire(D, MINUTE)).isFalse();
-    assertThat(said.tryAcquire("e", MINUTE)).isTrue();
-    assertThat(said.tryAcquire(D, MINUTE + 1)).isTrue();
+    assertThat(said.tryAcquire(D)).isTrue();
+    now = MINUTE - 1;
+    assertThat(said.tryAcquire(D)).isFalse();
+    assertThat(said.tryAcquire("e")).isTrue();
+    now = MINUTE;
+    assertThat(said.tryAcquire(D)).isTrue();
   }
 
   @Test
   void theNumberOfRememberedNamesIsBounded() {
-    IntStream.range(0, 1000).forEach(i -> said.tryAcquire("x" + i, 0));
-    assertThat(said.tryAcquire(D, 0)).isFalse();
-    assertThat(said.tryAcquire(D, MINUTE + 1)).isTrue();
+    IntStream.range(0, 1000).forEach(i -> said.tryAcquire("x" + i));
+    assertThat(said.tryAcquire(D)).isFalse();
+    now = MINUTE;
+    assertThat(said.tryAcquire(D)).isTrue();
   }
 }

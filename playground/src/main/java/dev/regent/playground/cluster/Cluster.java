@@ -11,7 +11,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -180,25 +183,23 @@ public final class Cluster implements AutoCloseable {
 
   private Status await(
       String what, Duration deadline, Duration interval, Predicate<Status> condition) {
-    long end = System.nanoTime() + deadline.toNanos();
-    Status now = status();
-    while (!condition.test(now)) {
-      members.stream()
-          .flatMap(member -> member.exitMessage().stream())
-          .findFirst()
-          .ifPresent(
-              why -> {
-                throw new ClusterException(why);
-              });
-      if (System.nanoTime() - end > 0) {
-        throw new ClusterException(
-            "timed out after %d s waiting for: %s%nthe members report: %s%n%s%ntheir logs are in %s"
-                .formatted(deadline.toSeconds(), what, now, logTail(), folder));
-      }
-      Pause.of(interval);
-      now = status();
+    AtomicReference<Status> last = new AtomicReference<>();
+    BooleanSupplier isMet =
+        () -> {
+          Status now = status();
+          last.set(now);
+          if (condition.test(now)) {
+            return true;
+          }
+          members.forEach(Member::failIfExited);
+          return false;
+        };
+    if (!Pause.until(deadline, interval, isMet)) {
+      throw new ClusterException(
+          "timed out after %d s waiting for: %s%nthe members report: %s%n%s%ntheir logs are in %s"
+              .formatted(deadline.toSeconds(), what, last.get(), logTail(), folder));
     }
-    return now;
+    return Objects.requireNonNull(last.get());
   }
 
   /**

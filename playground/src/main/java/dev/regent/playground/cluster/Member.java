@@ -156,6 +156,13 @@ public final class Member {
     Signals.send("CONT", running().pid());
   }
 
+  void failIfExited() {
+    Optional<String> why = exitMessage();
+    if (why.isPresent()) {
+      throw new ClusterException(why.get());
+    }
+  }
+
   /** Describes the member's exit if it was unexpected; otherwise empty. */
   synchronized Optional<String> exitMessage() {
     if (!wanted || process == null || process.isAlive()) {

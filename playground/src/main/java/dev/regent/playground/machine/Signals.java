@@ -44,16 +44,12 @@ public final class Signals {
   }
 
   private static void awaitEnd(ProcessHandle process) {
-    long end = System.nanoTime() + EXIT_DEADLINE.toNanos();
-    while (runs(process)) {
-      if (System.nanoTime() - end > 0) {
+    try {
+      if (!Pause.until(EXIT_DEADLINE, POLL_INTERVAL, () -> !runs(process))) {
         throw new MachineException("process %d survives SIGKILL".formatted(process.pid()));
       }
-      try {
-        Pause.of(POLL_INTERVAL);
-      } catch (CancellationException e) {
-        return; // An interrupted caller does not want to wait.
-      }
+    } catch (CancellationException e) {
+      // An interrupted caller does not want to wait.
     }
   }
 

@@ -11,7 +11,7 @@ final class ReadPace implements WarmingPlan.Pace {
   private static final long MIN_CHARGE = 64_000;
 
   private static final int BUSY_FACTOR = 8;
-  private static final long CHECK_INTERVAL = Duration.ofMillis(250).toNanos();
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
   /** Shorter waits are added up, because each one wakes the thread. */
   private static final long MIN_WAIT = Duration.ofMillis(20).toNanos();
@@ -19,7 +19,7 @@ final class ReadPace implements WarmingPlan.Pace {
   private final LongSupplier rate;
   private final BooleanSupplier isDiskBusy;
   private final Time time;
-  private long checkedAt;
+  private Deadline nextCheck;
   private long nextReadAt;
   private long bytesPerSecond;
 
@@ -46,14 +46,14 @@ final class ReadPace implements WarmingPlan.Pace {
     this.isDiskBusy = isDiskBusy;
     this.time = time;
     nextReadAt = time.nanos();
-    checkedAt = nextReadAt - CHECK_INTERVAL;
+    nextCheck = Deadline.after(Duration.ZERO, time::nanos);
   }
 
   @Override
   public boolean throttle(long bytes) throws InterruptedException {
     long now = time.nanos();
-    if (now - checkedAt >= CHECK_INTERVAL) {
-      checkedAt = now;
+    if (nextCheck.hasPassed()) {
+      nextCheck = Deadline.after(CHECK_INTERVAL, time::nanos);
       bytesPerSecond = rate.getAsLong();
       if (bytesPerSecond > 0 && isDiskBusy.getAsBoolean()) {
         bytesPerSecond /= BUSY_FACTOR;

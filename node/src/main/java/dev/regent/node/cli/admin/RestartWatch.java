@@ -1,11 +1,12 @@
 package dev.regent.node.cli.admin;
 
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -27,7 +28,7 @@ final class RestartWatch {
 
   private final MemberRow before;
   private final LongSupplier nanoTime;
-  private OptionalLong runningSince = OptionalLong.empty();
+  private Optional<Deadline> cancellation = Optional.empty();
 
   RestartWatch(MemberRow before, LongSupplier nanoTime) {
     this.before = before;
@@ -37,12 +38,11 @@ final class RestartWatch {
   /** Whether the member is back, or has kept running for so long that it will not restart. */
   boolean recordAndCheckEnd(ClusterStatus status) {
     if (status.member(before.member()).filter(this::isStillRunning).isEmpty()) {
-      runningSince = OptionalLong.empty();
+      cancellation = Optional.empty();
       return isBack(status);
     }
-    long now = nanoTime.getAsLong();
-    runningSince = OptionalLong.of(runningSince.orElse(now));
-    return now - runningSince.getAsLong() >= CANCELLED_AFTER.toNanos();
+    cancellation = cancellation.or(() -> Optional.of(Deadline.after(CANCELLED_AFTER, nanoTime)));
+    return cancellation.get().hasPassed();
   }
 
   boolean isBack(ClusterStatus status) {

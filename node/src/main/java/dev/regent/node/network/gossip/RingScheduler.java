@@ -1,10 +1,12 @@
 package dev.regent.node.network.gossip;
 
 import com.typesafe.config.Config;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.LoopScheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.event.LoggingAdapter;
@@ -17,13 +19,18 @@ public final class RingScheduler extends LoopScheduler {
   private static final long STABLE_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** How long gossip may need to converge after the last observed change. */
-  private static final long CONVERGENCE_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final Duration CONVERGENCE = Duration.ofSeconds(10);
 
-  private volatile long changedAt = System.nanoTime();
+  private final Deadline converged;
 
   /** Pekko calls this constructor by reflection. */
   public RingScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
+    this(config, log, threads, System::nanoTime);
+  }
+
+  RingScheduler(Config config, LoggingAdapter log, ThreadFactory threads, LongSupplier clock) {
     super(config, log, threads);
+    converged = Deadline.after(CONVERGENCE, clock);
   }
 
   /**
@@ -31,7 +38,7 @@ public final class RingScheduler extends LoopScheduler {
    * that would add load during a burst of changes.
    */
   static void changed(ActorSystem<?> ring) {
-    of(ring).ifPresent(scheduler -> scheduler.changedAt = System.nanoTime());
+    of(ring).ifPresent(scheduler -> scheduler.converged.renew());
   }
 
   /** Runs the repeated tasks now, so that the ring notices a silent member immediately. */
@@ -47,11 +54,8 @@ public final class RingScheduler extends LoopScheduler {
 
   @Override
   protected long pause(long configuredNanos) {
-    return pause(configuredNanos, System.nanoTime());
-  }
-
-  long pause(long configuredNanos, long now) {
-    boolean changing = now - changedAt < CONVERGENCE_NANOS;
-    return changing ? configuredNanos : Math.max(configuredNanos, STABLE_INTERVAL_NANOS);
+    return converged.hasPassed()
+        ? Math.max(configuredNanos, STABLE_INTERVAL_NANOS)
+        : configuredNanos;
   }
 }

@@ -15,7 +15,7 @@ final class RejectedSenders {
   }
 
   void report(Logger log, Envelope envelope) {
-    if (!logged.tryAcquire(envelope.from(), System.nanoTime())) {
+    if (!logged.tryAcquire(envelope.from())) {
       return;
     }
     if (!envelope.cluster().equals(peers.cluster())) {

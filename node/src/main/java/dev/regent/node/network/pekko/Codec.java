@@ -76,7 +76,7 @@ final class Codec {
   }
 
   private Optional<Object> drop(Frame frame, String reason) {
-    if (logLimit.tryAcquire(Codec.class, System.nanoTime())) {
+    if (logLimit.tryAcquire(Codec.class)) {
       LOG.warn("dropped a message for serializer {}: {}", frame.serializer(), reason);
     }
     return Optional.empty();

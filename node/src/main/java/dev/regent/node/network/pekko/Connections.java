@@ -1,5 +1,6 @@
 package dev.regent.node.network.pekko;
 
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Threads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
@@ -105,7 +106,7 @@ final class Connections {
     private @Nullable Channel open;
     private boolean due;
     private long openedAt;
-    private long handshakeAt;
+    private Deadline nextHandshake = Deadline.none();
 
     Connection(Address to) {
       this.to = to;
@@ -113,8 +114,7 @@ final class Connections {
 
     void send(byte[] frame) {
       if (open != null) {
-        if (System.nanoTime() - handshakeAt
-            > handshakeAt - openedAt + MIN_HANDSHAKE_INTERVAL.toNanos()) {
+        if (nextHandshake.hasPassed()) {
           sendHandshake(open);
         }
         write(open, frame);
@@ -127,7 +127,8 @@ final class Connections {
     }
 
     private void sendHandshake(Channel channel) {
-      handshakeAt = System.nanoTime();
+      Duration age = Duration.ofNanos(System.nanoTime() - openedAt);
+      nextHandshake = Deadline.after(MIN_HANDSHAKE_INTERVAL.plus(age));
       write(channel, handshake.apply(to));
     }
 

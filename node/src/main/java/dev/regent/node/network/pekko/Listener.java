@@ -83,7 +83,7 @@ final class Listener {
             .getKey();
     connections.remove(victim);
     NettyLoop.abort(victim);
-    if (logLimit.tryAcquire(number, System.nanoTime())) {
+    if (logLimit.tryAcquire(number)) {
       LOG.warn(
           "more than {} connections to port {}: closing the oldest ones",
           NettyLoop.MAX_CONNECTIONS,

@@ -216,7 +216,7 @@ public final class SharedTransport extends RemoteTransport {
     if (request.to().equals(me.address())) {
       recordPeer(request.from());
       tell(request.from().address(), new HandshakeRsp(me));
-    } else if (logLimit.tryAcquire(me.address(), System.nanoTime())) {
+    } else if (logLimit.tryAcquire(me.address())) {
       LOG.warn(
           "{} contacts this arbiter as {}, but its address is {}: correct the member"
               + " lists so that they agree",

@@ -77,7 +77,7 @@ public final class UnauthenticatedConnections {
     }
     if (connections.size() >= MAX_UNAUTHENTICATED) {
       connections.removeFirst().close();
-      if (logLimit.tryAcquire(MAX_UNAUTHENTICATED, System.nanoTime())) {
+      if (logLimit.tryAcquire(MAX_UNAUTHENTICATED)) {
         LOG.warn(
             "more than {} incoming connections are not authenticated: closing the oldest ones",
             MAX_UNAUTHENTICATED);

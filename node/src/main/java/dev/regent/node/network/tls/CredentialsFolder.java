@@ -5,14 +5,18 @@ import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.OncePerMinute;
 import dev.regent.node.runtime.Threads;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +44,29 @@ public final class CredentialsFolder {
   /** Reads the credentials. Blocks. Throws if they cannot be used. */
   public static CredentialsFolder open(Path folder) throws IOException, GeneralSecurityException {
     return new CredentialsFolder(folder);
+  }
+
+  /** Opens the credentials of a starting member, and checks them. Returns empty if TLS is off. */
+  public static Optional<CredentialsFolder> openForMember(NodeSettings settings)
+      throws IOException, GeneralSecurityException {
+    if (!settings.tls().enabled()) {
+      LOG.warn(
+          "members communicate unencrypted, because regent.tls.enabled = false or"
+              + " the directory {} does not exist: anyone who can reach their ports can"
+              + " vote and stop the cluster. To enable encryption, stop all members and"
+              + " create certificates with regent certificates",
+          settings.tls().folder());
+      return Optional.empty();
+    }
+    CredentialsFolder credentials = open(settings.tls().folder());
+    String host = settings.me().host();
+    if (settings.me().role() == Role.DATA && !credentials.current().isFor(host)) {
+      throw new CertificateException(
+          ("%s is not valid for this member's host, %s, so standbys could not connect"
+                  + " to it: create a new certificate with regent certificates")
+              .formatted(Credentials.CERTIFICATE, host));
+    }
+    return Optional.of(credentials);
   }
 
   /**
@@ -79,7 +106,7 @@ public final class CredentialsFolder {
         LOG.info("new certificates from {} are in use", folder);
       }
     } catch (IOException | GeneralSecurityException e) {
-      if (logLimit.tryAcquire(folder, System.nanoTime())) {
+      if (logLimit.tryAcquire(folder)) {
         // The operator may still be replacing the files, so the next check tries again.
         LOG.warn(
             "cannot load the certificates in {}: {}; still using the previous certificates",

@@ -16,7 +16,7 @@ final class RejectedCertificates {
   void log(String name, CertificateException reason) {
     String printable = name.replaceAll("[^\\w .:-]", "?");
     String shown = printable.substring(0, Math.min(MAX_NAME_LENGTH, printable.length()));
-    if (logged.tryAcquire(shown, System.nanoTime())) {
+    if (logged.tryAcquire(shown)) {
       LOG.warn(
           "rejected a connection with the certificate of {}: {}",
           shown,

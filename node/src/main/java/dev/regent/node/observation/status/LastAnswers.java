@@ -1,5 +1,6 @@
 package dev.regent.node.observation.status;
 
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Caches each member's last status, so that one late answer does not make the member appear
@@ -29,20 +31,20 @@ public final class LastAnswers {
   /** Gossip takes about this long to admit a member that has returned. */
   private static final Duration RETURN_TIME = Duration.ofSeconds(10);
 
-  private record Heard(MemberStatus status, long at) {}
+  private record Heard(MemberStatus status, Deadline expiry) {}
 
   private final LongSupplier clock;
   private final Map<MemberId, Heard> last = new HashMap<>();
   private final Map<MemberId, Long> silentSince = new HashMap<>();
-  private final Map<MemberId, Long> returnedAt = new HashMap<>();
+  private final Map<MemberId, Deadline> returning = new HashMap<>();
   private final Map<MemberId, Long> heardAt = new HashMap<>();
   private Set<MemberId> lost = Set.of();
-  private long outdatedUntil;
+  private Deadline outdated;
 
   /** Creates an empty cache that reads this clock, in nanoseconds. */
   public LastAnswers(LongSupplier clock) {
     this.clock = clock;
-    this.outdatedUntil = clock.getAsLong();
+    this.outdated = Deadline.after(Duration.ZERO, clock);
   }
 
   /**
@@ -52,7 +54,7 @@ public final class LastAnswers {
    */
   public synchronized void invalidate() {
     last.clear();
-    outdatedUntil = clock.getAsLong() + MAX_REQUEST_TIME.toNanos();
+    outdated = Deadline.after(MAX_REQUEST_TIME, clock);
   }
 
   /** Whether gossip currently reports a member as unreachable. */
@@ -65,14 +67,14 @@ public final class LastAnswers {
     long at = clock.getAsLong();
     now.stream().filter(member -> !lost.contains(member)).forEach(it -> silentSince.put(it, at));
     lost = Set.copyOf(now);
-    returnedAt.keySet().retainAll(lost);
+    returning.keySet().retainAll(lost);
   }
 
   /** Records a message from a member. */
   public synchronized void heard(MemberId member) {
     heardAt.put(member, clock.getAsLong());
     if (lost.contains(member)) {
-      returnedAt.put(member, clock.getAsLong());
+      returning.put(member, Deadline.after(RETURN_TIME, clock));
     }
   }
 
@@ -86,11 +88,9 @@ public final class LastAnswers {
 
   /** Returns the members that gossip reports as unreachable, unless they have just been heard. */
   public synchronized Set<MemberId> presumedDown() {
-    long now = clock.getAsLong();
-    returnedAt.values().removeIf(at -> now - at > RETURN_TIME.toNanos());
-    Set<MemberId> down = new HashSet<>(lost);
-    down.removeAll(returnedAt.keySet());
-    return down;
+    return lost.stream()
+        .filter(member -> !returning.containsKey(member) || returning.get(member).hasPassed())
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -102,8 +102,8 @@ public final class LastAnswers {
     heardAt.keySet().retainAll(all);
     Set<MemberId> missing = new HashSet<>(all);
     for (MemberStatus status : fresh) {
-      if (now - outdatedUntil >= 0) {
-        last.put(status.member(), new Heard(status, now));
+      if (outdated.hasPassed()) {
+        last.put(status.member(), new Heard(status, Deadline.after(CACHE_LIFETIME, clock)));
       }
       heard(status.member());
       silentSince.remove(status.member());
@@ -114,7 +114,7 @@ public final class LastAnswers {
     for (MemberId member : missing) {
       silentSince.putIfAbsent(member, now);
       Heard heard = last.get(member);
-      if (heard != null && !lost.contains(member) && now - heard.at < CACHE_LIFETIME.toNanos()) {
+      if (heard != null && !lost.contains(member) && !heard.expiry.hasPassed()) {
         known.add(heard.status);
       } else {
         silence.put(member, Duration.ofNanos(now - silentSince.getOrDefault(member, now)));

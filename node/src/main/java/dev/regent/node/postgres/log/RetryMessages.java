@@ -1,10 +1,12 @@
 package dev.regent.node.postgres.log;
 
 import dev.regent.node.database.programs.LogLine;
+import dev.regent.node.runtime.Deadline;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Suppresses repeated log messages of a standby that cannot stream. Such a standby retries ten
@@ -16,17 +18,21 @@ final class RetryMessages {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private final Set<String> seen = new HashSet<>();
-  private long seenSince;
+  private final Deadline expiry;
   private boolean repeated;
 
+  RetryMessages(LongSupplier clock) {
+    expiry = Deadline.after(INTERVAL, clock);
+  }
+
   /** Whether this line belongs to a message that was logged a moment ago. */
-  boolean recordAndCheckRepeat(String line, long nowNanos) {
+  boolean recordAndCheckRepeat(String line) {
     if (line.startsWith("\t")) {
       return repeated;
     }
-    if (seen.isEmpty() || nowNanos - seenSince >= INTERVAL.toNanos()) {
+    if (seen.isEmpty() || expiry.hasPassed()) {
       seen.clear();
-      seenSince = nowNanos;
+      expiry.renew();
     }
     Optional<LogLine> message = LogLine.parse(line).filter(LogLine::isOfRecovery);
     repeated = message.isPresent() && !seen.add(message.get().message());

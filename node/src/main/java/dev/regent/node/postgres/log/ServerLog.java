@@ -95,10 +95,10 @@ public final class ServerLog {
   }
 
   private void readOutput(RunningProgram server, InputStream output) {
-    RetryMessages retries = new RetryMessages();
+    RetryMessages retries = new RetryMessages(System::nanoTime);
     try (BoundedLines lines = new BoundedLines(output, MAX_LINE_BYTES)) {
       for (String line = lines.next(); line != null; line = lines.next()) {
-        if (!retries.recordAndCheckRepeat(line, System.nanoTime())) {
+        if (!retries.recordAndCheckRepeat(line)) {
           SERVER_LOG.info("{}", KnownSecrets.hideInOutput(line));
         }
         add(lines.last(BoundedLines.MAX_LINE_LENGTH));

@@ -107,7 +107,7 @@ public final class ReplayWait {
   }
 
   private void report(@Nullable Throwable failure) {
-    if (failure != null && isPrimary && failures.tryAcquire("", System.nanoTime())) {
+    if (failure != null && isPrimary && failures.tryAcquire("")) {
       LOG.warn("{}; Regent tries again", Failures.describe(failure));
     }
   }

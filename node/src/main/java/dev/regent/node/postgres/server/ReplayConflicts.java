@@ -6,6 +6,7 @@ import dev.regent.node.database.sql.PersistentSession;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessTitles;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainText;
@@ -79,7 +80,7 @@ public final class ReplayConflicts {
   private boolean hasUsedArchive;
 
   private Lsn replayed = Lsn.ZERO;
-  private long unchangedSince = System.nanoTime();
+  private final Deadline stalled = Deadline.after(REPORT_AFTER);
   private CompletableFuture<Void> check = CompletableFuture.completedFuture(null);
   private volatile Optional<Finding> finding = Optional.empty();
 
@@ -103,7 +104,6 @@ public final class ReplayConflicts {
    *     does not show how much of that WAL is waiting, so replay may be behind at any time
    */
   public synchronized void seen(ReplicationView view, boolean usesArchive) {
-    long now = System.nanoTime();
     hasUsedArchive |= usesArchive;
     boolean isBehind =
         view.inRecovery()
@@ -111,13 +111,13 @@ public final class ReplayConflicts {
             && postmaster.acceptsConnections();
     if (!isBehind || !view.replayed().equals(replayed)) {
       replayed = view.replayed();
-      unchangedSince = now;
+      stalled.renew();
       finding = Optional.empty();
       return;
     }
     Duration patience = view.receiving() ? REPORT_AFTER : TERMINATE_AFTER;
-    if (now - unchangedSince > patience.toNanos() && check.isDone()) {
-      unchangedSince = now;
+    if (stalled.hasPassedWithLimit(patience) && check.isDone()) {
+      stalled.renew();
       // The replayed position is unknown if the server does not answer queries.
       boolean answers = !replayed.equals(Lsn.ZERO);
       check =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.event.NoLogging;
 import org.junit.jupiter.api.Test;
 
@@ -13,11 +14,12 @@ class RingSchedulerTest {
 
   @Test
   void reachabilityIsCheckedLessOftenWhileNothingChanges() {
-    var scheduler = new RingScheduler(ConfigFactory.empty(), NoLogging.getInstance(), Thread::new);
-    long now = System.nanoTime();
-    assertThat(scheduler.pause(REAPER, now)).isEqualTo(REAPER);
-    long later = now + TimeUnit.SECONDS.toNanos(11);
-    assertThat(scheduler.pause(REAPER, later)).isEqualTo(TimeUnit.SECONDS.toNanos(2));
-    assertThat(scheduler.pause(HEARTBEAT, later)).isEqualTo(HEARTBEAT);
+    AtomicLong now = new AtomicLong();
+    var scheduler =
+        new RingScheduler(ConfigFactory.empty(), NoLogging.getInstance(), Thread::new, now::get);
+    assertThat(scheduler.pause(REAPER)).isEqualTo(REAPER);
+    now.set(TimeUnit.SECONDS.toNanos(11));
+    assertThat(scheduler.pause(REAPER)).isEqualTo(TimeUnit.SECONDS.toNanos(2));
+    assertThat(scheduler.pause(HEARTBEAT)).isEqualTo(HEARTBEAT);
   }
 }

@@ -10,22 +10,24 @@ class RetryMessagesTest {
       "2026-12-17 08:43:01.465 UTC [%d] walreceiver FATAL:  could not connect to the primary server";
   private static final String HINT = "\t\tIs the server running on that host?";
 
-  private final RetryMessages retries = new RetryMessages();
+  private long now;
+  private final RetryMessages retries = new RetryMessages(() -> now);
 
   @Test
   void aFailedAttemptIsLoggedOnceInFiveSeconds() {
-    assertThat(retries.recordAndCheckRepeat(REFUSED.formatted(7), 0)).isFalse();
-    assertThat(retries.recordAndCheckRepeat(HINT, 0)).isFalse();
-    assertThat(retries.recordAndCheckRepeat(REFUSED.formatted(8), 1)).isTrue();
-    assertThat(retries.recordAndCheckRepeat(HINT, 1)).isTrue();
-    assertThat(retries.recordAndCheckRepeat(REFUSED.formatted(9), Duration.ofSeconds(5).toNanos()))
-        .isFalse();
+    assertThat(retries.recordAndCheckRepeat(REFUSED.formatted(7))).isFalse();
+    assertThat(retries.recordAndCheckRepeat(HINT)).isFalse();
+    now = 1;
+    assertThat(retries.recordAndCheckRepeat(REFUSED.formatted(8))).isTrue();
+    assertThat(retries.recordAndCheckRepeat(HINT)).isTrue();
+    now = Duration.ofSeconds(5).toNanos();
+    assertThat(retries.recordAndCheckRepeat(REFUSED.formatted(9))).isFalse();
   }
 
   @Test
   void everyMessageOfAClientIsLogged() {
     String failed = "[7] client backend FATAL:  password authentication failed for user \"app\"";
-    assertThat(retries.recordAndCheckRepeat(failed, 0)).isFalse();
-    assertThat(retries.recordAndCheckRepeat(failed, 1)).isFalse();
+    assertThat(retries.recordAndCheckRepeat(failed)).isFalse();
+    assertThat(retries.recordAndCheckRepeat(failed)).isFalse();
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.fleet.process;
 
+import dev.regent.core.decision.state.Durations;
 import dev.regent.node.addon.fleet.clusters.ClusterFolder;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
@@ -26,10 +27,10 @@ final class FleetOverview {
   /**
    * The minimum time for which the status is cached, because the web UI and Prometheus poll often.
    */
-  private static final long MIN_CACHE_NANOS = 2_000_000_000L;
+  private static final Duration MIN_CACHE_TIME = Duration.ofSeconds(2);
 
   /** The cache time grows by this much per cluster, because a refresh queries every cluster. */
-  private static final long CACHE_NANOS_PER_CLUSTER = 10_000_000;
+  private static final Duration CACHE_TIME_PER_CLUSTER = Duration.ofMillis(10);
 
   /**
    * The pause between the status requests for two clusters. If all requests were sent at once, the
@@ -37,7 +38,7 @@ final class FleetOverview {
    */
   private static final Duration REQUEST_SPACING = Duration.ofMillis(1);
 
-  private static final long REFRESH_NANOS = 60_000_000_000L;
+  private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
   private static final long STATUS_TIMEOUT_SECONDS = 3;
 
@@ -46,7 +47,7 @@ final class FleetOverview {
   private final Supplier<List<ClusterSupervisor>> supervisors;
   private final Supplier<Map<String, String>> refused;
   private FleetStatus status = FleetStatus.NOTHING;
-  private long statusAt = System.nanoTime() - REFRESH_NANOS;
+  private final Deadline nextRefresh = Deadline.expired(REFRESH_INTERVAL);
   private volatile Optional<String> overload = Optional.empty();
 
   /**
@@ -76,13 +77,9 @@ final class FleetOverview {
           () -> LOG.info("this arbiter has capacity for more clusters again"));
     }
     overload = excess;
-    if (isOld()) {
+    if (nextRefresh.hasPassed()) {
       status(); // Refreshing the status logs new findings, even if no client asks for it.
     }
-  }
-
-  private synchronized boolean isOld() {
-    return System.nanoTime() - statusAt > REFRESH_NANOS;
   }
 
   /**
@@ -90,8 +87,8 @@ final class FleetOverview {
    * here for that cluster. Blocks for a few seconds at most.
    */
   synchronized FleetStatus status() {
-    if (System.nanoTime() - statusAt
-        < Math.max(MIN_CACHE_NANOS, supervisors.get().size() * CACHE_NANOS_PER_CLUSTER)) {
+    Duration cacheTime = Durations.times(supervisors.get().size(), CACHE_TIME_PER_CLUSTER);
+    if (!nextRefresh.hasPassedWithLimit(Durations.max(MIN_CACHE_TIME, cacheTime))) {
       return status;
     }
     Map<String, String> troubles = new TreeMap<>(refused.get());
@@ -114,7 +111,7 @@ final class FleetOverview {
     lines.sort(ClusterSummaries.WORST_FIRST);
     FleetStatus before = status;
     status = new FleetStatus(lines, overload, load.capacity(supervisors.get().size()));
-    statusAt = System.nanoTime();
+    nextRefresh.renew();
     warn(before, status);
     return status;
   }
