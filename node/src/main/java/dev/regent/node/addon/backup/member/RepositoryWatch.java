@@ -165,6 +165,10 @@ final class RepositoryWatch {
                         .orElse(new Waiting(name, Instant.now().truncatedTo(ChronoUnit.SECONDS))));
     long discard = live.lastDiscard();
     try {
+      if (repository.settings().discardsWal()) {
+        // The limit may have been set after the stop file was written, which would disable it.
+        StanzaKeeper.removeStopFile(repository);
+      }
       Scratch.deleteAbandoned(repository.settings().folder());
       Optional<DatabaseSystem> own = keeper.ownSystem(repository, status);
       Stanza stanza = repository.stanza();

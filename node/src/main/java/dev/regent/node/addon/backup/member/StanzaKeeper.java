@@ -115,16 +115,21 @@ final class StanzaKeeper {
    */
   Stanza use(Repository repository, Stanza found, DatabaseSystem own, MemberStatus status)
       throws IOException, InterruptedException {
-    Path stop = repository.settings().stopFile();
-    if (Files.exists(stop) && Files.readString(stop).equals(STOPPED_BY_REGENT)) {
-      Durable.delete(stop);
-    }
+    removeStopFile(repository);
     preventSecondCopies(repository, found.rejectsSecondCopies(own));
     Stanza stanza = prepare(repository, found, own, status) ? repository.stanza() : found;
     if (status.role().equals("primary") && stanza.current().equals(Optional.of(own))) {
       record.write(repository, stanza);
     }
     return stanza;
+  }
+
+  /** Lets {@code archive_command} run again, unless an operator has stopped pgBackRest. */
+  static void removeStopFile(Repository repository) throws IOException {
+    Path stop = repository.settings().stopFile();
+    if (Files.exists(stop) && Files.readString(stop).equals(STOPPED_BY_REGENT)) {
+      Durable.delete(stop);
+    }
   }
 
   /** A standby needs the file too, because it archives its older segments after a promotion. */

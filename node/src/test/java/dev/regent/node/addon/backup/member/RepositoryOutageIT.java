@@ -128,6 +128,34 @@ class RepositoryOutageIT {
   }
 
   @Test
+  void aLimitThatIsSetAfterARepositoryWasRejectedProtectsTheDisk() throws Exception {
+    String lines = BackedUp.repositoryAnd(folder, "");
+    try (BackedUp one = new BackedUp("one", folder, lines, VERSION).asFirstPrimary()) {
+      Watched watched = new Watched(one);
+      swap("real", "hidden");
+      one.repository.pgBackRest().run(List.of("stanza-create"));
+      swap("hidden", "real");
+      one.backUp();
+      assertThat(watched.findings()).isEmpty();
+      swap("real", "hidden");
+      assertThat(watched.findings()).singleElement().asString().contains("has never had backup");
+      assertThat(one.repository.settings().stopFile()).exists();
+
+      swap("hidden", "empty");
+      lines = BackedUp.repositoryAnd(folder, "backup.options.archive-push-queue-max = 8MiB");
+      Repository limited =
+          Repository.ofNode(
+              BackupSection.read(
+                  BackedUp.configuration("one", folder, one.member.settings.port(), lines)));
+      assertThat(watched.watch.read(limited, watched.status(List.of()), false)).isEmpty();
+
+      assertThat(limited.settings().stopFile()).doesNotExist();
+      watched.fillSegments(4);
+      watched.awaitArchiver(() -> watched.waitingFiles() <= 2);
+    }
+  }
+
+  @Test
   void discardedWalIsReportedDuringTheOutageAndUntilTheNextBackup() throws Exception {
     String lines = BackedUp.repositoryAnd(folder, "backup.options.archive-push-queue-max = 8MiB");
     try (BackedUp one = new BackedUp("one", folder, lines, VERSION).asFirstPrimary()) {
