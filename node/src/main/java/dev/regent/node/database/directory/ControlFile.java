@@ -13,8 +13,10 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
@@ -40,6 +42,15 @@ public record ControlFile(
     int segmentSize,
     Map<String, Integer> limits) {
   public static final String PATH = "global/pg_control";
+
+  /** The settings that must not be lower on a standby, in the order of the file. */
+  public static final List<String> LIMITS =
+      List.of(
+          "max_connections",
+          "max_worker_processes",
+          "max_wal_senders",
+          "max_prepared_transactions",
+          "max_locks_per_transaction");
 
   /** The number of attempts to read the file, because a read during a write may be torn. */
   public static final int ATTEMPTS = 10;
@@ -163,12 +174,10 @@ public record ControlFile(
         new Position(bytes.getInt(minimum + 8), new Lsn(bytes.getLong(minimum))),
         size("WAL block", bytes.getInt(layout.sizes()), 1 << 10, 1 << 16),
         size("WAL segment", bytes.getInt(layout.sizes() + 4), 1 << 20, 1 << 30),
-        Map.of(
-            "max_connections", bytes.getInt(minimum + 44),
-            "max_worker_processes", bytes.getInt(minimum + 48),
-            "max_wal_senders", bytes.getInt(minimum + 52),
-            "max_prepared_transactions", bytes.getInt(minimum + 56),
-            "max_locks_per_transaction", bytes.getInt(minimum + 60)));
+        LIMITS.stream()
+            .collect(
+                Collectors.toUnmodifiableMap(
+                    name -> name, name -> bytes.getInt(minimum + 44 + 4 * LIMITS.indexOf(name)))));
   }
 
   /** Checks a size as PostgreSQL does: it must be a power of two within these limits. */

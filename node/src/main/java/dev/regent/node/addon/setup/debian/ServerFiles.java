@@ -5,6 +5,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,10 +51,9 @@ public record ServerFiles(Host host, LocalServer cluster) {
           or lower(name) in (select lower(name) from pg_file_settings))
         and source in ('default', 'environment variable', 'configuration file', 'command line')
         and name !~ '[.]' and name not in %s
-        and not (pg_is_in_recovery() and source = 'command line' and name in ('max_connections',
-          'max_locks_per_transaction', 'max_prepared_transactions', 'max_wal_senders', 'max_worker_processes'))
+        and not (pg_is_in_recovery() and source = 'command line' and name in ('%s'))
       order by name"""
-          .formatted(PLACES);
+          .formatted(PLACES, String.join("', '", ControlFile.LIMITS));
 
   /** Matches the settings for which PostgreSQL replaces 0 or -1 with a computed size. */
   private static final Pattern COMPUTED =
