@@ -70,6 +70,58 @@ final class RestoreFaultsIT {
         "its old data is deleted", now -> !Files.exists(archived.file(member, "data.former")));
   }
 
+  @Test
+  void aRestoreIsUndoneWithoutItsPrimaryBeforeTheStandbyHasClonedIt(TestCluster trial)
+      throws Exception {
+    ArchivedCluster archived = ArchivedCluster.start(trial);
+    Instant time = writeRows(archived);
+    Member primary = trial.primary();
+    Member standby = trial.standby();
+    FutureTask<Outcome> command = startRestore(archived, primary, time);
+    awaitStep(command, () -> Files.exists(archived.file(primary, "data/regent.restored")));
+    standby.freeze();
+    awaitStep(command, () -> isRestoredAndServing(archived, primary));
+    kill(command, primary, time);
+    standby.thaw();
+    assertThat(archived.file(standby, "data/regent.restored")).doesNotExist();
+
+    undoWithout(archived, primary, standby);
+  }
+
+  @Test
+  void aRestoreIsUndoneWithoutItsPrimaryByAStandbyThatIsNotInSync(TestCluster trial)
+      throws Exception {
+    ArchivedCluster archived = ArchivedCluster.start(trial);
+    archived.restore(trial.primary(), writeRows(archived));
+    Member primary = trial.primary();
+    Member standby = trial.standby();
+    standby.stop();
+    trial.await("the primary is alone", now -> now.inSync().isEmpty());
+    primary.kill();
+    standby.start();
+
+    undoWithout(archived, primary, standby);
+  }
+
+  private static void undoWithout(ArchivedCluster archived, Member primary, Member standby)
+      throws Exception {
+    archived.trial.await(
+        "the standby misses the primary",
+        now -> now.row(standby.name()).filter(row -> row.loss().isPresent()).isPresent());
+    assertThat(archived.run(standby, "restore", "--undo", "--yes").err())
+        .as("only the operator knows that the primary is off")
+        .contains("nothing was changed", "regent restore --undo --off " + primary.name());
+
+    archived.succeed(standby, "restore", "--undo", "--yes", "--off", primary.name());
+
+    try (Client client = Client.of(standby, archived.cluster.passwordFile())) {
+      assertThat(client.text(ROWS)).isEqualTo("1,2");
+      client.run("insert into sale values (3)");
+    }
+    primary.start();
+    assertThat(archived.query(ROWS)).as("the cluster is redundant again").isEqualTo("1,2,3");
+  }
+
   private static boolean isRestoredAndServing(ArchivedCluster archived, Member member) {
     return Files.exists(archived.file(member, "data/regent.restored"))
         && archived.cluster.status().serves(member.name());
@@ -79,13 +131,31 @@ final class RestoreFaultsIT {
   private static void killAt(
       ArchivedCluster archived, Member member, Instant time, Callable<Boolean> step)
       throws Exception {
+    FutureTask<Outcome> command = startRestore(archived, member, time);
+    awaitStep(command, step);
+    kill(command, member, time);
+    member.start();
+    archived.trial.redundant();
+  }
+
+  private static FutureTask<Outcome> startRestore(
+      ArchivedCluster archived, Member member, Instant time) {
     FutureTask<Outcome> command =
         new FutureTask<>(() -> archived.run(member, "restore", "--time", time.toString(), "--yes"));
     Thread.ofVirtual().start(command);
+    return command;
+  }
+
+  private static void awaitStep(FutureTask<Outcome> command, Callable<Boolean> step)
+      throws Exception {
     while (!step.call()) {
       assertThat(command.isDone()).as("the command has ended before the step").isFalse();
       Pause.of(POLL_INTERVAL);
     }
+  }
+
+  private static void kill(FutureTask<Outcome> command, Member member, Instant time)
+      throws Exception {
     ProcessHandle.current()
         .children()
         .filter(
@@ -94,8 +164,6 @@ final class RestoreFaultsIT {
         .forEach(ProcessHandle::destroyForcibly);
     member.kill();
     assertThat(command.get().status()).isNotZero();
-    member.start();
-    archived.trial.redundant();
   }
 
   @Test

@@ -60,14 +60,13 @@ public final class MemberFindings {
         .withCommand("regent explain " + ProblemCode.DATA_DIVERGED);
   }
 
-  static Finding restoredPrimaryLost(MemberId member, MemberId primary) {
+  static Finding restoredPrimaryLost(MemberId primary) {
     return warning(
         ProblemCode.RESTORE_NOT_FINISHED,
         "has the data from before the restore, and has not cloned the restored primary " + primary,
         "no other member has the restored data, and this member cannot tell whether that primary still serves clients",
-        ("start %s. Or, to undo the restore without it, power it off and run regent promote"
-                + " --accept-data-loss %s on this member")
-            .formatted(primary, member));
+        "start %s. Or, to undo the restore without it, power it off and run regent restore --undo --off %1$s"
+            .formatted(primary));
   }
 
   /** Reports kept data that cannot be dumped, because PostgreSQL does not start with it. */

@@ -134,7 +134,7 @@ public final class StatusBuilder {
                     // A standby that has a primary catches up by streaming.
                     .filter(it -> !facts.witnesses().hears(facts.clusterState().orElseThrow(), now))
                     .map(it -> MemberFindings.primaryDataOutdated(it)))
-        .or(() -> restoredPrimaryLost(facts, me))
+        .or(() -> restoredPrimaryLost(facts))
         .or(
             () ->
                 attempts
@@ -160,13 +160,13 @@ public final class StatusBuilder {
         .or(() -> unrecordedAddress(rules, facts));
   }
 
-  private static Optional<Finding> restoredPrimaryLost(Facts facts, MemberId me) {
+  private static Optional<Finding> restoredPrimaryLost(Facts facts) {
     return facts
         .clusterState()
         .filter(known -> known.hasUnfinishedRestore() && known.inSync().isEmpty())
         .filter(known -> facts.lost().contains(known.primary()))
         .filter(known -> known.formerSystem().map(DatabaseSystem::id).equals(facts.systemId()))
-        .map(known -> MemberFindings.restoredPrimaryLost(me, known.primary()));
+        .map(known -> MemberFindings.restoredPrimaryLost(known.primary()));
   }
 
   /**

@@ -153,7 +153,7 @@ class RestorePolicyTest {
         .extracting(Finding::remedy)
         .singleElement()
         .asString()
-        .contains("regent promote --accept-data-loss pg-slave");
+        .contains("regent restore --undo --off pg-master");
 
     standby.on(command(new OperatorCommand.ForcePromotion(SLAVE, Set.of(MASTER), 7)));
     assertThat(standby.phase(Phase.Promoting.class).clusterState().systemId()).contains(SYSTEM);

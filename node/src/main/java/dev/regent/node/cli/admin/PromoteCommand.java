@@ -4,17 +4,16 @@ import com.typesafe.config.Config;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.cli.command.ExitStatus;
+import dev.regent.node.cli.command.Force;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.Usage;
 import dev.regent.node.settings.NodeSettings;
-import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.PhaseCode;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -54,16 +53,6 @@ import picocli.CommandLine.Parameters;
           + "confirmed."
     })
 public final class PromoteCommand extends ResultCommand {
-  /**
-   * The instant from which generations are counted. A generation is the high part of an epoch
-   * number, and each forced promotion starts a new generation.
-   *
-   * <p>This command numbers the new generation by the minutes that have passed since this instant.
-   * A later forced promotion therefore gets a higher generation, no matter which member receives
-   * the command.
-   */
-  private static final Instant GENERATION_ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
-
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The status shows a member that has just failed as reachable for less than this time. */
@@ -126,7 +115,7 @@ public final class PromoteCommand extends ResultCommand {
       }
       name = standby.get();
     }
-    Set<String> silent = silent(before.get());
+    Set<String> silent = Force.silent(before.get());
     Optional<Set<String>> confirmed =
         confirmed(silent, before.get().member(name).flatMap(MemberRow::loss).orElse(""));
     if (confirmed.isEmpty()) {
@@ -134,9 +123,9 @@ public final class PromoteCommand extends ResultCommand {
     }
     if (!confirmed.get().equals(silent)) {
       silent =
-          node.await(UNREACHABLE_TIMEOUT, told -> silent(told).equals(confirmed.get()))
+          node.await(UNREACHABLE_TIMEOUT, told -> Force.silent(told).equals(confirmed.get()))
               .or(node::status)
-              .map(PromoteCommand::silent)
+              .map(Force::silent)
               .orElse(silent);
     }
     if (!confirmed.get().equals(silent)) {
@@ -145,7 +134,8 @@ public final class PromoteCommand extends ResultCommand {
                   + "changed: --off must name exactly the members that do not answer")
               .formatted(names(confirmed.get()), names(silent)));
     }
-    Outcome outcome = node.sendWithRetries(promotionCommand(confirmed.get()), TIMEOUT);
+    Outcome outcome =
+        node.sendWithRetries(Force.promotion(Usage.member(spec, name).name(), silent), TIMEOUT);
     return switch (outcome) {
       case Outcome.Declined declined -> notDone(declined.reason());
       case Outcome.Accepted(String sentence, var document) -> {
@@ -153,13 +143,6 @@ public final class PromoteCommand extends ResultCommand {
         yield await(node, settings.replication().strict());
       }
     };
-  }
-
-  private OperatorCommand promotionCommand(Set<String> confirmed) {
-    return new OperatorCommand.ForcePromotion(
-        Usage.member(spec, name),
-        confirmed.stream().map(each -> Usage.member(spec, each)).collect(Collectors.toSet()),
-        Duration.between(GENERATION_ORIGIN, Instant.now()).toMinutes());
   }
 
   /**
@@ -255,14 +238,7 @@ public final class PromoteCommand extends ResultCommand {
   }
 
   private static boolean isAlone(ClusterStatus status) {
-    return silent(status).size() == status.members().size() - 1;
-  }
-
-  private static Set<String> silent(ClusterStatus status) {
-    return status.members().stream()
-        .filter(row -> !row.reachable())
-        .map(MemberRow::member)
-        .collect(Collectors.toCollection(TreeSet::new));
+    return Force.silent(status).size() == status.members().size() - 1;
   }
 
   private static String names(Set<String> members) {

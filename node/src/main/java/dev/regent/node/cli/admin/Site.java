@@ -1,8 +1,8 @@
 package dev.regent.node.cli.admin;
 
+import dev.regent.node.cli.command.Force;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
-import dev.regent.protocol.values.Lsn;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +20,7 @@ record Site(String name) {
         .filter(member -> member.isStandby() && !member.nosync() && member.lsn().isPresent())
         .max(
             Comparator.comparing((MemberRow member) -> member.replayDelayMillis().isEmpty())
-                .thenComparing(member -> member.timeline().orElse(0))
-                .thenComparing(member -> member.lsn().map(Lsn::parse).orElse(Lsn.ZERO)))
+                .thenComparing(Force.BY_WAL))
         .map(MemberRow::member);
   }
 

@@ -95,6 +95,15 @@ public final class RestoreCommand extends RepositoryCommand {
   private boolean undo;
 
   @Option(
+      names = "--off",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "With --undo, if the primary is lost: a comma-separated list of all members that do not"
+              + " answer. By listing them, you confirm that they are powered off.")
+  private Set<String> off = new HashSet<>();
+
+  @Option(
       names = "--finish",
       description = "Delete the data from before the restore. After that you cannot undo it.")
   private boolean finish;
@@ -114,6 +123,7 @@ public final class RestoreCommand extends RepositoryCommand {
   @Override
   public Integer call() throws Exception {
     require(tables.isEmpty() || database != null, "--table requires --database");
+    require(off.isEmpty() || undo, "--off requires --undo");
     long modes =
         Stream.of(database != null, keep, remove, undo, finish, cancel)
             .filter(given -> given)
@@ -130,7 +140,7 @@ public final class RestoreCommand extends RepositoryCommand {
     if (undo || finish || cancel) {
       require(time == null, "--undo, --finish and --cancel cannot be used with --time");
       WholeCluster cluster = new WholeCluster(this, spec, json, yes);
-      return undo ? cluster.undo() : finish ? cluster.finish() : cluster.cancel();
+      return undo ? cluster.undo(off) : finish ? cluster.finish() : cluster.cancel();
     }
     if (remove) {
       return remove();

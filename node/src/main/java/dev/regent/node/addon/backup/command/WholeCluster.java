@@ -75,8 +75,8 @@ record WholeCluster(RepositoryCommand command, CommandSpec spec, boolean json, b
     return result.problem().map(problem -> ExitStatus.notDone(spec, problem)).orElse(status);
   }
 
-  int undo() throws IOException, InterruptedException {
-    RestoreEnding.Result result = ending().undo();
+  int undo(Set<String> off) throws IOException, InterruptedException {
+    RestoreEnding.Result result = ending().undo(off);
     return done(
         new Undone(true, result.primary(), result.inSync()),
         "%s serves clients with the data from before the restore.".formatted(result.primary()));

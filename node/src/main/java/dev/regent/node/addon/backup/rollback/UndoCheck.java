@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.rollback;
 
+import dev.regent.node.cli.command.Force;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
@@ -33,11 +34,26 @@ public final class UndoCheck {
     if (!ClusterWatch.hasUnfinishedRestore(status)) {
       return Optional.empty(); // The primary itself rejects an undo if there is no restore.
     }
+    return lacksPrimary(status)
+        ? Optional.of(withoutPrimary(status))
+        : missingData(settings, status);
+  }
+
+  static boolean lacksPrimary(ClusterStatus status) {
+    return status.member(status.recordedPrimary()).filter(MemberRow::showsLife).isEmpty();
+  }
+
+  /** Returns the reachable members that the cluster state lists as holders of the old data. */
+  static List<MemberRow> runningHolders(ClusterStatus status) {
+    return status.clusterState().orElseThrow().formerData().stream()
+        .flatMap(member -> status.member(member).stream())
+        .filter(MemberRow::reachable)
+        .toList();
+  }
+
+  /** Asks the members, and returns an error if they may lack commits from before the restore. */
+  static Optional<String> missingData(NodeSettings settings, ClusterStatus status) {
     List<String> holders = status.clusterState().orElseThrow().formerData();
-    String primary = status.recordedPrimary();
-    if (status.member(primary).filter(MemberRow::showsLife).isEmpty()) {
-      return Optional.of(withoutPrimary(primary, holders, status));
-    }
     List<CompletableFuture<Optional<String>>> answers =
         holders.stream().map(member -> obstacle(member, settings, status)).toList();
     List<String> obstacles = answers.stream().flatMap(answer -> answer.join().stream()).toList();
@@ -54,23 +70,14 @@ public final class UndoCheck {
    * A primary without an in-sync standby serves clients without a majority (S11). No election can
    * therefore replace it, and only the operator can confirm that it is off.
    */
-  private static String withoutPrimary(String primary, List<String> holders, ClusterStatus status) {
-    String problem = "primary %s does not answer, so nothing was changed: ".formatted(primary);
-    if (!status.inSync().isEmpty()) {
-      return problem + "run the command again when a standby has taken over";
-    }
-    return problem
-        + holders.stream()
-            .filter(member -> status.member(member).filter(MemberRow::showsLife).isPresent())
-            .findFirst()
-            .map(
-                member ->
-                    ("start it and run the command again. If it is lost, power it off and run regent"
-                            + " promote --accept-data-loss %s on %1$s. That undoes the restore; if"
-                            + " %1$s has already cloned the restored data, run regent restore --undo"
-                            + " afterwards")
-                        .formatted(member))
-            .orElse("start it, because no running member has the data from before the restore");
+  private static String withoutPrimary(ClusterStatus status) {
+    return "primary %s does not answer, so nothing was changed: "
+            .formatted(status.recordedPrimary())
+        + (runningHolders(status).isEmpty()
+            ? "start it, because no running member has the data from before the restore"
+            : "start it and run the command again. Or make sure that the members that do not answer"
+                + " are powered off, and run regent restore --undo --off "
+                + String.join(",", Force.silent(status)));
   }
 
   private static CompletableFuture<Optional<String>> obstacle(
