@@ -1,5 +1,6 @@
 package dev.regent.playground;
 
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.Operator.Outcome;
@@ -44,6 +45,24 @@ final class PlainPostgresIT {
       assertThat(operator(trial).types("restart", "--pending").out())
           .isEqualTo("no setting requires a restart\n");
       trial.nothingLost(load);
+    }
+  }
+
+  @Test
+  void restartDoesNotStopAServerThatCouldNotStartAgain(TestCluster trial) throws Exception {
+    Member standby = trial.standby();
+    Path key = trial.cluster().folder().resolve("certificates/" + standby.name() + "/member.key");
+    byte[] intact = Files.readAllBytes(key);
+    try (Client client = superuser(trial, standby)) {
+      Files.write(key, new byte[0]);
+
+      Outcome refused = operator(trial).types("restart");
+
+      assertThat(refused.status()).as("%s", refused).isEqualTo(1);
+      assertThat(refused.err()).contains(standby.name() + " was not restarted", "member.key");
+      assertThat(client.text("select 'still connected'")).isEqualTo("still connected");
+    } finally {
+      Files.write(key, intact);
     }
   }
 

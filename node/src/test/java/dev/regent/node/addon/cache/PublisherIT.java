@@ -1,5 +1,7 @@
 package dev.regent.node.addon.cache;
 
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.database.sql.OwnTransactions;
@@ -20,6 +22,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The columns of pg_buffercache differ between versions, so the oldest and newest are tested. */
 @NeedsPostgres
 class PublisherIT {
+  @Test
+  void cacheWarmingStopsAboveHalfAMillionFiles(@TempDir Path folder) throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      Path data = Files.createDirectory(folder.resolve("many"));
+      Path database = Files.createDirectories(data.resolve("base/5"));
+      for (int file = 0; file <= 5000; file++) {
+        Files.createFile(database.resolve(Integer.toString(file)));
+      }
+      for (int link = 6; link < 105; link++) {
+        Files.createSymbolicLink(database.resolveSibling(Integer.toString(link)), database);
+      }
+      PrimaryWork work = new PrimaryWork(data, one.postgres.context());
+
+      assertThat(work.run((file, blocks) -> new BitSet())).isEqualTo(Duration.ofHours(1));
+      assertThat(work.status()).isEmpty();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {15, 18})
   void publishesBlocksThatAreOnlyInSharedBuffers(int major, @TempDir Path folder) throws Exception {

@@ -1,5 +1,7 @@
 package dev.regent.node.postgres.wal;
 
+import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.node.settings.PostgresSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -73,7 +75,12 @@ class SavedWalIT {
       Durable.deleteTree(unconfirmed);
 
       // The level has been raised since, and the history lacks the interrupted promotion.
-      new AsynchronousMark(data).set();
+      for (String level : List.of("local", "on")) {
+        PostgresSettings next =
+            PostgresSettingsBuilder.from(one.settings).synchronousCommit(level).build();
+        one.ask("configure", one.postgres.settings().configure(next));
+        assertThat(new AsynchronousMark(data).isSet()).isTrue();
+      }
       List<PromotionRecord> history =
           List.of(
               new PromotionRecord(new Epoch(1), one.me, 2, recorded.getOrDefault(2, Lsn.ZERO)),
