@@ -168,8 +168,10 @@ final class DamageTrial implements AutoCloseable {
                 error.map(line -> " | " + line).orElse(""),
                 health == Health.INTACT ? "" : " | " + lastFailure);
     boolean isReusable =
-        (health == Health.INTACT || outcome == Outcome.ADVISED)
-            && cleanUp(damage, targets.group(file), cloned, victim);
+        outcome != Outcome.NEITHER
+            && ((health != Health.ROWS_MISSING
+                    && cleanUp(damage, targets.group(file), cloned, victim))
+                || replace(victim));
     return new Result(outcome, description.replace(cluster.folder() + "/", ""), isReusable);
   }
 
@@ -177,11 +179,7 @@ final class DamageTrial implements AutoCloseable {
   private boolean cleanUp(FileDamage damage, Group group, boolean cloned, Member victim)
       throws IOException {
     Path home = cluster.folder().resolve(victim.name());
-    if (Files.exists(home.resolve("data.kept"))) {
-      try (Stream<Path> tree = Files.walk(home.resolve("data.kept"))) {
-        tree.sorted(Comparator.reverseOrder()).forEach(each -> each.toFile().delete());
-      }
-    }
+    delete(home.resolve("data.kept"));
     if (cloned && damage.path.startsWith(home.resolve("data"))) {
       return true;
     }
@@ -190,6 +188,22 @@ final class DamageTrial implements AutoCloseable {
     }
     // A file with such a name is written page by page, so a part of its damage may remain.
     return damage.undo() || group == Group.WAL || !damage.path.toString().matches(".*/[0-9A-F]+");
+  }
+
+  /** Lets the member clone the other one, which is faster than creating a new cluster. */
+  private boolean replace(Member member) throws IOException {
+    member.stop();
+    delete(cluster.folder().resolve(member.name()).resolve("data"));
+    member.start();
+    return awaitIntact() == Health.INTACT;
+  }
+
+  private static void delete(Path folder) throws IOException {
+    if (Files.exists(folder)) {
+      try (Stream<Path> tree = Files.walk(folder)) {
+        tree.sorted(Comparator.reverseOrder()).forEach(each -> each.toFile().delete());
+      }
+    }
   }
 
   private boolean restart(Member member) {

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * command that works. {@code damage.seed} and a damage's number determine what is damaged, but not
  * the timing.
  */
-@OnPlayground
+@OnPlayground(patient = true)
 @Area("damage")
 final class RandomDamageIT {
   private static final Logger LOG = LoggerFactory.getLogger(RandomDamageIT.class);
