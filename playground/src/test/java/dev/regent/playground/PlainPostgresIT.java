@@ -1,6 +1,5 @@
 package dev.regent.playground;
 
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.Operator.Outcome;
@@ -10,6 +9,7 @@ import dev.regent.playground.load.Load;
 import dev.regent.testing.Area;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,6 +3,7 @@ package dev.regent.node.postgres.copy;
 import dev.regent.node.database.config.Conninfo;
 import dev.regent.node.database.directory.CopyFile;
 import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.directory.LossMark;
 import dev.regent.node.database.directory.Placement;
 import dev.regent.node.database.directory.Tablespaces;
 import dev.regent.node.database.programs.Commands;
@@ -88,6 +89,10 @@ public final class Rewinding {
     if (!commands.has(PROGRAM)) {
       throw new PostgresException("the PostgreSQL binaries do not include " + PROGRAM);
     }
+    if (!new LossMark(folder.data).files().isEmpty()) {
+      throw new PostgresException(
+          "a table or an index has lost pages, which only a clone restores");
+    }
     new Placement(folder.data).require();
     Copy copy = CopyFile.fresh(me);
     String name = Sessions.APPLICATION_NAME + "_rewind_" + copy.id();
@@ -109,6 +114,7 @@ public final class Rewinding {
       session.timeout(TIMEOUT);
       Path side = moveAside();
       rewind(session, primary, side, name);
+      new LossMark(side).remove(); // Unlike a clone, this copy does not have the primary's damage.
       adaptation.adapt(side, copy);
     } finally {
       open.forget();

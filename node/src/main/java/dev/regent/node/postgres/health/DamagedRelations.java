@@ -1,17 +1,20 @@
 package dev.regent.node.postgres.health;
 
 import dev.regent.core.values.Health;
+import dev.regent.node.database.directory.LossMark;
 import dev.regent.node.database.programs.LogLine;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.catalog.DamagedFiles;
 import dev.regent.node.postgres.copy.PageChecksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +34,12 @@ final class DamagedRelations {
   private static final long PAGES_IN_A_FILE = (1L << 30) / PAGE;
   private static final int MAX_SUSPECTS = 16;
 
+  // The positions are those of BTMetaPageData and BTPageOpaqueData in PostgreSQL's nbtree.h.
+  private static final int BTREE_MAGIC = 0x053162;
+  private static final int MAGIC_POSITION = 24;
+  private static final int ROOT_POSITION = 32;
+  private static final int NEXT_POSITION = PAGE - 12;
+
   /** The files of {@code pg_authid} and {@code pg_database}, unless they have been rewritten. */
   private static final List<String> LOGIN_CATALOGS = List.of("global/1260", "global/1262");
 
@@ -45,9 +54,13 @@ final class DamagedRelations {
       Pattern.compile(
           "index \"(.{1,63})\" (?:contains (?:unexpected zero|corrupted) page|is not a )");
 
+  /** The last column tells whether a checkpoint has written the file since its creation. */
   private static final String RELATIONS =
       """
-      select pg_relation_filepath(oid), relkind, relname, current_setting('data_checksums')
+      select pg_relation_filepath(oid), relkind, relname, current_setting('data_checksums'),
+          ((relfilenode <> 0 or pg_relation_filenode(oid) = oid) and age(xmin) > (
+            select age(coalesce(nullif(oldest_active_xid, '0'), split_part(next_xid, ':', 2)::xid))
+              from pg_control_checkpoint()))::text
         from pg_class where oid not in (select indexrelid from pg_index where not indisvalid)
          and relpersistence = 'p' and pg_relation_filepath(oid) is not null and\s""";
 
@@ -59,11 +72,21 @@ final class DamagedRelations {
   private record Suspect(String file, long space, long node, long block, String index) {}
 
   private final Path data;
+  private final LossMark lost;
+
+  /** The files that a running primary lacks. Only an operator can make one of these return. */
+  private final Set<String> missingOnPrimary = ConcurrentHashMap.newKeySet();
+
   private final Set<Suspect> noted = ConcurrentHashMap.newKeySet();
   private volatile List<Suspect> examined = List.of();
 
   DamagedRelations(Path data) {
     this.data = data;
+    this.lost = new LossMark(data);
+  }
+
+  void noteExit() {
+    missingOnPrimary.clear();
   }
 
   /** Remembers the relation that the line calls damaged, and returns whether there is one. */
@@ -96,11 +119,16 @@ final class DamagedRelations {
   }
 
   /** Takes the relations noted so far, to look for them in every database. */
-  void beginRound() {
+  void beginRound() throws IOException {
     List<Suspect> taken = List.copyOf(noted);
     noted.removeAll(taken);
     examined =
-        Stream.concat(taken.stream(), examined.stream()).distinct().limit(MAX_SUSPECTS).toList();
+        Stream.concat(
+                lost.files().stream().flatMap(it -> suspect("could not open file " + it).stream()),
+                Stream.concat(taken.stream(), examined.stream()))
+            .distinct()
+            .limit(MAX_SUSPECTS)
+            .toList();
   }
 
   void endRound() {
@@ -110,12 +138,16 @@ final class DamagedRelations {
   /** Returns the first suspect in the session's database whose file is damaged. */
   Optional<Health.Faulty> check(Session session) throws SQLException, IOException {
     for (Suspect suspect : examined) {
-      for (List<String> row : find(suspect, session)) {
+      List<List<String>> rows = find(suspect, session);
+      if (rows.isEmpty() && lost.files().contains(suspect.file()) && isHere(suspect, session)) {
+        lost.remove(suspect.file()); // The relation has been dropped or rewritten.
+      }
+      for (List<String> row : rows) {
         String file = row.getFirst();
         boolean isSuspect = suspect.file().isEmpty() || suspect.file().equals(file);
         // The source of the clone has the same damage, so another clone would not repair it.
         if (isSuspect && !new DamagedFiles(data).includes(file)) {
-          Optional<String> damage = damage(row, suspect.block());
+          Optional<String> damage = damage(row, suspect.block(), session.inRecovery());
           if (damage.isPresent()) {
             String reason = "the file %s of %s %s".formatted(file, row.get(2), damage.get());
             return Optional.of(new Health.Faulty(reason, Health.Extent.FILE, true));
@@ -124,6 +156,12 @@ final class DamagedRelations {
       }
     }
     return Optional.empty();
+  }
+
+  private static boolean isHere(Suspect suspect, Session session) throws SQLException {
+    String database =
+        session.text("select oid from pg_database where datname = current_database()");
+    return suspect.file().startsWith("global") || suspect.file().contains("/" + database + "/");
   }
 
   private static List<List<String>> find(Suspect suspect, Session session) throws SQLException {
@@ -137,14 +175,21 @@ final class DamagedRelations {
                 + "oid = pg_filenode_relation(%d, %d)".formatted(suspect.space(), suspect.node()));
   }
 
-  private Optional<String> damage(List<String> row, long block) throws IOException {
+  private Optional<String> damage(List<String> row, long block, boolean inRecovery)
+      throws IOException {
     String file = row.getFirst();
-    if (Files.notExists(data.resolve(file))) {
-      return Optional.of("is missing");
+    Optional<String> loss = loss(row);
+    if (loss.isPresent()) {
+      if (!inRecovery && Files.notExists(data.resolve(file))) {
+        missingOnPrimary.add(file);
+      }
+      lost.add(file);
+      return loss;
     }
-    // Zeros are no proof, because a new index or sequence has them until the next checkpoint.
-    if (Set.of("i", "S").contains(row.get(1)) && page(file, 0).isEmpty()) {
-      return Optional.of("is empty");
+    if (missingOnPrimary.remove(file)) {
+      lost.remove(file);
+    } else if (lost.files().contains(file)) {
+      return Optional.of("has lost pages that recovery cannot restore");
     }
     Optional<ByteBuffer> page = page(file, block);
     if (page.isEmpty()) {
@@ -153,6 +198,44 @@ final class DamagedRelations {
     return PageChecksums.isValid(page.get(), (int) block, row.get(3).equals("on"))
         ? Optional.empty()
         : Optional.of("has an invalid page in block " + block);
+  }
+
+  private Optional<String> loss(List<String> row) throws IOException {
+    String file = row.getFirst();
+    if (Files.notExists(data.resolve(file))) {
+      return Optional.of("is missing");
+    } else if (!Set.of("i", "S").contains(row.get(1))) {
+      return Optional.empty();
+    }
+    Optional<ByteBuffer> first = page(file, 0);
+    if (first.isEmpty()) {
+      return Optional.of("is empty");
+    } else if (first.get().equals(ByteBuffer.allocate(PAGE))) {
+      // A new index or sequence may have zeros until the next checkpoint.
+      return Optional.of("begins with zeros").filter(it -> row.get(4).equals("true"));
+    }
+    return isTruncatedBtree(file, first.get()) ? Optional.of("is truncated") : Optional.empty();
+  }
+
+  /**
+   * Whether the root, or the right sibling of one of the last pages, is beyond the end of the file.
+   * PostgreSQL extends a B-tree's file before it links a page, and never shortens it.
+   */
+  private boolean isTruncatedBtree(String file, ByteBuffer first) throws IOException {
+    if (first.getInt(MAGIC_POSITION) != BTREE_MAGIC) {
+      return false;
+    }
+    List<Integer> links = new ArrayList<>(List.of(first.getInt(ROOT_POSITION)));
+    long pages = Files.size(data.resolve(file)) / PAGE;
+    for (long block = Math.max(1, pages - 2); block < pages; block++) {
+      page(file, block).ifPresent(it -> links.add(it.getInt(NEXT_POSITION)));
+    }
+    for (int link : links) {
+      if (page(file, Integer.toUnsignedLong(link)).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -172,7 +255,7 @@ final class DamagedRelations {
   /** Reads a block of a relation; empty if its files end before it. */
   private Optional<ByteBuffer> page(String file, long block) throws IOException {
     long segment = block / PAGES_IN_A_FILE;
-    ByteBuffer page = ByteBuffer.allocate(PAGE);
+    ByteBuffer page = ByteBuffer.allocate(PAGE).order(ByteOrder.nativeOrder());
     try (FileChannel channel =
         FileChannel.open(data.resolve(segment == 0 ? file : file + "." + segment))) {
       boolean isWhole = channel.read(page, block % PAGES_IN_A_FILE * PAGE) == PAGE;

@@ -75,6 +75,7 @@ public final class LoginProbe {
         () -> {
           isConfirmed = false;
           isRoundWanted = true;
+          relations.noteExit();
         });
   }
 

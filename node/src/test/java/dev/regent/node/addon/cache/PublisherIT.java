@@ -1,7 +1,5 @@
 package dev.regent.node.addon.cache;
 
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.database.sql.OwnTransactions;
@@ -11,10 +9,12 @@ import dev.regent.protocol.status.CacheStatus;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -8,6 +8,9 @@ import dev.regent.core.values.Health.Extent;
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.LossMark;
+import dev.regent.node.database.programs.LogLine;
+import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.runtime.Deadline;
@@ -24,6 +27,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -139,6 +143,63 @@ class DamageIT {
       assertThat(awaitFault(one).reason()).endsWith("of twice is missing");
       Files.move(hidden, file(one, table));
       awaitWell(one);
+    }
+  }
+
+  @Test
+  void aLostTableRemainsAFaultAfterRecoveryHasRecreatedItsFile() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.app("create table t as select generate_series(1, 1000) id");
+      String table = one.appText("select pg_relation_filepath('t')");
+      try (Session session = one.superuser()) {
+        session.run("checkpoint");
+      }
+      one.app("insert into t values (0)");
+      Files.delete(file(one, table));
+      assertThatThrownBy(() -> one.app("table t")).hasMessageContaining(table);
+      assertThat(awaitFault(one).reason()).endsWith("of t is missing");
+
+      one.ask("kill", one.postgres.server().kill());
+      one.ask("start", one.postgres.server().start());
+
+      assertThat(file(one, table)).exists();
+      assertThat(awaitFault(one).reason())
+          .endsWith("of t has lost pages that recovery cannot restore");
+      DamagedRelations ofNextNode = new DamagedRelations(one.settings.dataDirectory());
+      ofNextNode.beginRound();
+      try (Session session = one.sessions().open("app", TIMEOUT)) {
+        assertThat(ofNextNode.check(session)).isPresent();
+      }
+    }
+  }
+
+  @Test
+  void aZeroedOrTruncatedIndexIsAFault() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.app("create table t (id int primary key); insert into t select generate_series(1, 3000)");
+      try (Session session = one.superuser()) {
+        session.run("checkpoint");
+      }
+      Path index = file(one, one.appText("select pg_relation_filepath('t_pkey')"));
+      byte[] intact = Files.readAllBytes(index);
+      DamagedRelations relations = new DamagedRelations(one.settings.dataDirectory());
+      relations.note(new LogLine("", "ERROR", "index \"t_pkey\" contains unexpected zero page"));
+      relations.beginRound();
+      try (Session session = one.sessions().open("app", TIMEOUT)) {
+        assertThat(relations.check(session)).isEmpty();
+        for (int length = 8192; length < intact.length; length += 4096) {
+          Files.write(index, Arrays.copyOf(intact, length));
+          assertThat(relations.check(session).orElseThrow().reason()).endsWith("is truncated");
+        }
+        Files.write(index, new byte[intact.length]);
+        assertThat(relations.check(session).orElseThrow().reason()).endsWith("begins with zeros");
+        Files.write(index, intact);
+        assertThat(relations.check(session).orElseThrow().reason()).contains("has lost pages");
+        session.run("reindex index public.t_pkey");
+        relations.beginRound();
+        assertThat(relations.check(session)).isEmpty();
+        assertThat(new LossMark(one.settings.dataDirectory()).files()).isEmpty();
+      }
     }
   }
 

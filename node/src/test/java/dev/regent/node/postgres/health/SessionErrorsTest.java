@@ -19,6 +19,7 @@ class SessionErrorsTest {
     "42501, could not open file, true"
   })
   void onlyDamageOfOneMachineIsAFault(String state, String message, boolean isFault) {
-    assertThat(SessionErrors.fault(new SQLException(message, state)).isPresent()).isEqualTo(isFault);
+    assertThat(SessionErrors.fault(new SQLException(message, state)).isPresent())
+        .isEqualTo(isFault);
   }
 }

@@ -35,6 +35,7 @@ class InspectionTest {
         "regent.promoting",
         "regent.started",
         "regent.damaged",
+        "regent.lost",
         "regent.adopted/settings"
       })
   void aFileOfALaterVersionIsRefusedAndKept(String file) throws Exception {

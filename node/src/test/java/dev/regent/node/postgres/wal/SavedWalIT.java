@@ -1,7 +1,5 @@
 package dev.regent.node.postgres.wal;
 
-import dev.regent.node.settings.PostgresSettingsBuilder;
-import dev.regent.node.settings.PostgresSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +15,8 @@ import dev.regent.node.disk.Folders;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.directory.ConfirmedWal;
 import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;
