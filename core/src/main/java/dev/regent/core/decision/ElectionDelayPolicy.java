@@ -61,7 +61,11 @@ public final class ElectionDelayPolicy {
    */
   public static List<Delay> delays(Standby phase, ClusterState state, DecisionContext context) {
     List<Delay> all = new ArrayList<>();
-    untilCandidateAt(phase, state, context).ifPresent(all::add);
+    afterStart(phase, state, context).ifPresent(all::add);
+    phase
+        .backOff()
+        .filter(it -> context.now().isBefore(it.until()))
+        .ifPresent(it -> all.add(it.cause()));
     CandidatePriorityPolicy.delay(phase, state, context).ifPresent(all::add);
     SnapshotPolicy.delay(phase, state, context).ifPresent(all::add);
     if (context.facts().failover().awaitsCommand()) {
@@ -82,34 +86,19 @@ public final class ElectionDelayPolicy {
     return all;
   }
 
-  /** The pause after this member's start or demotion, or after a candidacy that failed. */
-  private static Optional<Delay> untilCandidateAt(
+  /** A named successor expects no heartbeat, because the primary has handed over to it. */
+  private static Optional<Delay> afterStart(
       Standby phase, ClusterState state, DecisionContext context) {
-    if (!context.now().isBefore(phase.candidateAt()) || isFirstTurnOfSuccessor(state, context)) {
+    Optional<MemberId> successor =
+        context.facts().resignation(state.epoch()).flatMap(Resignation::target);
+    if (!context.now().isBefore(phase.candidateAt())
+        || successor.equals(Optional.of(context.me()))) {
       return Optional.empty();
     }
-    Delay first =
-        Delay.of(
-            WaitReason.HEARTBEAT,
-            state.primary(),
-            "the heartbeat of a primary before it requests votes",
-            phase.since());
-    return context
-        .facts()
-        .elections()
-        .backOff()
-        .or(() -> Optional.of(first.endingAt(phase.candidateAt())));
-  }
-
-  /** Whether the primary has handed over to this member, which has not tried to take over yet. */
-  private static boolean isFirstTurnOfSuccessor(ClusterState state, DecisionContext context) {
-    Facts facts = context.facts();
-    return facts
-            .resignation(state.epoch())
-            .flatMap(Resignation::target)
-            .equals(Optional.of(context.me()))
-        && facts.elections().backOff().isEmpty()
-        && !facts.elections().requested().isAfter(state.epoch());
+    String subject = "the heartbeat of a primary before it requests votes";
+    return Optional.of(
+        Delay.of(WaitReason.HEARTBEAT, state.primary(), subject, phase.since())
+            .endingAt(phase.candidateAt()));
   }
 
   /**

@@ -137,10 +137,8 @@ final class ElectionPolicy {
     return backOff(base, lease, delay.endingAt(context.now().plus(lease)), context);
   }
 
-  private static Phase backOff(
-      Standby base, Duration retryDelay, Delay why, DecisionContext context) {
-    context.recordElections(context.facts().elections().withBackOff(Optional.of(why)));
-    return base.withCandidateAt(context.now().plus(retryDelay));
+  private static Phase backOff(Standby base, Duration time, Delay cause, DecisionContext context) {
+    return base.withBackOff(Optional.of(new Phase.BackOff(cause, context.now().plus(time))));
   }
 
   /**

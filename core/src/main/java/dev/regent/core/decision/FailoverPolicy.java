@@ -83,11 +83,13 @@ public final class FailoverPolicy {
   }
 
   private static Phase next(State before, Event event, DecisionContext context) {
-    // S12: a cluster state with a higher epoch proves that another primary was elected. Block
-    // clients before anything else.
+    // S12: a newer cluster state than its own proves that another primary was elected, or that this
+    // member was restored from a snapshot (S16). Block clients before anything else.
     if (before.phase() instanceof Writable writable) {
-      Optional<ClusterState> successor = successorOf(writable.clusterState(), context);
+      Optional<ClusterState> successor =
+          context.facts().clusterState().filter(it -> it.isNewerThan(writable.clusterState()));
       if (successor.isPresent()) {
+
         context.warn(
             "%s was elected primary for epoch %s: blocking clients and stopping PostgreSQL here",
             successor.get().primary(), successor.get().epoch());
@@ -131,38 +133,5 @@ public final class FailoverPolicy {
         && standby.isRunning()
         && event instanceof Event.ReplicationSeen(ReplicationView view)
         && !view.inRecovery();
-  }
-
-  /**
-   * Returns the cluster state that supersedes this primary's own state, if such a state is known.
-   * The newer state usually names another member as primary. It can also name this member, if this
-   * member was restored from a snapshot and has forgotten its later epochs or revisions.
-   */
-  private static Optional<ClusterState> successorOf(ClusterState own, DecisionContext context) {
-    return context
-        .facts()
-        .clusterState()
-        .filter(newest -> newest.isNewerThan(own))
-        .filter(
-            newest ->
-                newest.epoch().isAfter(own.epoch())
-                    || context.facts().snapshotCheck().restored()
-                    || isRival(newest, own));
-  }
-
-  /**
-   * Whether the newest cluster state contains a different primary or promotion for this primary's
-   * own epoch. That happens only if a majority of the witness records were restored to an earlier
-   * state, for example from snapshots (S16).
-   */
-  private static boolean isRival(ClusterState newest, ClusterState own) {
-    return !newest.primary().equals(own.primary())
-        || (!own.history().isEmpty()
-            && own.history().getLast().epoch().equals(own.epoch())
-            && newest.systemId().equals(own.systemId())
-            // A witness that runs Regent 0.3.0 drops the flag "unverified", so the comparison
-            // ignores that flag.
-            && newest.history().stream()
-                .noneMatch(it -> it.asUnverified().equals(own.history().getLast().asUnverified())));
   }
 }

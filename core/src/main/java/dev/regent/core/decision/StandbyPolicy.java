@@ -227,7 +227,7 @@ public final class StandbyPolicy {
         return fetching.get();
       }
       if (!early) {
-        context.recordElections(context.facts().elections().withBackOff(Optional.empty()));
+
         return new Candidate(phase, VoteRound.begin(clusterState, context));
       }
       return context.facts().snapshotCheck().passed() && !SiteRestartPolicy.isWaiting(context)

@@ -145,6 +145,8 @@ record Description(String kind, Map<String, String> details) {
   }
 
   private static Map<String, String> standby(Phase.Standby p, Moment now) {
+    Moment candidateAt =
+        Moment.later(p.candidateAt(), p.backOff().map(Phase.BackOff::until).orElse(now));
     return inTurn(
         "server", p.server(),
         "upstream", p.upstream().map(Object::toString).orElse(""),
@@ -154,7 +156,7 @@ record Description(String kind, Map<String, String> details) {
               case UNDER_WAY -> "yes";
               case FAILED -> "failed";
             },
-        "candidate in", p.candidateAt().isAfter(now) ? span(p.candidateAt().since(now)) : "",
+        "candidate in", candidateAt.isAfter(now) ? span(candidateAt.since(now)) : "",
         "leaving the in-sync set", mark(p.leaving().isPresent()),
         "asked to become a candidate", mark(p.isCandidacyRequested(now)));
   }

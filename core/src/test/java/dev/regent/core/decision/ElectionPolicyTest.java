@@ -185,6 +185,15 @@ class ElectionPolicyTest {
         .containsExactly(TestNode.asked(new Request.RequestVote(epoch(2)), SLAVE));
   }
 
+  @Test
+  void aSuccessorBacksOffAfterAFailedCandidacy() {
+    TestNode node = slave().on(TestNode.resigned(PAIR, HANDED_OVER));
+    node.refused(SLAVE, 1, PAIR, Refusal.JUST_STARTED);
+    assertThat(node.on(new Event.Ticked()).phase()).isInstanceOf(Standby.class);
+    assertThat(node.later(Duration.ofMillis(500)).on(new Event.Ticked()).phase())
+        .isInstanceOf(Candidate.class);
+  }
+
   // S2
 
   @Test

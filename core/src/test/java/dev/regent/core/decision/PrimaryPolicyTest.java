@@ -23,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Moment;
+import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Phase.Demoting;
 import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.values.Health;
@@ -33,7 +34,6 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -230,17 +230,28 @@ class PrimaryPolicyTest {
   }
 
   @Test
-  void aWitnessThatNeedsSeveralLeasesToAnswerIsHeardInTheEnd() {
+  void s2AConfirmationCountsEvenIfTheRevisionHasBeenSentAgainSince() {
     TestNode node = alone();
     Event streams = primarySees("0/6000000", streaming(SLAVES, "0/6000000"));
     node.on(streams, new Event.SyncStandbysSet(ONLY_SLAVE, lsn("0/6000000"))).recordedBy(MASTER);
-    Set<Long> rounds = new HashSet<>();
-    for (int second = 0; second < 20; second++) {
-      rounds.add(node.passes(Duration.ofSeconds(1), streams).round());
+    long round = node.round();
+    ClusterState sent = node.phase(Primary.class).clusterState();
+    for (int lease = 0; lease < 20; lease++) {
+      assertThat(node.later(Fixtures.LEASE.plus(Fixtures.TICK)).on(streams).asked())
+          .containsExactly(TestNode.asked(new Request.RecordClusterState(sent), SLAVE, ARBITER));
     }
-    assertThat(rounds)
-        .as("requests, each of which discards the answers to the last")
-        .hasSizeBetween(4, 6);
+    Answer recorded = new Answer.ClusterStateRecorded(sent.epoch(), sent.revision());
+    node.on(new Event.Answered(round - 1, ARBITER, recorded));
+    assertThat(node.phase(Primary.class).committed()).isNotEqualTo(sent);
+    node.on(new Event.Answered(round, ARBITER, recorded));
+    assertThat(node.phase(Primary.class).committed()).isEqualTo(sent);
+  }
+
+  @Test
+  void s12APrimaryStepsDownForAnyNewerStateThatItDidNotWrite() {
+    TestNode node = alone();
+    ClusterState newer = node.phase(Primary.class).clusterState().withPaused(true);
+    assertThat(node.on(TestNode.witnessed(newer)).phase()).isInstanceOf(Phase.Demoting.class);
   }
 
   // Other cases

@@ -11,6 +11,7 @@ import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Moment;
+import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Voters;
@@ -106,5 +107,25 @@ class VoterPolicyTest {
     assertThat(next(rules, "m", "m s", "a", SLAVE)).contains(Voters.of(Set.of(MASTER, SLAVE)));
     assertThat(next(rules, "m s", "m s", "a", SLAVE)).contains(Voters.of(Set.of(SLAVE)));
     assertThat(next(rules, "s", "m s", "a", SLAVE)).isEmpty();
+  }
+
+  @ParameterizedTest(name = "{0} answer: withdrawn after two leases {1}")
+  @CsvSource({"m s, false", "m, true"})
+  void aChangeOfVotersGetsMoreTimeWhileItsMajorityAnswersHeartbeats(
+      String answering, boolean early) {
+    Rules rules = Fixtures.pair(MASTER);
+    TestNode node =
+        TestNode.primary(rules, Fixtures.clusterState(1, 4, MASTER, Fixtures.ONLY_SLAVE));
+    node.later(Fixtures.LEASE.multipliedBy(2)).on(new Event.WitnessesHeard(some("m s"), some("a")));
+    node.recordedBy(MASTER).on(new Event.WitnessesHeard(some(answering), some("a")));
+    assertThat(proposed(node)).isEqualTo(members("m s"));
+    node.passes(Fixtures.LEASE.multipliedBy(3));
+    assertThat(proposed(node)).isEqualTo(members(early ? "m s a" : "m s"));
+    node.passes(rules.timing().timeout());
+    assertThat(proposed(node)).isEqualTo(members("m s a"));
+  }
+
+  private static Set<MemberId> proposed(TestNode node) {
+    return Set.copyOf(node.phase(Phase.Primary.class).clusterState().voters().members());
   }
 }

@@ -4,10 +4,12 @@ import dev.regent.core.decision.state.ClusterStateUpdate;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Phase.Primary;
+import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Voters;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Optional;
@@ -112,28 +114,34 @@ public final class VoterPolicy {
   }
 
   /**
-   * Withdraws a change of voters that no majority has stored within two leases, because the pending
-   * revision blocks all other changes. A new revision proposes the current voters again. The
-   * withdrawn list and the current list differ by only one member, so the proof of S1 still holds.
+   * Withdraws a change of voters that no majority has stored in time, because the pending revision
+   * blocks all other changes. The time is two leases, or {@code replication.patience} while a
+   * majority of the new voters acknowledges heartbeats and may therefore be merely slow. A new
+   * revision proposes the current voters again. The withdrawn list and the current list differ by
+   * only one member, so the proof of S1 still holds.
    */
   public static Primary withdrawStalledChange(Primary phase, DecisionContext context) {
     Voters inForce = phase.committed().voters();
-    Optional<ClusterStateUpdate> unrecorded =
-        phase
-            .update()
-            .filter(it -> !it.clusterState().voters().equals(inForce))
-            .filter(
-                it ->
-                    it.begunAt()
-                        .isOlderThan(Durations.times(2, context.rules().lease()), context.now()));
-    if (unrecorded.isEmpty()) {
+    ClusterState proposed = phase.clusterState();
+    if (proposed.voters().equals(inForce)) {
       return phase;
     }
-    context.warn(
-        "no majority recorded the new voters %s: keeping %s",
-        unrecorded.get().clusterState().voters(), inForce);
-    return phase.update(
-        ClusterStateUpdate.begin(unrecorded.get().clusterState().withVoters(inForce), context));
+    Duration limit = Durations.times(2, context.rules().lease());
+    if (proposed.voters().hasMajority(answering(context))) {
+      limit = Durations.max(limit, context.rules().timing().timeout());
+    }
+    if (!phase.update().orElseThrow().begunAt().isOlderThan(limit, context.now())) {
+      return phase;
+    }
+    context.warn("no majority recorded the new voters %s: keeping %s", proposed.voters(), inForce);
+    return phase.update(ClusterStateUpdate.begin(proposed.withVoters(inForce), context));
+  }
+
+  /** This member, and those that have acknowledged one of its recent heartbeats. */
+  static Set<MemberId> answering(DecisionContext context) {
+    Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
+    answering.add(context.me());
+    return answering;
   }
 
   /**
@@ -145,8 +153,7 @@ public final class VoterPolicy {
    */
   public static Optional<Voters> next(
       Voters current, MemberId soleVoter, Set<MemberId> silent, DecisionContext context) {
-    Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
-    answering.add(context.me());
+    Set<MemberId> answering = answering(context);
     Set<MemberId> eligible = eligible(current, answering, silent, context);
     Set<MemberId> goal = eligible.size() < MIN_VOTERS ? Set.of(soleVoter) : eligible;
     return step(current, goal, answering, soleVoter).filter(next -> next.hasMajority(answering));

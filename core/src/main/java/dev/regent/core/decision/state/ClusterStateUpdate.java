@@ -4,7 +4,6 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +22,6 @@ public record ClusterStateUpdate(
     Set<MemberId> recordedBy,
     Moment begunAt,
     Moment askedAt) {
-  private static final Duration MAX_RESEND_INTERVAL = Duration.ofSeconds(10);
 
   public ClusterStateUpdate {
     recordedBy = Set.copyOf(recordedBy);
@@ -74,29 +72,25 @@ public record ClusterStateUpdate(
   }
 
   /**
-   * Sends the revision again to every witness that has not confirmed it. The repetition helps if a
-   * witness refused because it had lost its record, and has since rebuilt that record. It discards
-   * the answers that are on their way, so its interval begins at one lease and grows. Overloaded
-   * members could otherwise never answer in time.
-   *
-   * <p>While this member's own witness has not answered, {@code Effect.Ask} already repeats the
-   * request. This method then sends the request again only if a later {@code Ask} has replaced it.
+   * Sends the revision again, once per lease, to every witness that has not confirmed it. The
+   * repetition helps if a witness refused because it had lost its record, or if another request has
+   * replaced this one. It keeps the round, so a slow witness's answer to an earlier copy counts
+   * (S2).
    */
   public ClusterStateUpdate resendIfDue(DecisionContext context) {
-    Duration backoff = Durations.min(askedAt.since(begunAt), MAX_RESEND_INTERVAL);
-    boolean due =
-        askedAt.isOlderThan(Durations.max(context.rules().lease(), backoff), context.now());
-    Set<MemberId> missing = recordedBy.isEmpty() ? own(context) : context.rules().others();
-    missing.removeAll(recordedBy);
-    if (isCommitted() || missing.isEmpty() || !due) {
+    // Effect.Ask repeats the latest request until it is answered.
+    boolean isRepeated = recordedBy.isEmpty() && round == context.facts().round();
+    if (isCommitted()
+        || isRepeated
+        || !askedAt.isOlderThan(context.rules().lease(), context.now())) {
       return this;
     }
-    long again = context.ask(missing, new Request.RecordClusterState(clusterState));
-    return new ClusterStateUpdate(clusterState, again, recordedBy, begunAt, context.now());
-  }
-
-  private Set<MemberId> own(DecisionContext context) {
-    return round == context.facts().round() ? new HashSet<>() : new HashSet<>(Set.of(context.me()));
+    Set<MemberId> missing =
+        new HashSet<>(recordedBy.isEmpty() ? Set.of(context.me()) : context.rules().others());
+    missing.removeAll(recordedBy);
+    context.emit(
+        new Effect.Ask(round, Set.copyOf(missing), new Request.RecordClusterState(clusterState)));
+    return new ClusterStateUpdate(clusterState, round, recordedBy, begunAt, context.now());
   }
 
   /**

@@ -34,7 +34,8 @@ public sealed interface Effect {
    * Sends a request to these members, and repeats it until they answer or another request replaces
    * it.
    *
-   * @param round identifies the request; each answer carries it
+   * @param round identifies the request; each answer carries it. A request that is sent again may
+   *     keep its round
    */
   record Ask(long round, Set<MemberId> to, Request request) implements ToActuator {}
 

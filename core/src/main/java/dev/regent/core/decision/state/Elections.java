@@ -16,7 +16,6 @@ import java.util.Optional;
  *     arrived since
  * @param promotionTimeouts how many of this member's promotions have timed out since it was last
  *     the primary
- * @param backOff why its last candidacy was postponed; empty once the next one has begun
  */
 @RecordBuilder
 public record Elections(
@@ -24,11 +23,10 @@ public record Elections(
     Optional<Moment> yieldedAt,
     int yields,
     Optional<Moment> primaryAnsweredAt,
-    int promotionTimeouts,
-    Optional<Delay> backOff)
+    int promotionTimeouts)
     implements ElectionsBuilder.With {
   public static final Elections NONE =
-      new Elections(Epoch.NONE, Optional.empty(), 0, Optional.empty(), 0, Optional.empty());
+      new Elections(Epoch.NONE, Optional.empty(), 0, Optional.empty(), 0);
 
   Elections requesting(Epoch epoch) {
     return ElectionsBuilder.from(this).requested(epoch).yieldedAt(Optional.empty()).build();

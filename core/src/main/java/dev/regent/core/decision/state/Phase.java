@@ -110,11 +110,15 @@ public sealed interface Phase {
    */
   record CandidacyRequest(Moment until, boolean byOperator) {}
 
+  /** The pause after a candidacy that has failed, and what that candidacy was waiting for. */
+  record BackOff(Delay cause, Moment until) {}
+
   /**
    * A standby. It follows the primary named in the cluster state, or has no upstream.
    *
    * @param since when the server or its upstream last changed
-   * @param candidateAt the earliest time at which it becomes a candidate
+   * @param candidateAt the end of its pause after a start, a demotion or a detachment, during which
+   *     it waits for the heartbeat of a primary
    * @param inquiredAt when the other members were last asked what they know
    * @param leaving when it asked to leave the in-sync set, before a planned stop
    * @param candidacyRequest a request to become a candidate even if the primary is still reachable
@@ -126,6 +130,7 @@ public sealed interface Phase {
       UpstreamChange upstreamChange,
       Moment since,
       Moment candidateAt,
+      Optional<BackOff> backOff,
       Moment inquiredAt,
       Optional<Moment> leaving,
       Optional<CandidacyRequest> candidacyRequest)
@@ -143,6 +148,7 @@ public sealed interface Phase {
           UpstreamChange.DONE,
           now,
           candidateAt,
+          Optional.empty(),
           now,
           Optional.empty(),
           Optional.empty());
@@ -193,7 +199,9 @@ public sealed interface Phase {
 
     /** Describes the standby after a request to become a candidate. */
     public Standby candidacyRequested(Moment from, CandidacyRequest next) {
-      return withCandidateAt(from).withCandidacyRequest(Optional.of(next));
+      return withCandidateAt(from)
+          .withBackOff(Optional.empty())
+          .withCandidacyRequest(Optional.of(next));
     }
 
     public Standby withoutCandidacyRequest() {

@@ -16,6 +16,7 @@ final class Questions {
   private final Node node;
   private Effect.@Nullable Ask question;
   private SortedSet<MemberId> waiting = new TreeSet<>();
+  private long timers;
 
   Questions(Node node) {
     this.node = node;
@@ -24,11 +25,11 @@ final class Questions {
   void put(Effect.Ask next) {
     question = next;
     waiting = new TreeSet<>(next.to());
-    send(next, AGAIN);
+    send(next, AGAIN, ++timers);
   }
 
-  private void send(Effect.Ask asked, long again) {
-    if (isOld(asked) || waiting.isEmpty()) {
+  private void send(Effect.Ask asked, long again, long timer) {
+    if (timer != timers || waiting.isEmpty()) {
       return;
     }
     for (MemberId to : waiting) {
@@ -37,7 +38,7 @@ final class Questions {
         node.environment().post(node, to, asked.request(), answer -> answered(asked, to, answer));
       }
     }
-    node.later(again, () -> send(asked, Math.min(2 * again, 8 * AGAIN)));
+    node.later(again, () -> send(asked, Math.min(2 * again, 8 * AGAIN), timer));
   }
 
   private void answered(Effect.Ask asked, MemberId from, Answer answer) {
