@@ -3,6 +3,7 @@ package dev.regent.core.decision;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Delay;
 import dev.regent.core.decision.state.Durations;
+import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Phase.Standby;
@@ -14,8 +15,10 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
@@ -43,97 +46,63 @@ final class CandidatePriorityPolicy {
         : Durations.fraction(rules.lease(), 1 + rules.place(), 4);
   }
 
-  /** How long this member lets another one become a candidate first. */
-  static Optional<Delay> delay(Standby phase, ClusterState clusterState, DecisionContext context) {
-    return forDiskSpace(phase, clusterState, context)
-        .or(() -> forTarget(clusterState, context))
-        .or(() -> forHigherPriority(phase, clusterState, context));
-  }
-
-  private static Optional<Delay> yieldTo(
-      Optional<MemberId> other,
-      String why,
-      Moment until,
-      ClusterState clusterState,
-      DecisionContext context) {
-    Moment since = context.facts().vacantSince(clusterState.epoch());
-    return other
-        .filter(member -> context.now().isBefore(until))
-        .map(
-            member ->
-                Delay.of(
-                        WaitReason.OTHER_CANDIDATE,
-                        member,
-                        member + " to take over, because " + why,
-                        since)
-                    .endingAt(until));
-  }
-
-  /**
-   * Lets another member go first after the primary has resigned. If the resignation names a
-   * successor, only that successor may be a candidate for one lease, or for longer if the successor
-   * is in another site. If the resignation names no successor, the resigned primary itself waits,
-   * so that an in-sync standby can go first.
-   */
-  private static Optional<Delay> forTarget(ClusterState clusterState, DecisionContext context) {
-    Optional<MemberId> first =
-        target(clusterState, context)
-            .or(
-                () ->
-                    clusterState.inSync().members().stream()
-                        .findFirst()
-                        .filter(it -> clusterState.primary().equals(context.me())))
-            .filter(
-                it ->
-                    !it.equals(context.me()) && context.facts().hasResigned(clusterState.epoch()));
-    Moment until = context.facts().witnesses().resignedAt().plus(headStart(clusterState, context));
-    return yieldTo(first, "the primary has resigned", until, clusterState, context);
-  }
-
-  private static Duration headStart(ClusterState clusterState, DecisionContext context) {
-    return target(clusterState, context).filter(context.rules()::isRemote).isPresent()
-        ? context.rules().timing().timeout()
-        : context.rules().lease();
-  }
-
-  /**
-   * Lets a reachable in-sync standby with a higher priority go first. This member waits one {@code
-   * HEAD_START} for each member that ranks above it.
-   */
-  private static Optional<Delay> forHigherPriority(
-      Standby phase, ClusterState clusterState, DecisionContext context) {
-    Optional<MemberId> first =
-        context.rules().promotable().stream()
-            .limit(context.rules().place())
-            .filter(successor -> !successor.equals(clusterState.primary()))
-            .filter(successor -> clusterState.inSync().copyOf(successor).isPresent())
-            .filter(successor -> !context.facts().lost().contains(successor))
-            .findFirst()
-            .filter(successor -> !isDesignated(phase, clusterState, context));
-    Moment until =
-        earliestElection(clusterState, context)
-            .plus(Durations.times(context.rules().place(), HEAD_START));
-    return yieldTo(first, "that member has a higher priority", until, clusterState, context);
-  }
-
-  /**
-   * Lets another reachable member go first if this standby's own disk is full. A promotion needs
-   * disk space for WAL.
-   */
-  private static Optional<Delay> forDiskSpace(
-      Standby phase, ClusterState clusterState, DecisionContext context) {
-    if (context.facts().data().shortage().isEmpty()
-        || clusterState.primary().equals(context.me())
-        || isRequestedByOperator(phase)) {
-      return Optional.empty();
+  /** The members that this one lets go first, why, and until when. That time may have passed. */
+  static List<Delay> delays(Standby phase, ClusterState state, DecisionContext context) {
+    Facts facts = context.facts();
+    Rules rules = context.rules();
+    boolean wasPrimary = state.primary().equals(context.me());
+    Moment earliest = earliestElection(state, context);
+    List<Delay> all = new ArrayList<>();
+    // A promotion needs disk space for WAL.
+    if (facts.data().shortage().isPresent() && !wasPrimary && !isRequestedByOperator(phase)) {
+      Moment until = earliest.plus(rules.timing().timeout());
+      rival(state, context)
+          .ifPresent(it -> all.add(yieldTo(it, "its own disk is full", until, state, context)));
     }
-    Optional<MemberId> first =
-        clusterState.primaryAndInSync().stream()
-            .filter(member -> !member.equals(context.me()))
-            .filter(member -> !context.facts().lost().contains(member))
-            .findFirst();
-    Moment until = earliestElection(clusterState, context).plus(context.rules().timing().timeout());
-    return yieldTo(first, "its own disk is full", until, clusterState, context);
+    // A named successor has one lease, or longer if it is in another site. If the resignation names
+    // none, the resigned primary lets an in-sync standby go first.
+    Optional<MemberId> target = target(state, context);
+    Optional<MemberId> successor =
+        target.or(() -> state.inSync().members().stream().findFirst().filter(it -> wasPrimary));
+    if (facts.hasResigned(state.epoch())
+        && successor.isPresent()
+        && !successor.get().equals(context.me())) {
+      boolean isRemote = target.filter(rules::isRemote).isPresent();
+      Moment until =
+          facts.witnesses().resignedAt().plus(isRemote ? rules.timing().timeout() : rules.lease());
+      all.add(yieldTo(successor.get(), "the primary has resigned", until, state, context));
+    }
+    if (!isDesignated(phase, state, context)) {
+      Moment until = earliest.plus(Durations.times(rules.place(), HEAD_START));
+      rules.promotable().stream()
+          .limit(rules.place())
+          .filter(it -> !it.equals(state.primary()) && !facts.lost().contains(it))
+          .filter(it -> state.inSync().copyOf(it).isPresent())
+          .findFirst()
+          .ifPresent(
+              it ->
+                  all.add(yieldTo(it, "that member has a higher priority", until, state, context)));
+    }
+    return all;
+  }
+
+  private static Delay yieldTo(
+      MemberId other, String why, Moment until, ClusterState state, DecisionContext context) {
+    Moment since = context.facts().vacantSince(state.epoch());
+    String subject = other + " to take over, because " + why;
+    return Delay.of(WaitReason.OTHER_CANDIDATE, other, subject, since).endingAt(until);
+  }
+
+  /** The first other member that is reachable and could be elected. */
+  static Optional<MemberId> rival(ClusterState state, DecisionContext context) {
+    return state.primaryAndInSync().stream()
+        .filter(it -> !it.equals(context.me()) && !context.facts().lost().contains(it))
+        .findFirst();
+  }
+
+  /** Whether the resigned primary has named this member as its successor. */
+  static boolean isSuccessor(ClusterState state, DecisionContext context) {
+    return target(state, context).equals(Optional.of(context.me()));
   }
 
   private static boolean isRequestedByOperator(Standby phase) {
@@ -175,7 +144,7 @@ final class CandidatePriorityPolicy {
         // An operator's request counts for a whole vote round, even if the request expires earlier.
         || isRequestedByOperator(phase)
         || clusterState.primary().equals(context.me())
-        || target(clusterState, context).filter(context.me()::equals).isPresent();
+        || isSuccessor(clusterState, context);
   }
 
   /** The earliest time at which witnesses vote for a standby. */

@@ -15,6 +15,7 @@ import dev.regent.core.decision.state.Phase.Stopping;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,6 +32,9 @@ final class DemotionPolicy {
    */
   private static final Duration INITDB_RETRY_DELAY = Duration.ofSeconds(10);
 
+  static final String LEFT_DOWN =
+      "PostgreSQL exited and stays down while the cluster is paused: run regent resume to start PostgreSQL";
+
   private DemotionPolicy() {}
 
   /** Blocks clients first, then kills every process of PostgreSQL. */
@@ -39,18 +43,22 @@ final class DemotionPolicy {
   }
 
   /**
-   * Blocks clients first, then kills every process of PostgreSQL.
-   *
-   * @param withoutStandby whether the in-sync set is empty (S11), both in the cluster state that a
-   *     majority has stored and in any newer revision that this member has proposed
+   * Demotes a primary whose PostgreSQL has failed. No other member can be elected meanwhile if it
+   * is a lone primary (S11) that knows of no later epoch.
    */
-  static Phase demote(
-      DemotionReason reason, ClusterState own, boolean withoutStandby, DecisionContext context) {
-    boolean alone = withoutStandby && isUnchallenged(own, context);
+  static Phase crashed(Phase.Primary phase, DecisionContext context) {
+    Epoch epoch = phase.clusterState().epoch();
+    Facts facts = context.facts();
+    boolean alone =
+        phase.isAlone() && !facts.witnesses().promise().isAfter(epoch) && !facts.hasResigned(epoch);
+    return demote(DemotionReason.CRASHED, phase.clusterState(), alone, context);
+  }
+
+  private static Phase demote(
+      DemotionReason reason, ClusterState own, boolean alone, DecisionContext context) {
     context.emit(new Effect.BlockClientAccess(), new Effect.AdmitReaders(false));
-    return context
-        .emit(new Effect.StopHeartbeats(), new Effect.Kill())
-        .to(new Demoting(reason, own, alone, false, 0, Optional.empty()));
+    context.emit(new Effect.StopHeartbeats(), new Effect.Kill());
+    return new Demoting(reason, own, alone, false, 0, Optional.empty());
   }
 
   static Phase demoting(Demoting phase, Event event, DecisionContext context) {
@@ -98,42 +106,29 @@ final class DemotionPolicy {
       return stop(false, context);
     }
     Moment candidateAt = context.now().plus(timeout);
-    if (context.facts().copy().isEmpty()) {
-      return context
-          .warn("no cluster was created; next attempt in %d s", INITDB_RETRY_DELAY.toSeconds())
-          .to(
-              Standby.begin(
-                  ServerState.ABSENT, context.now(), context.now().plus(INITDB_RETRY_DELAY)));
-    }
-    if (context.facts().paused() && context.facts().health().exitedUnexpectedly()) {
-      return context
-          .warn(
-              "PostgreSQL exited and stays down while the cluster is paused: run regent resume to start PostgreSQL")
-          .to(Standby.begin(ServerState.LEFT_STOPPED, context.now(), candidateAt));
-    }
+    ServerState server = ServerState.STARTING;
     Crashes crashes = context.facts().health().crashes();
-    if (crashes.isRestartDelayed(context.now())) {
-      return context
-          .warn(
-              "PostgreSQL exited %d times in a row; restarting in %d s",
-              crashes.inARow(), crashes.delay().toSeconds())
-          .to(Standby.begin(ServerState.FAILED, context.now(), candidateAt));
+    if (context.facts().copy().isEmpty()) {
+      context.warn("no cluster was created; next attempt in %d s", INITDB_RETRY_DELAY.toSeconds());
+      server = ServerState.ABSENT;
+      candidateAt = context.now().plus(INITDB_RETRY_DELAY);
+    } else if (context.facts().paused() && context.facts().health().exitedUnexpectedly()) {
+      context.warn(LEFT_DOWN);
+      server = ServerState.LEFT_STOPPED;
+    } else if (crashes.isRestartDelayed(context.now())) {
+      context.warn(
+          "PostgreSQL exited %d times in a row; restarting in %d s",
+          crashes.inARow(), crashes.delay().toSeconds());
+      server = ServerState.FAILED;
+    } else {
+      context.emit(new Effect.Start());
     }
-    return context
-        .emit(new Effect.Start())
-        .to(Standby.begin(ServerState.STARTING, context.now(), candidateAt));
+    return Standby.begin(server, context.now(), candidateAt);
   }
 
   /** The time at which a stopping node gives up waiting for an answer. */
   static Moment deadline(DecisionContext context) {
     return context.now().plus(context.rules().timing().handover());
-  }
-
-  private static boolean isUnchallenged(ClusterState own, DecisionContext context) {
-    Facts facts = context.facts();
-    return facts.clusterState().filter(newest -> newest.isNewerThan(own)).isEmpty()
-        && !facts.witnesses().promise().isAfter(own.epoch())
-        && !facts.hasResigned(own.epoch());
   }
 
   /**

@@ -15,7 +15,6 @@ import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
-import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,45 +59,38 @@ public final class ElectionDelayPolicy {
    * Returns every delay before this standby's candidacy. It becomes a candidate if there is none.
    */
   public static List<Delay> delays(Standby phase, ClusterState state, DecisionContext context) {
+    Facts facts = context.facts();
+    Moment now = context.now();
+    MemberId primary = state.primary();
     List<Delay> all = new ArrayList<>();
-    afterStart(phase, state, context).ifPresent(all::add);
-    phase
-        .backOff()
-        .filter(it -> context.now().isBefore(it.until()))
-        .ifPresent(it -> all.add(it.cause()));
-    CandidatePriorityPolicy.delay(phase, state, context).ifPresent(all::add);
-    SnapshotPolicy.delay(phase, state, context).ifPresent(all::add);
-    if (context.facts().failover().awaitsCommand()) {
-      Moment since = context.facts().vacantSince(state.epoch());
+    // A named successor expects no heartbeat, because the primary has handed over to it.
+    if (!CandidatePriorityPolicy.isSuccessor(state, context)) {
+      String subject = "the heartbeat of a primary before it requests votes";
       all.add(
-          Delay.of(
-              WaitReason.OPERATOR,
-              context.me(),
-              "regent failover, because failover is manual",
-              since));
+          Delay.of(WaitReason.HEARTBEAT, primary, subject, phase.since())
+              .endingAt(phase.candidateAt()));
     }
-    if (!phase.isCandidacyRequested(context.now())) {
+    all.addAll(CandidatePriorityPolicy.delays(phase, state, context));
+    SnapshotPolicy.delay(phase, state, context).ifPresent(all::add);
+    if (facts.failover().awaitsCommand()) {
+      String subject = "regent failover, because failover is manual";
+      all.add(
+          Delay.of(WaitReason.OPERATOR, context.me(), subject, facts.vacantSince(state.epoch())));
+    }
+    boolean isRequested = phase.isCandidacyRequested(now);
+    if (!isRequested) {
       SiteRestartPolicy.delay(phase, context).ifPresent(all::add);
       forRival(1, state, context).ifPresent(all::add);
       forHeartbeat(state, context).ifPresent(all::add);
-      forReplay(state, context).ifPresent(all::add);
     }
+    all.removeIf(it -> !it.isPending(now));
+    // The ends of the remaining two are only estimates.
+    phase
+        .backOff()
+        .filter(it -> now.isBefore(it.until()))
+        .ifPresent(it -> all.addFirst(it.cause()));
+    forReplay(state, context).filter(it -> !isRequested).ifPresent(all::add);
     return all;
-  }
-
-  /** A named successor expects no heartbeat, because the primary has handed over to it. */
-  private static Optional<Delay> afterStart(
-      Standby phase, ClusterState state, DecisionContext context) {
-    Optional<MemberId> successor =
-        context.facts().resignation(state.epoch()).flatMap(Resignation::target);
-    if (!context.now().isBefore(phase.candidateAt())
-        || successor.equals(Optional.of(context.me()))) {
-      return Optional.empty();
-    }
-    String subject = "the heartbeat of a primary before it requests votes";
-    return Optional.of(
-        Delay.of(WaitReason.HEARTBEAT, state.primary(), subject, phase.since())
-            .endingAt(phase.candidateAt()));
   }
 
   /**
@@ -158,14 +150,11 @@ public final class ElectionDelayPolicy {
         own.heardUnder().equals(state.epoch())
             && !state.primary().equals(context.me())
             && !context.facts().hasResigned(state.epoch());
-    return Delay.of(
-            WaitReason.LEASE,
-            state.primary(),
-            "the lease of " + state.primary() + " to expire",
-            own.heardAt())
-        .lasting(
-            runs ? Rules.hold(own.grantedUntil().since(own.heardAt())) : Duration.ZERO,
-            context.now());
+    String subject = "the lease of " + state.primary() + " to expire";
+    Delay delay =
+        Delay.of(WaitReason.LEASE, state.primary(), subject, own.heardAt())
+            .lasting(Rules.hold(own.grantedUntil().since(own.heardAt())));
+    return Optional.of(delay).filter(it -> runs && it.isPending(context.now()));
   }
 
   /**
@@ -187,30 +176,17 @@ public final class ElectionDelayPolicy {
     Elections elections = context.facts().elections();
     Duration lease = context.rules().lease();
     Duration limit = Durations.max(lease, LONGEST_YIELD);
-    if (elections.yields() < first) {
+    if (elections.yields() < first || elections.yieldedAt().isEmpty()) {
       return Optional.empty();
     }
     // Three candidates that have split the vote would otherwise all try again at the same time.
     Duration stagger = Durations.fraction(lease, Math.max(0, context.rules().place() - 1), 4);
     Duration time = Durations.backoff(lease, 2 * (elections.yields() - first), limit).plus(stagger);
-    return elections
-        .yieldedAt()
-        .map(
-            since ->
-                Delay.of(
-                    WaitReason.OTHER_CANDIDATE,
-                    rival(state, context),
-                    "another member to finish its election",
-                    since))
-        .flatMap(delay -> delay.lasting(time, context.now()));
-  }
-
-  /** A promise does not name its candidate, so this is the most likely one. */
-  private static MemberId rival(ClusterState state, DecisionContext context) {
-    return state.primaryAndInSync().stream()
-        .filter(member -> !member.equals(context.me()) && !context.facts().lost().contains(member))
-        .findFirst()
-        .orElse(state.primary());
+    // A promise does not name its candidate, so this is the most likely one.
+    MemberId rival = CandidatePriorityPolicy.rival(state, context).orElse(state.primary());
+    String subject = "another member to finish its election";
+    Delay delay = Delay.of(WaitReason.OTHER_CANDIDATE, rival, subject, elections.yieldedAt().get());
+    return Optional.of(delay.lasting(time)).filter(it -> it.isPending(context.now()));
   }
 
   /**
@@ -218,19 +194,13 @@ public final class ElectionDelayPolicy {
    * retransmissions, so the next one follows within as long a time as the silence has lasted.
    */
   private static Optional<Delay> forHeartbeat(ClusterState state, DecisionContext context) {
-    Moment heardAt = context.facts().witnesses().heardAt();
-    return context
-        .facts()
-        .elections()
-        .primaryAnsweredAt()
-        .filter(at -> VoteRound.mayPrimaryReturn(state, context))
-        .map(
-            at ->
-                Delay.of(
-                    WaitReason.HEARTBEAT,
-                    state.primary(),
-                    "a heartbeat of " + state.primary() + ", which is reachable again",
-                    at))
-        .flatMap(delay -> delay.lasting(delay.since().since(heardAt), context.now()));
+    Moment at = context.facts().elections().primaryAnsweredAt().orElse(null);
+    if (at == null || !VoteRound.mayPrimaryReturn(state, context)) {
+      return Optional.empty();
+    }
+    String subject = "a heartbeat of " + state.primary() + ", which is reachable again";
+    Duration silence = at.since(context.facts().witnesses().heardAt());
+    return Optional.of(
+        Delay.of(WaitReason.HEARTBEAT, state.primary(), subject, at).lasting(silence));
   }
 }

@@ -23,6 +23,9 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,22 +51,13 @@ final class ElectionPolicy {
   private static final Duration LONGEST_VERIFICATION = Duration.ofMinutes(10);
 
   static Phase candidate(Candidate phase, Event event, DecisionContext context) {
-    if (context.facts().stopping()) {
-      return DemotionPolicy.stop(true, context);
+
+    Standby base = phase.base();
+    if (event instanceof Event.Followed) {
+      base = base.moved(true, context.now());
+    } else if (event instanceof Event.Failed e && e.operation() == Event.Operation.FOLLOW) {
+      base = base.moved(false, context.now());
     }
-    if (event instanceof Event.Exited) {
-      return phase.base().withServerState(Phase.ServerState.FAILED, context.now());
-    }
-    Standby base =
-        switch (event) {
-          case Event.Followed e -> phase.base().moved(true, context.now());
-          case Event.Failed e when e.operation() == Event.Operation.FOLLOW ->
-              phase.base().moved(false, context.now());
-          case Event.Ticked due -> phase.base();
-          case Event.FromMembers other -> phase.base();
-          case Event.FromDatabase other -> phase.base();
-          case Event.FromOperator other -> phase.base();
-        };
     ClusterState known = context.facts().clusterState().orElseThrow();
     if (SnapshotPolicy.delay(base, known, context).isPresent()) {
       return base;
@@ -91,29 +85,22 @@ final class ElectionPolicy {
     if (voteRound.isLostToRival(context)) {
       ElectionDelayPolicy.yieldToRival(context);
     }
-    if (voteRound.stage() == VoteRound.Stage.ELECTED
+    boolean elected = voteRound.stage() == VoteRound.Stage.ELECTED;
+    if (elected
         && voteRound
             .newestClusterState()
-            .filter(bound -> OldPrimary.isAwaited(bound, context))
+            .filter(it -> OldPrimary.isAwaited(it, context))
             .isEmpty()) {
       return won(base, voteRound, context);
     }
-    return voteRound.isAbandoned(context) || hasAskedTooFew(voteRound, context)
-        ? backOff(
-            base,
-            retryDelay(voteRound, context),
-            ElectionDelayPolicy.forVotes(voteRound, known, context),
-            context)
-        : new Candidate(base, voteRound);
-  }
-
-  /**
-   * Whether the member list has just changed. The vote round then starts again, because the
-   * candidate may need the vote of a new member that it has not asked.
-   */
-  private static boolean hasAskedTooFew(VoteRound voteRound, DecisionContext context) {
-    return voteRound.stage() != VoteRound.Stage.ELECTED
-        && context.effects().stream().anyMatch(Effect.SetMembers.class::isInstance);
+    // After a change of the member list, the candidate may need a vote that it has not requested.
+    boolean hasAskedTooFew =
+        !elected && context.effects().stream().anyMatch(Effect.SetMembers.class::isInstance);
+    if (voteRound.isAbandoned(context) || hasAskedTooFew) {
+      Delay cause = ElectionDelayPolicy.forVotes(voteRound, known, context);
+      return backOff(base, retryDelay(voteRound, context), cause, context);
+    }
+    return new Candidate(base, voteRound);
   }
 
   private static Duration retryDelay(VoteRound voteRound, DecisionContext context) {
@@ -181,19 +168,12 @@ final class ElectionPolicy {
       context.warn(elected, voteRound.epoch(), voters(voteRound), bound.primary());
     }
     if (ended) {
+      Position end = context.facts().data().position();
       return PromotionPolicy.begin(
-          Predecessor.succeed(
-              bound,
-              voteRound.epoch(),
-              InSyncSet.EMPTY,
-              context.facts().data().position(),
-              context),
-          context);
+          Predecessor.succeed(bound, voteRound.epoch(), InSyncSet.EMPTY, end, context), context);
     }
-    Set<MemberId> others =
-        bound.inSync().members().stream()
-            .filter(member -> !member.equals(context.me()))
-            .collect(Collectors.toSet());
+    Set<MemberId> others = new HashSet<>(bound.inSync().members());
+    others.remove(context.me());
     long round = context.ask(others, new Request.Detach(voteRound.epoch()));
     context.emit(
         new Effect.BlockUpstream(Optional.of(bound.primary())),
@@ -210,12 +190,12 @@ final class ElectionPolicy {
   }
 
   static Phase elected(Elected phase, Event event, DecisionContext context) {
-    if (context.facts().stopping()) {
-      return DemotionPolicy.stop(true, context);
-    }
+
     return switch (event) {
       case Event.Detached(var epoch, Position position) when epoch.equals(phase.epoch()) ->
-          context.emit(new Effect.RecordDetachment(phase.epoch())).to(phase.detached(position));
+          context
+              .emit(new Effect.RecordDetachment(phase.epoch()))
+              .to(phase.withOwn(Optional.of(position)));
       case Event.DetachmentRecorded(var epoch)
           when epoch.equals(phase.epoch()) && phase.own().isPresent() -> {
         Copy copy = context.facts().copy().orElseThrow();
@@ -231,10 +211,10 @@ final class ElectionPolicy {
           when round == phase.round() ->
           orGiveUp(phase.withRefused(true), context);
       // The verification of the unreplayed WAL continues where its deadline has interrupted it.
-      case Event.Failed(Event.Operation operation, String reason)
-          when operation == Event.Operation.DETACH && isVerifying(phase, context) ->
+      case Event.Failed e
+          when e.operation() == Event.Operation.DETACH && isVerifying(phase, context) ->
           context
-              .log("disconnecting from the old primary continues: %s", reason)
+              .log("disconnecting from the old primary continues: %s", e.reason())
               .emit(new Effect.Detach(phase.epoch()))
               .to(phase);
       case Event.Failed(Event.Operation operation, String reason)
@@ -242,7 +222,7 @@ final class ElectionPolicy {
         context.warn("disconnecting from the old primary failed: %s", reason);
         yield giveUp(phase, context);
       }
-      case Event.Exited e -> phase.base().withServerState(Phase.ServerState.FAILED, context.now());
+
       case Event.DetachRequested later when later.epoch().isAfter(phase.epoch()) ->
           StandbyPolicy.detachFor(phase.base(), later, context);
       case Event.Ticked due -> orGiveUp(phase, context);
@@ -306,21 +286,15 @@ final class ElectionPolicy {
    */
   private static Phase chooseAmongDetached(Elected phase, DecisionContext context) {
     InSyncSet set = phase.newestClusterState().inSync();
-    List<Answer.Detached> counted =
-        phase.detachedStandbys().entrySet().stream()
-            .filter(each -> each.getValue().copy().member().equals(each.getKey()))
-            .map(Map.Entry::getValue)
-            .filter(told -> set.contains(told.copy()))
-            .toList();
-    Optional<Position> own =
-        counted.stream()
-            .filter(told -> told.copy().member().equals(context.me()))
-            .map(Answer.Detached::position)
-            .findFirst();
-    if (counted.size() < set.votersNeeded() || own.isEmpty()) {
+    Map<MemberId, Answer.Detached> reports = new HashMap<>(phase.detachedStandbys());
+    reports.entrySet().removeIf(it -> !it.getValue().copy().member().equals(it.getKey()));
+    reports.values().removeIf(it -> !set.contains(it.copy()));
+    Answer.Detached own = reports.get(context.me());
+    if (reports.size() < set.votersNeeded() || own == null) {
       return phase;
     }
-    Position mine = own.get();
+    Collection<Answer.Detached> counted = reports.values();
+    Position mine = own.position();
     Answer.Detached winner =
         CandidatePriorityPolicy.winner(counted, phase.base(), phase.newestClusterState(), context);
     MemberId best = winner.copy().member();
@@ -332,20 +306,19 @@ final class ElectionPolicy {
       context.ask(Set.of(best), new Request.BecomeCandidate(phase.epoch()));
       return yieldTo(best, phase.base(), context);
     }
-    Optional<Position> awaited = awaitedFinalPosition(phase.newestClusterState(), mine, context);
-    if (awaited.isPresent()) {
+    // S14: the old primary may return with the WAL up to the final position of its resignation.
+    ClusterState bound = phase.newestClusterState();
+    Optional<Position> end =
+        context.facts().finalPosition(bound.epoch()).filter(it -> it.isAfter(mine));
+    Moment since = context.facts().witnesses().resignedAt();
+    Moment until = since.plus(context.rules().timing().resignHold());
+    if (end.isPresent() && context.now().isBefore(until)) {
+      MemberId old = bound.primary();
       context.warn(
           "not promoted: old primary %s stopped at %s, this standby has WAL up to %s only; waiting for %1$s",
-          phase.newestClusterState().primary(), awaited.get(), mine);
-      MemberId old = phase.newestClusterState().primary();
-      Moment since = context.facts().witnesses().resignedAt();
-      Delay delay =
-          Delay.of(
-                  WaitReason.MISSING_WAL,
-                  old,
-                  old + " to return, because it stopped with more WAL",
-                  since)
-              .endingAt(since.plus(context.rules().timing().resignHold()));
+          old, end.get(), mine);
+      String subject = old + " to return, because it stopped with more WAL";
+      Delay delay = Delay.of(WaitReason.MISSING_WAL, old, subject, since).endingAt(until);
       return backOff(
           phase.base(), Durations.fraction(context.rules().lease(), 1, 4), delay, context);
     }
@@ -358,29 +331,11 @@ final class ElectionPolicy {
             .toList();
     InSyncSet standbys = InSyncSet.of(equals, Math.min(set.acks(), equals.size()));
     return PromotionPolicy.begin(
-        Predecessor.succeed(phase.newestClusterState(), phase.epoch(), standbys, mine, context),
-        context);
-  }
-
-  /**
-   * The final position that the old primary reported in its resignation, if this member delays its
-   * promotion because its own WAL ends before that position (S14).
-   */
-  private static Optional<Position> awaitedFinalPosition(
-      ClusterState bound, Position mine, DecisionContext context) {
-    Moment resignedAt = context.facts().witnesses().resignedAt();
-    return context
-        .facts()
-        .finalPosition(bound.epoch())
-        .filter(end -> end.isAfter(mine))
-        .filter(
-            end -> resignedAt.isNewerThan(context.rules().timing().resignHold(), context.now()));
+        Predecessor.succeed(bound, phase.epoch(), standbys, mine, context), context);
   }
 
   static Phase detaching(Detaching phase, Event event, DecisionContext context) {
-    if (context.facts().stopping()) {
-      return DemotionPolicy.stop(true, context);
-    }
+
     return switch (event) {
       case Event.Detached(var epoch, Position position) when epoch.equals(phase.epoch()) ->
           context
@@ -389,14 +344,11 @@ final class ElectionPolicy {
       case Event.DetachmentRecorded(var epoch)
           when epoch.equals(phase.epoch()) && phase.position().isPresent() -> {
         Copy copy = context.facts().copy().orElseThrow();
-        yield context
-            .emit(
-                new Effect.Reply(
-                    phase.replyId(), new Answer.Detached(epoch, copy, phase.position().get())))
-            .to(
-                phase.requested()
-                    ? released(phase, context)
-                    : phase.base().withCandidateAt(context.now().plus(context.rules().lease())));
+        Answer answer = new Answer.Detached(epoch, copy, phase.position().get());
+        context.emit(new Effect.Reply(phase.replyId(), answer));
+        yield phase.requested()
+            ? released(phase, context)
+            : phase.base().withCandidateAt(context.now().plus(context.rules().lease()));
       }
       case Event.CandidacyRequested asked when !phase.epoch().isAfter(asked.epoch()) ->
           phase.withRequested(true);
@@ -409,7 +361,7 @@ final class ElectionPolicy {
           StandbyPolicy.detachFor(phase.base(), later, context);
       case Event.DetachRequested again when again.epoch().equals(phase.epoch()) ->
           phase.withReplyId(again.replyId());
-      case Event.Exited e -> phase.base().withServerState(Phase.ServerState.FAILED, context.now());
+
       case Event.Ticked due -> orGiveUp(phase, context);
       case Event.FromMembers other -> orGiveUp(phase, context);
       case Event.FromDatabase other -> orGiveUp(phase, context);

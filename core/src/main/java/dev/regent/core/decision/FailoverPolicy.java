@@ -111,6 +111,10 @@ public final class FailoverPolicy {
       case Arbiter phase -> StartPolicy.arbiter(phase, context);
       case Standby phase -> StandbyPolicy.standby(phase, event, context);
       case Rejoining phase -> RejoinPolicy.rejoining(phase, event, context);
+      case Phase.Electing phase when context.facts().stopping() ->
+          DemotionPolicy.stop(true, context);
+      case Phase.Electing phase when event instanceof Event.Exited ->
+          phase.base().withServerState(Phase.ServerState.FAILED, context.now());
       case Candidate phase -> ElectionPolicy.candidate(phase, event, context);
       case Elected phase -> ElectionPolicy.elected(phase, event, context);
       case Detaching phase -> ElectionPolicy.detaching(phase, event, context);

@@ -5,7 +5,6 @@ import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.ForcedPromotion;
 import dev.regent.core.decision.state.Phase;
-import dev.regent.core.decision.state.Phase.Candidate;
 import dev.regent.core.decision.state.Phase.Demoting;
 import dev.regent.core.decision.state.Phase.DemotionReason;
 import dev.regent.core.decision.state.Phase.Primary;
@@ -13,6 +12,7 @@ import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.Phase.Writable;
 import dev.regent.core.decision.state.Rules;
+import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
@@ -29,33 +29,29 @@ final class ForcedPromotionPolicy {
   private ForcedPromotionPolicy() {}
 
   static Phase onCommand(
-      Phase phase, OperatorCommand.ForcePromotion command, long replyId, DecisionContext context) {
-    Optional<ClusterState> known = context.facts().clusterState();
-    boolean again =
-        phase instanceof Writable writable
-            && writable.clusterState().epoch().generation() >= command.generation();
-    if (again) { // The command is repeated because its answer was lost.
-      return context.accept(replyId, "%s is being promoted".formatted(context.me())).to(phase);
+      OperatorCommand.ForcePromotion command, CommandReply reply, DecisionContext context) {
+    Phase phase = reply.phase();
+    if (phase instanceof Writable writable
+        && writable.clusterState().epoch().generation() >= command.generation()) {
+      // The command is repeated because its answer was lost.
+      return reply.accept("%s is being promoted", context.me());
     }
-    Optional<String> hindrance =
-        known.isEmpty()
-            ? Optional.of("%s has not joined a cluster yet".formatted(context.me()))
-            : hindrance(phase, known.get(), command.off(), context);
+    ClusterState last = context.facts().clusterState().orElse(null);
+    if (last == null) {
+      String reason = "%s has not joined a cluster yet".formatted(context.me());
+      return reply.send(new Answer.Declined(reason, isStarting(phase)));
+    }
+    Optional<String> hindrance = hindrance(phase, last, command.off(), context);
     if (hindrance.isPresent()) {
       boolean passing =
           isStarting(phase)
-              || known
-                  .filter(last -> hasJustFailed(phase, last, command.off(), context))
-                  .isPresent()
-              || known
-                  .filter(last -> hasLostMajority(phase, last, command.off(), context))
-                  .isPresent();
-      context.decline(replyId, hindrance.get(), passing);
+              || hasJustFailed(phase, last, command.off(), context)
+              || hasLostMajority(phase, last, command.off(), context);
+      reply.send(new Answer.Declined(hindrance.get(), passing));
       return phase instanceof Primary primary && passing
           ? DemotionPolicy.demote(DemotionReason.FAILED, primary.clusterState(), context)
           : phase;
     }
-    ClusterState last = known.get();
     Epoch epoch =
         TimelineNumbers.forcedEpoch(
             last, context.facts().witnesses().promise(), command.generation());
@@ -65,11 +61,8 @@ final class ForcedPromotionPolicy {
             epoch, last, context.facts().witnesses(), command.off(), Optional.empty()));
     context.warn(
         "promoted by force for epoch %s, without a majority of votes: %s", epoch, possibleLoss);
-    context.accept(
-        replyId,
-        "%s is promoted for epoch %s: %s%s"
-            .formatted(
-                context.me(), epoch, possibleLoss, clientAccess(context) + oldSite(context)));
+    String warnings = clientAccess(context) + oldSite(context);
+    reply.accept("%s is promoted for epoch %s: %s%s", context.me(), epoch, possibleLoss, warnings);
     context.emit(new Effect.BlockUpstream(Optional.of(last.primary())));
     ClusterState mine = context.facts().systemId().map(last::withCurrentSystem).orElse(last);
     return PromotionPolicy.begin(mine.forcedBy(epoch, context.me()), context);
@@ -109,12 +102,10 @@ final class ForcedPromotionPolicy {
    * still waits for other standbys.
    */
   private static Optional<Standby> standby(Phase phase) {
-    if (phase instanceof Phase.Elected elected) {
-      return Optional.of(elected.base());
+    if (phase instanceof Phase.Electing electing && !(phase instanceof Phase.Detaching)) {
+      return Optional.of(electing.base());
     }
-    return phase instanceof Candidate candidate
-        ? Optional.of(candidate.base())
-        : phase instanceof Standby standby ? Optional.of(standby) : Optional.empty();
+    return phase instanceof Standby standby ? Optional.of(standby) : Optional.empty();
   }
 
   /** Why this member cannot be promoted; empty if it can. */

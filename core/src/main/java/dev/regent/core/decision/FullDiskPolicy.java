@@ -4,16 +4,17 @@ import dev.regent.core.decision.primary.SuccessorPolicy;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Facts;
+import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.Phase.Standby;
-import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Handles a full disk. A primary with a full disk hands over to a standby that has space.
@@ -39,66 +40,43 @@ final class FullDiskPolicy {
    * again.
    */
   static void askToLeaveInSyncSet(Standby phase, Event event, DecisionContext context) {
-    Facts facts = context.facts();
-    if (facts.data().shortage().isEmpty() || !phase.isRunning()) {
+    ClusterState known = context.facts().clusterState().orElse(null);
+    boolean isFull = context.facts().data().shortage().isPresent() && phase.isRunning();
+    if (!isFull || known == null || known.inSync().acks() != 1 || !context.hears(known)) {
       return;
     }
-    facts
-        .clusterState()
-        .filter(known -> known.inSync().acks() == 1)
-        .filter(context::hears)
-        .ifPresent(known -> askToLeaveInSyncSet(known, event, context));
-  }
-
-  private static void askToLeaveInSyncSet(
-      ClusterState known, Event event, DecisionContext context) {
-    Set<MemberId> others =
-        known.inSync().members().stream()
-            .filter(member -> !member.equals(context.me()))
-            .collect(Collectors.toSet());
-    if (event instanceof Event.DiskSpaceSeen && !others.isEmpty()) {
-      context.ask(others, new Request.ReportStatus());
-    }
-    if (event instanceof Event.Answered(long r, MemberId from, Answer.StatusReported told)
-        && others.contains(from)
-        && told.status().ready()) {
+    Set<MemberId> others = new HashSet<>(known.inSync().members());
+    others.remove(context.me());
+    if (hasSpace(others, event, context)) {
       context.ask(Set.of(known.primary()), new Request.Leave());
     }
   }
 
-  /**
-   * Requests the status of the standby that could take over from this primary with a full disk,
-   * because that standby's disk may be full as well.
-   */
-  static void requestSuccessorStatus(Primary phase, Event event, DecisionContext context) {
-    if (event instanceof Event.DiskSpaceSeen) {
-      possibleSuccessor(phase, context)
-          .ifPresent(target -> context.ask(Set.of(target), new Request.ReportStatus()));
-    }
-  }
-
-  /** The standby that should take over now, if this event is its report that it is ready. */
-  static Optional<MemberId> successor(Primary phase, Event event, DecisionContext context) {
-    return possibleSuccessor(phase, context)
-        .filter(
-            target ->
-                event instanceof Event.Answered(long r, MemberId from, Answer.StatusReported told)
-                    && from.equals(target)
-                    && told.status().ready());
-  }
-
-  private static Optional<MemberId> possibleSuccessor(Primary phase, DecisionContext context) {
+  /** Hands over if the successor's disk is not full as well; empty if the primary stays. */
+  static Optional<Phase> primary(Primary phase, Event event, DecisionContext context) {
     Facts.Data data = context.facts().data();
     boolean due =
         data.shortage().isPresent()
             && !data.shortageSince().isNewerThan(GRACE_PERIOD, context.now())
-            && !phase.committed().paused()
             && !context.facts().failover().manual()
             && SuccessorPolicy.isSettled(phase, context);
-    if (!due) {
+    Optional<MemberId> target = due ? SuccessorPolicy.successor(phase, context) : Optional.empty();
+    if (target.isEmpty()
+        || SuccessorPolicy.objection(target.get(), phase, context).isPresent()
+        || !hasSpace(Set.of(target.get()), event, context)) {
       return Optional.empty();
     }
-    return SuccessorPolicy.target(phase, context)
-        .filter(target -> SuccessorPolicy.objection(target, phase, context).isEmpty());
+    context.warn(
+        "this member is short of disk space (%s): handing over to %s, which has free space",
+        data.shortage().orElseThrow(), target.get());
+    return Optional.of(HandoverPolicy.begin(phase, target, context));
+  }
+
+  /**
+   * Asks these members after each check of the disk, and returns true when one of them is ready.
+   */
+  private static boolean hasSpace(Set<MemberId> members, Event event, DecisionContext context) {
+    boolean due = event instanceof Event.DiskSpaceSeen;
+    return context.pollStatus(due, members, event).filter(MemberStatus::ready).isPresent();
   }
 }

@@ -14,7 +14,6 @@ import dev.regent.core.decision.state.Phase.HandoverStep;
 import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
-import dev.regent.core.decision.state.Phase.UpgradeRequest;
 import dev.regent.core.decision.state.Poolers;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
@@ -52,14 +51,9 @@ final class HandoverPolicy {
   static Phase begin(Primary phase, DecisionContext context) {
     boolean paused = phase.committed().paused();
     Optional<MemberId> target = SuccessorPolicy.successor(phase, context);
-    context.log(
-        "asked to stop: %s",
-        target
-            .map(to -> "handing over to " + to)
-            .orElse(
-                paused
-                    ? "the cluster is paused, so no standby takes over"
-                    : "no standby can take over"));
+    String alone =
+        paused ? "the cluster is paused, so no standby takes over" : "no standby can take over";
+    context.log("asked to stop: %s", target.map(to -> "handing over to " + to).orElse(alone));
     return begin(phase, target, context);
   }
 
@@ -69,27 +63,7 @@ final class HandoverPolicy {
     return begin(phase, Optional.of(target), context);
   }
 
-  /** Hands over because this member's disk is full and the target's is not. */
-  static Phase leaveFullDisk(Primary phase, MemberId target, DecisionContext context) {
-    context.warn(
-        "this member is short of disk space (%s): handing over to %s, which has free space",
-        context.facts().data().shortage().orElse("its disk was full until a moment ago"), target);
-    return begin(phase, Optional.of(target), context);
-  }
-
-  /**
-   * Begins an upgrade. PostgreSQL is stopped as in a switchover, but the target takes over only if
-   * the upgrade fails.
-   */
-  static Phase upgrade(
-      Primary phase, MemberId target, UpgradeRequest request, DecisionContext context) {
-    return context
-        .log("upgrade to PostgreSQL %d requested: preparing it", request.version())
-        .emit(new Effect.PrepareUpgrade(request.version(), target, waitLimit(context)))
-        .to(HandingOver.begin(phase, Optional.of(target)).toUpgrade(request));
-  }
-
-  private static Phase begin(Primary phase, Optional<MemberId> target, DecisionContext context) {
+  static Phase begin(Primary phase, Optional<MemberId> target, DecisionContext context) {
     if (target.filter(context.rules()::isRemote).isPresent()) {
       // The check of the slots connects to the target, which may be the old primary. Its block (S5)
       // otherwise ends only when a standby joins the in-sync set, as no remote standby does.
@@ -101,12 +75,9 @@ final class HandoverPolicy {
   }
 
   /** How long to wait for the successor's replication slots. */
-  private static Duration waitLimit(DecisionContext context) {
-    return context
-        .rules()
-        .timing()
-        .handover()
-        .dividedBy(context.facts().stopping() ? STOP_SHARE : 1);
+  static Duration waitLimit(DecisionContext context) {
+    int share = context.facts().stopping() ? STOP_SHARE : 1;
+    return context.rules().timing().handover().dividedBy(share);
   }
 
   static Phase handingOver(HandingOver before, Event event, DecisionContext context) {
@@ -117,20 +88,23 @@ final class HandoverPolicy {
           ? DemotionPolicy.demote(DemotionReason.REPLACED, own, context)
           : checkpointing(before, event, context);
     }
-    if (before.step() == HandoverStep.STOPPING) {
-      return stopping(before, event, context);
-    }
+
     HandingOver phase =
-        event instanceof Event.Stopped ? before.expecting(Expected.NOTHING) : before;
-    if (phase.isOverdue(context.now())) {
+        event instanceof Event.Stopped ? before.withServer(Expected.NOTHING) : before;
+    if (phase.step() != HandoverStep.STOPPING && phase.isOverdue(context.now())) {
       return leave(phase, "no member took over in time", context);
     }
     if (succeeded && phase.step() == HandoverStep.RESIGNING_ALONE) {
       // The election of another primary has ended this epoch already.
       return leave(phase, "another primary was elected", context);
     }
-    if (isTargetLeaving(phase, event)) {
-      return dropTarget(phase, context);
+    if (event instanceof Event.LeaveRequested(MemberId leaving)
+        && phase.target().equals(Optional.of(leaving))) {
+      context.log("%s is about to stop too", leaving);
+      return phase.withTarget(Optional.empty());
+    }
+    if (phase.step() == HandoverStep.STOPPING) {
+      return stopping(before, event, context);
     }
     if (phase.step() == HandoverStep.RESIGNING_ALONE) {
       if (!isRecorded(phase, event)) {
@@ -183,23 +157,11 @@ final class HandoverPolicy {
     if (!context.facts().stopping() || newest.voters().hasMajority(remaining)) {
       return false;
     }
-    if (event instanceof Event.HeartbeatHeard) {
-      context.ask(Set.of(newest.primary()), new Request.ReportStatus());
-    }
-    return !(event instanceof Event.Answered(long r, MemberId from, Answer.StatusReported told)
-        && (told.status().fence().open()
-            || (context.rules().commits().strict()
-                && told.status().phaseCode() == PhaseCode.BLOCKING_CLIENTS)));
-  }
-
-  private static boolean isTargetLeaving(HandingOver phase, Event event) {
-    return event instanceof Event.LeaveRequested(MemberId leaving)
-        && phase.target().filter(leaving::equals).isPresent();
-  }
-
-  private static Phase dropTarget(HandingOver phase, DecisionContext context) {
-    context.log("%s is about to stop too", phase.target().orElseThrow());
-    return phase.withTarget(Optional.empty());
+    boolean strict = context.rules().commits().strict();
+    return context
+        .pollStatus(event instanceof Event.HeartbeatHeard, Set.of(newest.primary()), event)
+        .filter(it -> it.fence().open() || (strict && it.phaseCode() == PhaseCode.BLOCKING_CLIENTS))
+        .isEmpty();
   }
 
   /**
@@ -226,7 +188,7 @@ final class HandoverPolicy {
         return cancelSwitchover(phase, hindrance.get(), context);
       }
       hindrance.ifPresent(reason -> context.warn("handing over despite a problem: %s", reason));
-      phase = phase.expecting(Expected.NOTHING);
+      phase = phase.withServer(Expected.NOTHING);
     }
     if (context.facts().isLate(timeout(context), context.now())) {
       context.warn("checkpoint not complete in time: stopping PostgreSQL now");
@@ -263,7 +225,7 @@ final class HandoverPolicy {
   private static Phase drainOrDemote(HandingOver phase, DecisionContext context) {
     return phase.upgrade().isEmpty() || phase.isRestore() || context.facts().stopping()
         ? demote(phase, context)
-        : context.emit(new Effect.DrainConsumers()).to(phase.expecting(Expected.DRAIN));
+        : context.emit(new Effect.DrainConsumers()).to(phase.withServer(Expected.DRAIN));
   }
 
   private static Phase demoteIfReady(HandingOver phase, DecisionContext context) {
@@ -359,7 +321,7 @@ final class HandoverPolicy {
   static HandingOver stopped(HandingOver phase, DecisionContext context) {
     return phase
         .at(HandoverStep.STOPPING, 0)
-        .expecting(Expected.EXIT)
+        .withServer(Expected.EXIT)
         .until(DemotionPolicy.deadline(context));
   }
 
@@ -374,7 +336,7 @@ final class HandoverPolicy {
       return resign(phase, Optional.of(end), context);
     }
     if (event instanceof Event.Stopped(Optional<Position> end)) {
-      return resign(phase.expecting(Expected.NOTHING), end, context);
+      return resign(phase.withServer(Expected.NOTHING), end, context);
     }
     if (phase.isOverdue(context.now())) {
       // The handover cannot finish until PostgreSQL has shut down or exited, and a hung server may
@@ -384,7 +346,7 @@ final class HandoverPolicy {
           .emit(new Effect.StopHeartbeats(), new Effect.Kill())
           .to(phase.withoutDeadline());
     }
-    return isTargetLeaving(phase, event) ? dropTarget(phase, context) : phase;
+    return phase;
   }
 
   /**

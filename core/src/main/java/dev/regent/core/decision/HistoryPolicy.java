@@ -27,17 +27,20 @@ final class HistoryPolicy {
    * A mismatch between the local data directory and the history of promotions in the cluster state.
    *
    * @param reason a description of the mismatch, for the log
-   * @param rewindable whether the history shows where the local WAL diverged
    * @param excess how many bytes of local WAL follow the point of divergence; 0 if unknown
    * @param doubt why the directory may hold acknowledged commits that the primary lacks; empty if
    *     it is proven to hold none (S16)
    * @param rival whether the primary may use the directory's timeline number for different WAL,
    *     which PostgreSQL does not notice when it starts to stream
    */
-  record Mismatch(
-      String reason, boolean rewindable, long excess, Optional<String> doubt, boolean rival) {
+  record Mismatch(String reason, long excess, Optional<String> doubt, boolean rival) {
     static Optional<Mismatch> needingClone(String reason, Optional<String> doubt) {
-      return Optional.of(new Mismatch(reason, false, 0, doubt, false));
+      return Optional.of(new Mismatch(reason, 0, doubt, false));
+    }
+
+    /** Whether the history shows where the local WAL diverged. */
+    boolean rewindable() {
+      return excess > 0;
     }
 
     /**
@@ -64,22 +67,20 @@ final class HistoryPolicy {
           KeptDataPolicy.reasonToKeepIfForcedAfter(KeptDataPolicy.timelineOf(data), history)
               .or(() -> reasonToKeepOtherSystem(facts, clusterState, me)));
     }
-    if (hasUnknownPromotion(data, clusterState, me)) {
-      BegunPromotion begun = data.directory().flatMap(Directory::promotion).orElseThrow();
-      return Optional.of(
-          new Mismatch(
-              "the data here had a promotion that the cluster never recorded",
-              false,
-              0,
-              KeptDataPolicy.reasonToKeepOwnPromotion(begun, confirmed, me, history),
-              KeptDataPolicy.isForgotten(begun, confirmed, me, history)));
+    BegunPromotion begun = data.directory().flatMap(Directory::promotion).orElse(null);
+    if (begun != null && isUnrecorded(begun, me, history)) {
+      String reason = "the data here had a promotion that the cluster never recorded";
+      Optional<String> doubt =
+          KeptDataPolicy.reasonToKeepOwnPromotion(begun, confirmed, me, history);
+      boolean rival = KeptDataPolicy.isForgotten(begun, confirmed, me, history);
+      return Optional.of(new Mismatch(reason, 0, doubt, rival));
     }
     Optional<String> another =
-        divergedTimeline(data, clusterState)
+        divergedTimeline(data, history)
             .or(() -> ReusedEpochPolicy.rivalTimeline(facts, clusterState));
     if (another.isPresent()) {
-      return Optional.of(
-          new Mismatch(another.get(), false, 0, Optional.of(KeptDataPolicy.RIVAL_TIMELINE), true));
+      return another.map(
+          it -> new Mismatch(it, 0, Optional.of(KeptDataPolicy.RIVAL_TIMELINE), true));
     }
     Position end = data.position();
     if (end.equals(Position.NONE) || isOfUnrecordedPromotion(end.timeline(), clusterState)) {
@@ -137,13 +138,8 @@ final class HistoryPolicy {
         String reason =
             "the WAL here ends at %s, %d bytes after timeline %d began"
                 .formatted(end, excess, promotion.timeline());
-        return Optional.of(
-            new Mismatch(
-                reason,
-                true,
-                excess,
-                KeptDataPolicy.reasonToKeepExtraWal(history, index, confirmed),
-                false));
+        Optional<String> doubt = KeptDataPolicy.reasonToKeepExtraWal(history, index, confirmed);
+        return Optional.of(new Mismatch(reason, excess, doubt, false));
       }
     }
     return Optional.empty();
@@ -186,18 +182,17 @@ final class HistoryPolicy {
    * cluster state. This is the only sign that a standby has followed a promotion that the witnesses
    * never recorded.
    */
-  private static Optional<String> divergedTimeline(Facts.Data data, ClusterState clusterState) {
+  private static Optional<String> divergedTimeline(Facts.Data data, List<PromotionRecord> history) {
     Map<Integer, Lsn> past = data.directory().orElse(Directory.ABSENT).timelineStarts();
-    return clusterState.history().stream()
-        .filter(r -> !past.getOrDefault(r.timeline(), r.switchLsn()).equals(r.switchLsn()))
-        .findFirst()
-        .map(
-            promotion ->
-                "timeline %d began at %s here, and at %s in the cluster"
-                    .formatted(
-                        promotion.timeline(),
-                        past.get(promotion.timeline()),
-                        promotion.switchLsn()));
+    for (PromotionRecord it : history) {
+      Lsn here = past.getOrDefault(it.timeline(), it.switchLsn());
+      if (!here.equals(it.switchLsn())) {
+        return Optional.of(
+            "timeline %d began at %s here, and at %s in the cluster"
+                .formatted(it.timeline(), here, it.switchLsn()));
+      }
+    }
+    return Optional.empty();
   }
 
   /**
@@ -206,23 +201,12 @@ final class HistoryPolicy {
    * The method {@code mismatch} detects that case separately, because the directory's timeline is
    * then missing from the history.
    */
-  private static boolean hasUnknownPromotion(
-      Facts.Data data, ClusterState clusterState, MemberId me) {
-    return data.directory()
-        .flatMap(Directory::promotion)
-        .filter(
-            begun ->
-                clusterState.history().isEmpty()
-                    || !clusterState.history().getFirst().epoch().isAfter(begun.epoch()))
-        .filter(
-            begun ->
-                clusterState.history().stream()
-                    .noneMatch(
-                        promotion ->
-                            promotion.primary().equals(me)
-                                && promotion.epoch().equals(begun.epoch())
-                                && promotion.timeline() == begun.timeline()))
-        .isPresent();
+  private static boolean isUnrecorded(
+      BegunPromotion begun, MemberId me, List<PromotionRecord> history) {
+    return (history.isEmpty() || !history.getFirst().epoch().isAfter(begun.epoch()))
+        && history.stream()
+            .filter(it -> it.primary().equals(me))
+            .noneMatch(it -> it.epoch().equals(begun.epoch()) && it.timeline() == begun.timeline());
   }
 
   /** Returns what must be preserved if the data directory is rewound or replaced now. */
@@ -239,15 +223,10 @@ final class HistoryPolicy {
     Optional<ClusterState> own =
         isOfAnotherSystem(data, state) ? stateOfFormerSystem(facts, state) : Optional.of(state);
     List<PromotionRecord> history = own.map(ClusterState::history).orElse(List.of());
-    Optional<String> doubt =
-        mismatch
-            .flatMap(Mismatch::doubt)
-            .or(
-                () ->
-                    damaged || mismatch.isEmpty()
-                        ? KeptDataPolicy.reasonToKeepIfForcedAfter(
-                            KeptDataPolicy.timelineOf(data), history)
-                        : Optional.empty());
+    Optional<String> doubt = mismatch.flatMap(Mismatch::doubt);
+    if (doubt.isEmpty() && (damaged || mismatch.isEmpty())) {
+      doubt = KeptDataPolicy.reasonToKeepIfForcedAfter(KeptDataPolicy.timelineOf(data), history);
+    }
     if (doubt.isPresent()) {
       return new Retention(Scope.DIVERGED, history, doubt);
     }
@@ -260,17 +239,17 @@ final class HistoryPolicy {
   private static Optional<String> reasonToKeepSavedWal(
       Optional<Mismatch> mismatch, Facts.Data data, List<PromotionRecord> history) {
     boolean unrecorded = mismatch.filter(it -> !it.rewindable()).isPresent();
-    return KeptDataPolicy.after(unrecorded ? 0 : KeptDataPolicy.timelineOf(data), history)
-        .filter(
-            i ->
-                history.get(i).unverified()
-                    || (unrecorded && KeptDataPolicy.isReelection(history, i)))
-        .mapToObj(history::get)
-        .filter(it -> unrecorded || mismatch.isEmpty() || it.abandons(data.position()))
-        .findFirst()
-        .map(
-            it ->
-                "%s was elected after members had restarted, possibly from snapshots"
-                    .formatted(it.primary()));
+    for (int i = 0; i < history.size(); i++) {
+      PromotionRecord it = history.get(i);
+      boolean isLater =
+          mismatch.isEmpty()
+              ? it.timeline() > KeptDataPolicy.timelineOf(data)
+              : unrecorded || it.abandons(data.position());
+      if (isLater && (it.unverified() || (unrecorded && KeptDataPolicy.isReelection(history, i)))) {
+        return Optional.of(
+            it.primary() + " was elected after members had restarted, possibly from snapshots");
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -33,18 +33,6 @@ final class KeptDataPolicy {
 
   static final String RIVAL_TIMELINE = "another primary may have served clients on that timeline";
 
-  /** The reason to keep WAL that extends beyond the promotion at this index of the history. */
-  private static Optional<String> reasonToKeepWal(List<PromotionRecord> history, int index) {
-    if (isForced(history, index)) {
-      return Optional.of(FORCED);
-    }
-    return isReelection(history, index)
-        ? Optional.of(
-            "%s was re-elected with less WAL than before, as after a restore from a snapshot"
-                .formatted(history.get(index).primary()))
-        : Optional.empty();
-  }
-
   /**
    * Returns the reason to keep a data directory whose WAL extends beyond the promotion at index
    * {@code first} of the history. A later promotion is checked too if it branched off at an even
@@ -57,21 +45,27 @@ final class KeptDataPolicy {
   static Optional<String> reasonToKeepExtraWal(
       List<PromotionRecord> history, int first, Position confirmed) {
     Lsn branch = history.get(first).switchLsn();
-    return IntStream.range(first, history.size())
-        .filter(index -> index == first || branch.isAfter(history.get(index).switchLsn()))
-        .mapToObj(index -> reasonToKeepWal(history, index))
-        .flatMap(Optional::stream)
+    for (int i = first; i < history.size(); i++) {
+      if (i > first && !branch.isAfter(history.get(i).switchLsn())) {
+        continue;
+      }
+      if (isForced(history, i)) {
+        return Optional.of(FORCED);
+      }
+      if (isReelection(history, i)) {
+        return Optional.of(
+            history.get(i).primary()
+                + " was re-elected with less WAL than before, as after a restore from a snapshot");
+      }
+    }
+    return history.stream()
+        .skip(first)
+        .filter(it -> confirmed.lsn().isAfter(it.switchLsn()))
         .findFirst()
-        .or(
-            () ->
-                history.stream()
-                    .skip(first)
-                    .filter(it -> confirmed.lsn().isAfter(it.switchLsn()))
-                    .findFirst()
-                    .map(
-                        it ->
-                            "%s was elected without WAL that had been confirmed up to %s, as after a restore from a snapshot"
-                                .formatted(it.primary(), confirmed.lsn())));
+        .map(
+            it ->
+                "%s was elected without WAL that had been confirmed up to %s, as after a restore from a snapshot"
+                    .formatted(it.primary(), confirmed.lsn()));
   }
 
   static boolean isForced(List<PromotionRecord> history, int index) {
@@ -89,13 +83,10 @@ final class KeptDataPolicy {
 
   /** The reason to keep the data if any promotion to a later timeline was forced. */
   static Optional<String> reasonToKeepIfForcedAfter(int timeline, List<PromotionRecord> history) {
-    return after(timeline, history).anyMatch(index -> isForced(history, index))
+    return IntStream.range(0, history.size())
+            .anyMatch(i -> history.get(i).timeline() > timeline && isForced(history, i))
         ? Optional.of(FORCED)
         : Optional.empty();
-  }
-
-  static IntStream after(int timeline, List<PromotionRecord> history) {
-    return IntStream.range(0, history.size()).filter(i -> history.get(i).timeline() > timeline);
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.FailoverMode;
+import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.protocol.messages.OperatorCommand;
@@ -26,23 +27,21 @@ final class ManualFailoverPolicy {
   /** Notes a planned handover, and ends the wait if its cause has gone. */
   static void learn(Event event, DecisionContext context) {
     Facts facts = context.facts();
-    if (!facts.failover().manual() && !facts.failover().awaitsCommand()) {
+    ClusterState known = facts.clusterState().orElse(null);
+    if (known == null) {
       return;
     }
     // This is remembered, because the final resignation after a slow shutdown looks like a crash.
-    facts
-        .clusterState()
-        .flatMap(known -> facts.resignation(known.epoch()))
-        .filter(Resignation::isPlanned)
-        .ifPresent(it -> notePlannedChange(context));
+    if (facts.resignation(known.epoch()).filter(Resignation::isPlanned).isPresent()) {
+      notePlannedChange(context);
+    }
     FailoverMode mode = context.facts().failover();
     boolean lasts =
-        facts
-            .clusterState()
-            .filter(known -> mode.withheld().equals(Optional.of(known.epoch())))
-            .filter(known -> context.needsFailoverCommand() && facts.isNamedIn(known))
-            .filter(known -> !known.paused() && !(event instanceof Event.HeartbeatHeard))
-            .isPresent();
+        mode.withheld().equals(Optional.of(known.epoch()))
+            && context.needsFailoverCommand()
+            && facts.isNamedIn(known)
+            && !known.paused()
+            && !(event instanceof Event.HeartbeatHeard);
     if (mode.awaitsCommand() && !lasts) {
       context.recordFailover(mode.withWithheld(Optional.empty()));
     }
@@ -60,11 +59,9 @@ final class ManualFailoverPolicy {
   /** Allows this member to replace the current primary, if the other rules allow that. */
   static void permit(DecisionContext context) {
     FailoverMode mode = context.facts().failover();
+    Moment until = context.now().plus(PERMIT_TIME);
     Optional<FailoverMode.Permit> permit =
-        context
-            .facts()
-            .clusterState()
-            .map(known -> new FailoverMode.Permit(known.epoch(), context.now().plus(PERMIT_TIME)));
+        context.facts().clusterState().map(it -> new FailoverMode.Permit(it.epoch(), until));
     if (mode.manual()) {
       context.recordFailover(mode.withPermit(permit).withWithheld(Optional.empty()));
     }
@@ -81,32 +78,25 @@ final class ManualFailoverPolicy {
   }
 
   static Phase onCommand(
-      Phase phase, OperatorCommand.Failover command, long replyId, DecisionContext context) {
-    Optional<String> objection =
-        context
-            .facts()
-            .clusterState()
-            .map(known -> objection(command, known, context))
-            .orElse(Optional.of("%s has not joined a cluster yet".formatted(context.me())));
-    if (objection.isPresent()) {
-      return context.decline(replyId, objection.get(), true).to(phase);
-    }
-    permit(context);
-    return context.accept(replyId, "%s is requesting votes".formatted(context.me())).to(phase);
-  }
-
-  private static Optional<String> objection(
-      OperatorCommand.Failover command, ClusterState known, DecisionContext context) {
+      OperatorCommand.Failover command, CommandReply reply, DecisionContext context) {
     Facts facts = context.facts();
+    ClusterState known = facts.clusterState().orElse(null);
+    if (known == null) {
+      return reply.defer("%s has not joined a cluster yet", context.me());
+    }
+    if (known.paused()) {
+      return reply.rejectWhilePaused();
+    }
     if (command.during().filter(epoch -> !epoch.equals(known.epoch())).isPresent()) {
-      return Optional.of("the cluster is in epoch %s now".formatted(known.epoch()));
+      return reply.defer("the cluster is in epoch %s now", known.epoch());
     }
     if (!facts.isNamedIn(known)) {
-      return Optional.of(
-          "%s is not in sync: commits that it lacks would be lost".formatted(context.me()));
+      return reply.defer("%s is not in sync: commits that it lacks would be lost", context.me());
     }
-    return context.hears(known) && !facts.hasResigned(known.epoch())
-        ? Optional.of("primary %s still sends heartbeats".formatted(known.primary()))
-        : Optional.empty();
+    if (context.hears(known) && !facts.hasResigned(known.epoch())) {
+      return reply.defer("primary %s still sends heartbeats", known.primary());
+    }
+    permit(context);
+    return reply.accept("%s is requesting votes", context.me());
   }
 }

@@ -81,23 +81,24 @@ final class OldPrimary {
    * synchronous. A switchover to another site also skips the step: see {@code hasSentAllWal}.
    */
   static boolean hasEnded(ClusterState newest, DecisionContext context) {
-    if (hasSentAllWal(newest, context)) {
-      return true;
+    Resignation resignation = context.facts().resignation(newest.epoch()).orElse(null);
+    if (resignation == null) {
+      return false;
     }
+    boolean hasEveryCommit =
+        wasShutDown(newest, context)
+            ? hasFinalPosition(resignation, context)
+            : !context.rules().commits().asynchronous();
+    return hasSentAllWal(newest, context)
+        || (isOnlyInSync(newest, context) && !resignation.isAhead() && hasEveryCommit);
+  }
+
+  private static boolean hasFinalPosition(Resignation resignation, DecisionContext context) {
     Position mine = context.facts().data().position();
-    boolean waited = !context.rules().commits().asynchronous();
-    return isOnlyInSync(newest, context)
-        && context
-            .facts()
-            .resignation(newest.epoch())
-            .filter(resignation -> !resignation.isAhead())
-            .filter(
-                resigned ->
-                    resigned
-                        .finalPosition()
-                        .map(end -> end.timeline() == mine.timeline() && !end.isAfter(mine))
-                        .orElse(waited))
-            .isPresent();
+    return resignation
+        .finalPosition()
+        .filter(end -> end.timeline() == mine.timeline() && !end.isAfter(mine))
+        .isPresent();
   }
 
   /**
@@ -106,15 +107,10 @@ final class OldPrimary {
    * This member then has every commit, although it was never in sync.
    */
   static boolean hasSentAllWal(ClusterState newest, DecisionContext context) {
-    Position mine = context.facts().data().position();
+    Optional<Resignation> resignation = context.facts().resignation(newest.epoch());
     return context.rules().isRemote(context.me())
-        && context
-            .facts()
-            .resignation(newest.epoch())
-            .filter(resigned -> resigned.target().filter(context.me()::equals).isPresent())
-            .flatMap(Resignation::finalPosition)
-            .filter(end -> end.timeline() == mine.timeline() && !end.isAfter(mine))
-            .isPresent();
+        && resignation.flatMap(Resignation::target).equals(Optional.of(context.me()))
+        && hasFinalPosition(resignation.orElseThrow(), context);
   }
 
   private static boolean isOnlyInSync(ClusterState newest, DecisionContext context) {

@@ -11,6 +11,7 @@ import dev.regent.core.decision.state.State;
 import dev.regent.core.decision.state.WitnessKnowledge;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Position;
 import java.util.List;
@@ -29,24 +30,19 @@ public final class PossibleLoss {
    * returns the description that {@code conclude} stored, for as long as that epoch lasts.
    */
   public static Optional<String> of(Rules rules, State state, Moment now) {
+    Facts facts = state.facts();
     if (state.phase() instanceof Phase.Writable writable) {
-      return state
-          .facts()
-          .forced()
-          .filter(it -> it.epoch().equals(writable.clusterState().epoch()))
-          .flatMap(ForcedPromotion::loss);
+      Epoch epoch = writable.clusterState().epoch();
+      return facts.forced().filter(it -> it.epoch().equals(epoch)).flatMap(ForcedPromotion::loss);
     }
-    DecisionContext context = new DecisionContext(rules, state.facts(), now);
-    return state
-        .facts()
+    boolean isStandby =
+        state.phase() instanceof Phase.Standby || state.phase() instanceof Phase.Candidate;
+    return facts
         .clusterState()
-        .filter(last -> !state.facts().witnesses().hears(last, now))
         .filter(
-            last ->
-                (state.phase() instanceof Phase.Standby || state.phase() instanceof Phase.Candidate)
-                    && state.facts().copy().isPresent())
-        .filter(last -> !last.primary().equals(context.me()) || last.primaryCopy().isPresent())
-        .map(last -> beforeFetching(last, context));
+            last -> isStandby && facts.copy().isPresent() && !facts.witnesses().hears(last, now))
+        .filter(last -> !last.primary().equals(rules.me()) || last.primaryCopy().isPresent())
+        .map(last -> beforeFetching(last, new DecisionContext(rules, facts, now)));
   }
 
   static String beforeFetching(ClusterState last, DecisionContext context) {
@@ -76,16 +72,13 @@ public final class PossibleLoss {
     Optional<ForcedPromotion> forced =
         facts.forced().filter(it -> it.epoch().generation() == state.epoch().generation());
     String loss =
-        forced
-            .map(
-                it -> {
-                  Facts then = facts.withWitnesses(it.witnesses());
-                  return describe(
-                      it.last(), "", new DecisionContext(context.rules(), then, context.now()));
-                })
-            .orElse(
-                "its WAL ends at %s; any later commits are lost"
-                    .formatted(facts.data().position()));
+        "its WAL ends at %s; any later commits are lost".formatted(facts.data().position());
+    if (forced.isPresent()) {
+      Facts then = facts.withWitnesses(forced.get().witnesses());
+      loss =
+          describe(
+              forced.get().last(), "", new DecisionContext(context.rules(), then, context.now()));
+    }
     String complete =
         failures.isEmpty()
             ? loss
@@ -139,16 +132,8 @@ public final class PossibleLoss {
     Facts facts = context.facts();
     Position mine = facts.data().position();
     Optional<Position> ended = facts.finalPosition(last.epoch());
-    Optional<Position> end =
-        ended
-            .or(
-                () ->
-                    facts
-                        .data()
-                        .source()
-                        .filter(it -> it.epoch().equals(last.epoch()))
-                        .map(Facts.Source::end))
-            .filter(it -> it.timeline() == mine.timeline());
+    Optional<Position> seen = facts.source(last.epoch()).map(Facts.Source::end);
+    Optional<Position> end = ended.or(() -> seen).filter(it -> it.timeline() == mine.timeline());
     // The amount is unknown in two cases. LSNs of different timelines cannot be compared. And if
     // this standby has all the WAL that the primary last reported, it cannot know how much the
     // primary wrote after that report.
@@ -176,9 +161,7 @@ public final class PossibleLoss {
     String upToDate =
         context
             .facts()
-            .data()
-            .source()
-            .filter(source -> source.epoch().equals(last.epoch()))
+            .source(last.epoch())
             .flatMap(Facts.Source::completeAt)
             .map(at -> ago(at.isBefore(witnesses.heardAt()) ? at : witnesses.heardAt(), context))
             .map(age -> "this copy was last known to be up to date %s, and ".formatted(age))

@@ -2,7 +2,6 @@ package dev.regent.core.decision;
 
 import dev.regent.core.decision.primary.ClientAccessPolicy;
 import dev.regent.core.decision.primary.ClusterStateChange;
-import dev.regent.core.decision.primary.SuccessorPolicy;
 import dev.regent.core.decision.primary.VoterPolicy;
 import dev.regent.core.decision.state.ClientAccess;
 import dev.regent.core.decision.state.DecisionContext;
@@ -12,7 +11,6 @@ import dev.regent.core.decision.state.Phase.DemotionReason;
 import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.SyncReplication;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.PromotionRecord;
 import java.time.Duration;
 import java.util.Optional;
@@ -57,23 +55,17 @@ final class PrimaryPolicy {
   static Phase primary(Primary before, Event event, DecisionContext context) {
     if (event instanceof Event.Exited) {
       context.warn("PostgreSQL exited: blocking clients and restarting it in recovery");
-      return DemotionPolicy.demote(
-          DemotionReason.CRASHED, before.clusterState(), before.isAlone(), context);
+      return DemotionPolicy.crashed(before, context);
     }
     Primary phase = ServingPolicy.learn(before, event, context);
     Duration timeout = context.rules().timing().unresponsive();
-    boolean unhealthy =
-        context
-            .facts()
-            .health()
-            .isFatalAfter(phase.isAlone() ? timeout.multipliedBy(ALONE_TIMEOUT_FACTOR) : timeout);
-    if (unhealthy && !phase.committed().paused()) {
+    Duration limit = phase.isAlone() ? timeout.multipliedBy(ALONE_TIMEOUT_FACTOR) : timeout;
+    if (context.facts().health().isFatalAfter(limit) && !phase.committed().paused()) {
       // S3: a node with a failed disk must not stay primary for ever.
       context.warn(
           "PostgreSQL does not respond, blocking clients and killing it: %s",
           context.facts().health().reason());
-      return DemotionPolicy.demote(
-          DemotionReason.CRASHED, phase.clusterState(), phase.isAlone(), context);
+      return DemotionPolicy.crashed(phase, context);
     }
     if (context.facts().hasResigned(phase.clusterState().epoch())) {
       context.warn(
@@ -87,23 +79,17 @@ final class PrimaryPolicy {
     }
     phase = ServingPolicy.resend(phase, context);
     if (context.facts().stopping() && !phase.isChanging()) {
-      VoterPolicy.Change change =
-          VoterPolicy.change(phase, SuccessorPolicy.soleVoter(phase, context), context);
-      return switch (change) {
-        case VoterPolicy.Change.None settled -> HandoverPolicy.begin(phase, context);
-        case VoterPolicy.Change.Later later -> ClientAccessPolicy.update(phase, event, context);
-        case VoterPolicy.Change.Now(var next) ->
-            ClientAccessPolicy.update(VoterPolicy.apply(phase, next, context), event, context);
-      };
+      if (VoterPolicy.wanted(phase, context).isEmpty()) {
+        return HandoverPolicy.begin(phase, context);
+      }
+      return ClientAccessPolicy.update(
+          VoterPolicy.change(phase, context).orElse(phase), event, context);
     }
     if (context.facts().isLate(context.rules().timing().handover(), context.now())) {
       context.warn("no majority of the voters is reachable: stopping without a handover");
       return HandoverPolicy.stop(phase, context);
     }
-    FullDiskPolicy.requestSuccessorStatus(phase, event, context);
-    Optional<MemberId> successorWithSpace = FullDiskPolicy.successor(phase, event, context);
-    return successorWithSpace.isPresent()
-        ? HandoverPolicy.leaveFullDisk(phase, successorWithSpace.get(), context)
-        : ServingPolicy.maintain(phase, event, context);
+    Optional<Phase> handover = FullDiskPolicy.primary(phase, event, context);
+    return handover.isPresent() ? handover.get() : ServingPolicy.maintain(phase, event, context);
   }
 }

@@ -21,6 +21,7 @@ import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.ClusterStateBuilder;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.PromotionRecord;
@@ -87,23 +88,18 @@ final class PromotionPolicy {
       case Event.Answered answer -> answered(phase, answer, context);
       case Event.DirectoryMade(Directory made) when phase.step() == PromotionStep.INITIALIZING ->
           phase.clusterState().nextSystem().isPresent()
-              ? context.emit(new Effect.Start()).to(phase.at(PromotionStep.STARTING))
+              ? context.emit(new Effect.Start()).to(phase.withStep(PromotionStep.STARTING))
               : recordSystem(phase, made, context);
       case Event.WalFetched e when phase.step() == PromotionStep.FETCHING_WAL ->
           fetched(phase, e.result().failures(), context);
       case Event.Failed(Operation operation, String reason)
-          when operation == Operation.FETCH_WAL && phase.step() == PromotionStep.FETCHING_WAL ->
-          fetched(
-              phase,
-              List.of("fetching failed"),
-              context.warn("fetching WAL failed, and the promotion continues: %s", reason));
+          when operation == Operation.FETCH_WAL && phase.step() == PromotionStep.FETCHING_WAL -> {
+        context.warn("fetching WAL failed, and the promotion continues: %s", reason);
+        yield fetched(phase, List.of("fetching failed"), context);
+      }
       case Event.Started e when phase.step() == PromotionStep.STARTING ->
           setSyncStandbys(phase, context);
-      case Event.SyncStandbysSet(var list, var after)
-          when phase.step() == PromotionStep.SETTING_SYNC_STANDBYS
-              && list.equals(Predecessor.standbys(phase.clusterState(), context)) ->
-          promote(phase, context);
-      // A reload has changed the list in the meantime.
+      // The list is set again if a reload has changed it in the meantime.
       case Event.SyncStandbysSet e when phase.step() == PromotionStep.SETTING_SYNC_STANDBYS ->
           setSyncStandbys(phase, context);
       case Event.ReaderAccessChanged e
@@ -214,12 +210,12 @@ final class PromotionPolicy {
             && !PrimaryCopy.isUpgraded(clusterState, context.facts())) {
           Effect use =
               clusterState.isRestoring() ? new Effect.UseRestored() : new Effect.UseUpgraded();
-          yield context.emit(use).to(phase.at(PromotionStep.INITIALIZING));
+          yield context.emit(use).to(phase.withStep(PromotionStep.INITIALIZING));
         }
         if (clusterState.isForcedPromotionPending()) {
           yield context
               .emit(fetchWal(clusterState, context))
-              .to(phase.at(PromotionStep.FETCHING_WAL));
+              .to(phase.withStep(PromotionStep.FETCHING_WAL));
         }
         if (clusterState.systemId().isPresent()) {
           yield setSyncStandbys(phase, context);
@@ -227,10 +223,10 @@ final class PromotionPolicy {
         Optional<Directory> made = context.facts().data().directory().filter(Directory::isPresent);
         yield made.isPresent()
             ? recordSystem(phase, made.get(), context)
-            : context.emit(new Effect.Initialize()).to(phase.at(PromotionStep.INITIALIZING));
+            : context.emit(new Effect.Initialize()).to(phase.withStep(PromotionStep.INITIALIZING));
       }
       case RECORDING_SYSTEM ->
-          context.emit(new Effect.Start()).to(phase.at(PromotionStep.STARTING));
+          context.emit(new Effect.Start()).to(phase.withStep(PromotionStep.STARTING));
       case RECORDING_PROMOTION ->
           PrimaryPolicy.begin(clusterState, phase.promotion().orElseThrow(), context);
       case INITIALIZING, STARTING, FETCHING_WAL, SETTING_SYNC_STANDBYS, PROMOTING -> phase;
@@ -243,29 +239,26 @@ final class PromotionPolicy {
   }
 
   private static boolean areSyncStandbysSet(Promoting phase, DecisionContext context) {
-    return context
-        .facts()
-        .data()
-        .syncStandbys()
-        .equals(Optional.of(Predecessor.standbys(phase.clusterState(), context)));
+    InSyncSet needed = Predecessor.standbys(phase.clusterState(), context);
+    return context.facts().data().syncStandbys().equals(Optional.of(needed));
   }
 
   private static Phase promote(Promoting phase, DecisionContext context) {
     if (context.facts().data().readers()) {
       // S9: read-only clients must be disconnected before PostgreSQL accepts writes.
-      return phase.at(PromotionStep.SETTING_SYNC_STANDBYS);
+      return phase.withStep(PromotionStep.SETTING_SYNC_STANDBYS);
     }
     context.promote(phase.clusterState());
-    if (expectedPromotion(context).isPresent()) { // This copy has all of the old primary's WAL.
+    Promoting next = phase.withStep(PromotionStep.PROMOTING);
+    Optional<PromotionRecord> expected = expectedPromotion(context);
+    if (expected.isPresent()) { // This copy has all of the old primary's WAL.
       context.recordSnapshotCheck(context.facts().snapshotCheck().withPassed(true));
+      if (phase.clusterState().nextSystem().isEmpty()
+          && context.facts().data().backlog().isEmpty()) {
+        return next.update(record(expected.get(), phase, context));
+      }
     }
-    ClusterStateUpdate update =
-        expectedPromotion(context)
-            .filter(promotion -> phase.clusterState().nextSystem().isEmpty())
-            .filter(promotion -> context.facts().data().backlog().isEmpty())
-            .map(promotion -> record(promotion, phase, context))
-            .orElse(phase.update());
-    return phase.at(PromotionStep.PROMOTING).update(update);
+    return next.update(phase.update());
   }
 
   private static ClusterStateUpdate record(
@@ -309,7 +302,7 @@ final class PromotionPolicy {
     String systemId = made.systemId().orElseThrow();
     ClusterStateUpdate update =
         ClusterStateUpdate.begin(phase.clusterState().withSystemId(systemId), context);
-    return phase.at(PromotionStep.RECORDING_SYSTEM).update(update);
+    return phase.withStep(PromotionStep.RECORDING_SYSTEM).update(update);
   }
 
   /**
@@ -322,7 +315,7 @@ final class PromotionPolicy {
     }
     return context
         .emit(new Effect.SetSyncStandbys(Predecessor.standbys(phase.clusterState(), context)))
-        .to(phase.at(PromotionStep.SETTING_SYNC_STANDBYS));
+        .to(phase.withStep(PromotionStep.SETTING_SYNC_STANDBYS));
   }
 
   /**

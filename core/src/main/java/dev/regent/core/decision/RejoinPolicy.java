@@ -12,6 +12,7 @@ import dev.regent.core.decision.state.Phase.RejoinStep;
 import dev.regent.core.decision.state.Phase.Rejoining;
 import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
+import dev.regent.core.decision.state.RejoinAttempts;
 import dev.regent.core.values.Retention;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.InSyncSet;
@@ -53,7 +54,7 @@ final class RejoinPolicy {
             && !context.facts().data().rejoinAttempts().areRewindsUsedUp();
     context.warn(
         "%s: %s", mismatch.reason(), rewind ? "rewinding to " + primary : "cloning the data again");
-    context.recordDiscardedWal(mismatch.excess());
+    context.recordRejoinAttempts(it -> it.withDiscardedBytes(mismatch.excess()));
     return stop(rewind ? RejoinStep.STOPPING_TO_REWIND : RejoinStep.STOPPING_TO_CLONE, context);
   }
 
@@ -69,12 +70,12 @@ final class RejoinPolicy {
   /** Replaces a healthy data directory at an operator's request. */
   static Phase reinitialize(DecisionContext context) {
     context.log("cloning the data again, at an operator's request");
-    context.forgetRejoinAttempts();
+    context.recordRejoinAttempts(RejoinAttempts::reset);
     return stop(RejoinStep.STOPPING_TO_REINITIALIZE, context);
   }
 
   private static Phase stop(RejoinStep step, DecisionContext context) {
-    context.recordKeptData(Optional.empty());
+    context.recordRejoinAttempts(it -> it.withKept(Optional.empty()));
     return context
         .emit(new Effect.AdmitReaders(false), new Effect.Kill())
         .to(new Rejoining(step, context.now()));
@@ -107,21 +108,13 @@ final class RejoinPolicy {
               .to(new Rejoining(RejoinStep.ROLLING_BACK, context.now()));
       case Event.DirectoryMade e -> {
         context.facts().clusterState().ifPresent(known -> dropUnlistedFormer(known, context));
+        String made = phase.step() == RejoinStep.REWINDING ? "rewind" : "clone";
         context.log(
-            switch (phase.step()) {
-              case REWINDING -> "rewind complete, starting PostgreSQL";
-              case ROLLING_BACK ->
-                  "starting PostgreSQL with the data from before the upgrade or restore";
-              case CLONING,
-                  STOPPING_TO_REWIND,
-                  STOPPING_TO_CLONE,
-                  STOPPING_TO_REINITIALIZE,
-                  STOPPING_TO_ROLL_BACK ->
-                  "clone complete, starting PostgreSQL";
-            });
-        yield context
-            .emit(new Effect.Start())
-            .to(Standby.begin(ServerState.STARTING, context.now(), context.now()));
+            phase.step() == RejoinStep.ROLLING_BACK
+                ? "starting PostgreSQL with the data from before the upgrade or restore"
+                : made + " complete, starting PostgreSQL");
+        context.emit(new Effect.Start());
+        yield Standby.begin(ServerState.STARTING, context.now(), context.now());
       }
       case Event.Failed(Operation operation, String reason)
           when phase.step() == RejoinStep.REWINDING && operation == Operation.REWIND -> {
@@ -157,11 +150,15 @@ final class RejoinPolicy {
     }
     // The cluster state may have changed while PostgreSQL was stopping.
     Retention retention = HistoryPolicy.retention(context.facts(), context.me());
-    return retention.scope() == Retention.Scope.WAL
-        ? context
-            .rewind(primary.get(), retention)
-            .to(new Rejoining(RejoinStep.REWINDING, context.now()))
-        : copy(context);
+    if (retention.scope() != Retention.Scope.WAL) {
+      return copy(context);
+    }
+    // The directory may be gone at any time after its replacement has been requested.
+    context.recordData(context.facts().data().of(Directory.ABSENT));
+    context.recordRejoinAttempts(RejoinAttempts::rewinding);
+    context.emit(
+        new Effect.BlockUpstream(Optional.empty()), new Effect.Rewind(primary.get(), retention));
+    return new Rejoining(RejoinStep.REWINDING, context.now());
   }
 
   /** Clones another standby if possible, otherwise the primary. */
@@ -195,13 +192,12 @@ final class RejoinPolicy {
    */
   private static Phase copy(
       MemberId primary, Optional<MemberId> standby, Retention retention, DecisionContext context) {
-    return context
-        .log(
-            "cloning the data of %s%s",
-            standby.orElse(primary),
-            standby.isPresent() ? ", a standby, to reduce the load on " + primary : "")
-        .copy(standby.orElse(primary), standby.isEmpty(), retention)
-        .to(new Rejoining(RejoinStep.CLONING, context.now()));
+    MemberId source = standby.orElse(primary);
+    String why = standby.isPresent() ? ", a standby, to reduce the load on " + primary : "";
+    context.log("cloning the data of %s%s", source, why);
+    context.recordRejoinAttempts(it -> it.cloning(standby.isEmpty()));
+    context.emit(new Effect.BlockUpstream(Optional.empty()), new Effect.Clone(source, retention));
+    return new Rejoining(RejoinStep.CLONING, context.now());
   }
 
   /**

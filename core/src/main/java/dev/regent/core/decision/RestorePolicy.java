@@ -38,66 +38,51 @@ final class RestorePolicy {
    * directory stays intact.
    */
   static Phase onCommand(
-      Primary phase, OperatorCommand.Restore command, long replyId, DecisionContext context) {
+      Primary phase, OperatorCommand.Restore command, CommandReply reply, DecisionContext context) {
     ClusterState now = phase.committed();
     String current = now.systemId().orElseThrow();
     if (current.equals(command.systemId())) {
-      return context.accept(replyId, "the cluster already uses the restored database").to(phase);
+      return reply.accept("the cluster already uses the restored database");
     }
     if (now.paused()) {
-      return context.declineWhilePaused(replyId).to(phase);
+      return reply.rejectWhilePaused();
     }
     if (now.formerSystem().isPresent() && !now.hasUnfinishedRestore()) {
-      String reason =
-          "the data from before the last upgrade is still kept: run regent upgrade --finish first";
-      return context.decline(replyId, reason, false).to(phase);
+      return reply.reject(UpgradePolicy.UNFINISHED_UPGRADE);
     }
     String kept = now.formerSystem().map(DatabaseSystem::id).orElse(current);
-    return context
-        .accept(replyId, "%s switches to the restored database".formatted(context.me()))
-        .warn("restore requested: preparing the switch to the restored database")
-        .emit(new Effect.PrepareRestore(command.systemId(), kept))
-        .to(
-            HandingOver.begin(phase, Optional.empty())
-                .toUpgrade(new UpgradeRequest(Upgrade.RESTORE, ELECTION_LIMIT)));
+    reply.accept("%s switches to the restored database", context.me());
+    context.warn("restore requested: preparing the switch to the restored database");
+    context.emit(new Effect.PrepareRestore(command.systemId(), kept));
+    UpgradeRequest request = new UpgradeRequest(Upgrade.RESTORE, ELECTION_LIMIT);
+    return HandingOver.begin(phase, Optional.empty()).withUpgrade(Optional.of(request));
   }
 
   /**
    * Makes the system from before the restore the current one again. PostgreSQL is shut down cleanly
    * instead of being killed, so that it archives the commits that the undo discards.
    */
-  static Phase undo(Primary phase, long replyId, DecisionContext context) {
-    ClusterState now = phase.committed();
-    if (!now.hasUnfinishedRestore()) {
-      return context.decline(replyId, NOTHING_KEPT, false).to(phase);
+  static Phase undo(Primary phase, CommandReply reply, DecisionContext context) {
+    if (!phase.committed().hasUnfinishedRestore()) {
+      return reply.reject(NOTHING_KEPT);
     }
-    if (now.paused()) {
-      return context.declineWhilePaused(replyId).to(phase);
+    if (phase.committed().paused()) {
+      return reply.rejectWhilePaused();
     }
-    return context
-        .accept(replyId, "the cluster returns to the data from before the restore")
-        .warn("undoing the restore: blocking client connections")
-        .emit(new Effect.BlockClientAccess(), new Effect.AdmitReaders(false), new Effect.Stop())
-        .to(
-            new Upgrading(
-                UpgradeStep.ROLLING_BACK,
-                phase,
-                Upgrade.RESTORE,
-                Optional.empty(),
-                Optional.empty(),
-                ClusterStateUpdate.begin(now.rolledBack(), context),
-                Optional.empty(),
-                Optional.empty(),
-                DemotionPolicy.deadline(context)));
+    reply.accept("the cluster returns to the data from before the restore");
+    context.warn("undoing the restore: blocking client connections");
+    context.emit(new Effect.BlockClientAccess(), new Effect.AdmitReaders(false), new Effect.Stop());
+    ClusterStateUpdate update = ClusterStateUpdate.begin(phase.committed().rolledBack(), context);
+    return Upgrading.rollback(
+        UpgradeStep.ROLLING_BACK, phase, update, DemotionPolicy.deadline(context));
   }
 
   /** Makes every member delete its data from before the restore. */
-  static Phase finish(Primary phase, long replyId, DecisionContext context) {
-    ClusterState now = phase.committed();
-    return now.hasUnfinishedRestore()
-        ? context
-            .accept(replyId, "deleting the data from before the restore")
-            .to(phase.update(ClusterStateUpdate.begin(now.withoutFormerSystem(), context)))
-        : context.accept(replyId, NOTHING_KEPT).to(phase);
+  static Phase finish(Primary phase, CommandReply reply, DecisionContext context) {
+    if (!phase.committed().hasUnfinishedRestore()) {
+      return reply.accept(NOTHING_KEPT);
+    }
+    reply.accept("deleting the data from before the restore");
+    return phase.propose(phase.committed().withoutFormerSystem(), context);
   }
 }

@@ -46,17 +46,15 @@ final class ReusedEpochPolicy {
    * LSN, so the data directory does not show the difference.
    */
   static Optional<String> rivalTimeline(Facts facts, ClusterState state) {
-    return facts
-        .snapshotCheck()
-        .followed()
-        .filter(own -> own.timeline() == facts.data().position().timeline())
-        .flatMap(
-            own ->
-                ofAnotherMember(own, state)
-                    .map(
-                        rival ->
-                            "timeline %d was begun by %s here, and by %s in the cluster"
-                                .formatted(own.timeline(), own.primary(), rival.primary())));
+    PromotionRecord own = facts.snapshotCheck().followed().orElse(null);
+    if (own == null || own.timeline() != facts.data().position().timeline()) {
+      return Optional.empty();
+    }
+    return ofAnotherMember(own, state)
+        .map(
+            it ->
+                "timeline %d was begun by %s here, and by %s in the cluster"
+                    .formatted(own.timeline(), own.primary(), it.primary()));
   }
 
   /**

@@ -4,14 +4,12 @@ import dev.regent.core.decision.primary.SuccessorPolicy;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Phase;
-import dev.regent.core.decision.state.Phase.DemotionReason;
 import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.ServerFault;
 import dev.regent.core.decision.state.ServerFault.Repair;
 import dev.regent.core.values.Health;
 import dev.regent.core.values.Health.Extent;
-import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.status.ProblemCode;
@@ -61,9 +59,7 @@ final class ServerFaultPolicy {
       return Optional.empty();
     }
     context.warn("new sessions fail, blocking clients and killing PostgreSQL: %s", fault.reason());
-    return Optional.of(
-        DemotionPolicy.demote(
-            DemotionReason.CRASHED, phase.clusterState(), phase.isAlone(), context));
+    return Optional.of(DemotionPolicy.crashed(phase, context));
   }
 
   /** Whether the standby must restart PostgreSQL now. Logs the reason if so. */
@@ -130,16 +126,13 @@ final class ServerFaultPolicy {
    */
   private static Optional<MemberStatus> compare(
       Set<MemberId> members, Event event, DecisionContext context) {
-    if (event instanceof Event.Probed && !members.isEmpty()) {
-      context.ask(members, new Request.ReportStatus());
-    }
-    if (!(event instanceof Event.Answered(long round, MemberId from, Answer.StatusReported told))
-        || !members.contains(from)) {
-      return Optional.empty();
+    Optional<MemberStatus> told = context.pollStatus(event instanceof Event.Probed, members, event);
+    if (told.isEmpty()) {
+      return told;
     }
     boolean faulty =
-        told.status().findings().stream().anyMatch(it -> it.code() == ProblemCode.POSTGRES_DAMAGED);
+        told.get().findings().stream().anyMatch(it -> it.code() == ProblemCode.POSTGRES_DAMAGED);
     context.recordFault(context.facts().health().fault().withShared(faulty));
-    return faulty ? Optional.empty() : Optional.of(told.status());
+    return faulty ? Optional.empty() : told;
   }
 }

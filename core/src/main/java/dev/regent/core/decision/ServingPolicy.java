@@ -4,7 +4,6 @@ import dev.regent.core.decision.primary.ClientAccessPolicy;
 import dev.regent.core.decision.primary.ClusterStateChange;
 import dev.regent.core.decision.primary.InSyncPolicy;
 import dev.regent.core.decision.primary.MembershipPolicy;
-import dev.regent.core.decision.primary.SuccessorPolicy;
 import dev.regent.core.decision.primary.VoterPolicy;
 import dev.regent.core.decision.state.ClusterStateUpdate;
 import dev.regent.core.decision.state.DatabaseHealth;
@@ -23,7 +22,6 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
-import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import java.time.Duration;
 import java.util.List;
@@ -66,25 +64,19 @@ final class ServingPolicy {
   /** Adds what the event reports to the primary's state. */
   static Primary learn(Primary phase, Event event, DecisionContext context) {
     SyncReplication replication = phase.replication();
+    Standbys standbys = replication.standbys();
     return switch (event) {
       case Event.Answered answer -> answered(phase, answer, context);
       case Event.ReplicationSeen(ReplicationView view) when !view.inRecovery() -> {
-        Primary seen =
-            phase.withReplication(
-                replication.withStandbys(
-                    replication.standbys().seen(view, context.rules(), context.now())));
+        Primary seen = phase.withStandbys(standbys.seen(view, context.rules(), context.now()));
         SnapshotPolicy.recordConfirmed(phase, seen, context);
         yield seen;
       }
       case Event.SyncStandbysSet(InSyncSet list, Lsn after)
           when replication.pending().equals(Optional.of(list)) ->
-          phase.withReplication(
-              replication
-                  .applied(list, after)
-                  .withStandbys(
-                      replication
-                          .standbys()
-                          .restartDeadlines(list.copies(), after, context.now())));
+          phase
+              .withReplication(replication.applied(list, after))
+              .withStandbys(standbys.restartDeadlines(list.copies(), after, context.now()));
       case Event.Failed(Event.Operation operation, String reason)
           when operation == Event.Operation.SET_SYNC_STANDBYS -> {
         context.warn("setting synchronous_standby_names failed, trying again: %s", reason);
@@ -95,11 +87,10 @@ final class ServingPolicy {
         yield phase;
       }
       case Event.LeaveRequested(var member) -> {
-        if (!replication.standbys().leaving().containsKey(member)) {
+        if (!standbys.leaving().containsKey(member)) {
           context.log("%s is about to stop, or its disk is full", member);
         }
-        yield phase.withReplication(
-            replication.withStandbys(replication.standbys().leaving(member, context.now())));
+        yield phase.withStandbys(standbys.leaving(member, context.now()));
       }
       case Event.LeaseExtended(var epoch, Moment until, Moment sentAt)
           when epoch.equals(phase.committed().epoch()) ->
@@ -157,7 +148,7 @@ final class ServingPolicy {
     Optional<VoteRound> votes = VoteRound.advanceRenewal(phase.renewal(), own, context);
     return votes
         .flatMap(it -> it.renewed(own, context))
-        .map(next -> phase.update(ClusterStateUpdate.begin(next, context)))
+        .map(next -> phase.propose(next, context))
         .orElseGet(() -> phase.withRenewal(votes));
   }
 
@@ -183,10 +174,9 @@ final class ServingPolicy {
     if (busy) {
       return phase;
     }
-    MemberId soleVoter =
-        context.facts().stopping() ? SuccessorPolicy.soleVoter(phase, context) : context.me();
-    if (VoterPolicy.change(phase, soleVoter, context) instanceof VoterPolicy.Change.Now(var next)) {
-      return VoterPolicy.apply(phase, next, context);
+    Optional<Primary> withNewVoters = VoterPolicy.change(phase, context);
+    if (withNewVoters.isPresent()) {
+      return withNewVoters.get();
     }
     Optional<MemberList> memberList = MembershipPolicy.next(phase, context);
     if (memberList.isPresent()) {
@@ -203,16 +193,13 @@ final class ServingPolicy {
     if (unproven) {
       return setSyncStandbys(phase, set, context);
     }
-    return InSyncPolicy.next(
-            set, replication.syncStandbys(), wanted, context.rules().commits().acks())
-        .map(
-            step ->
-                switch (step) {
-                  case InSyncPolicy.Step.SetSyncStandbys(InSyncSet list) ->
-                      setSyncStandbys(phase, list, context);
-                  case InSyncPolicy.Step.Write(InSyncSet next) -> record(phase, next, context);
-                })
-        .orElse(phase);
+    int acks = context.rules().commits().acks();
+    return switch (InSyncPolicy.next(set, replication.syncStandbys(), wanted, acks).orElse(null)) {
+      case null -> phase;
+      case InSyncPolicy.Step.SetSyncStandbys(InSyncSet list) ->
+          setSyncStandbys(phase, list, context);
+      case InSyncPolicy.Step.Write(InSyncSet next) -> record(phase, next, context);
+    };
   }
 
   /**
@@ -262,8 +249,8 @@ final class ServingPolicy {
       }
     }
     return ClientAccessPolicy.endLoneLease(phase, next, context)
-        .withReplication(phase.replication().withStandbys(marked))
-        .update(ClusterStateUpdate.begin(phase.committed().withInSync(next), context));
+        .withStandbys(marked)
+        .propose(phase.committed().withInSync(next), context);
   }
 
   /**
@@ -284,10 +271,7 @@ final class ServingPolicy {
     }
     context.warn(
         "%s does not confirm commits in time: commits no longer wait for it", slow.get().member());
-    return setSyncStandbys(
-        phase.withReplication(
-            phase.replication().withStandbys(standbys.dropped(slow.get(), context.now()))),
-        InSyncSet.EMPTY,
-        context);
+    Primary dropped = phase.withStandbys(standbys.dropped(slow.get(), context.now()));
+    return setSyncStandbys(dropped, InSyncSet.EMPTY, context);
   }
 }

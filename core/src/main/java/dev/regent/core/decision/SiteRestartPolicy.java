@@ -53,15 +53,12 @@ public final class SiteRestartPolicy {
   }
 
   static Optional<Delay> delay(Phase.Standby phase, DecisionContext context) {
-    return awaited(context.rules(), context.facts()).stream()
-        .findFirst()
-        .map(
-            member ->
-                Delay.of(
-                    WaitReason.OTHER_SITE,
-                    member,
-                    "an answer from " + member + ", whose site may have been promoted",
-                    phase.since()));
+    List<MemberId> awaited = awaited(context.rules(), context.facts());
+    if (awaited.isEmpty()) {
+      return Optional.empty();
+    }
+    String subject = "an answer from " + awaited.getFirst() + ", whose site may have been promoted";
+    return Optional.of(Delay.of(WaitReason.OTHER_SITE, awaited.getFirst(), subject, phase.since()));
   }
 
   /**

@@ -24,11 +24,14 @@ import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -87,21 +90,15 @@ public final class SnapshotPolicy {
     boolean replayed =
         before.phase() instanceof Phase.InRecovery standby
             && (standby.isRunning() || event instanceof Event.Started);
-    if (!check.passed() && replayed && hasLostWal(context)) {
+    Facts facts = context.facts();
+    ClusterState state = facts.clusterState().orElse(null);
+    if (!check.passed()
+        && replayed
+        && state != null
+        && (SnapshotEvidence.primaryLacksWal(state, facts, context.me())
+            || (wasLastPrimary(state, facts, context.me()) && !ahead(state, check).isEmpty()))) {
       context.recordSnapshotCheck(check.withRestored(true));
     }
-  }
-
-  private static boolean hasLostWal(DecisionContext context) {
-    Facts facts = context.facts();
-    return facts
-        .clusterState()
-        .filter(
-            state ->
-                SnapshotEvidence.primaryLacksWal(state, facts, context.me())
-                    || (wasLastPrimary(state, facts, context.me())
-                        && !ahead(state, facts.snapshotCheck()).isEmpty()))
-        .isPresent();
   }
 
   /** Adds this member's WAL position to its answer to an inquiry. */
@@ -130,50 +127,30 @@ public final class SnapshotPolicy {
   static Optional<Delay> delay(Phase.Standby phase, ClusterState state, DecisionContext context) {
     Facts facts = context.facts();
     SnapshotCheck check = facts.snapshotCheck();
+    List<MemberId> ahead = ahead(state, check);
     if (check.busy() || problem(context.rules(), facts).isPresent()) {
       MemberId source =
-          ahead(state, check).stream()
-              .findFirst()
-              .or(() -> unreported(context.rules(), facts))
-              .orElse(context.me());
-      return Optional.of(
-          Delay.of(
-              WaitReason.MISSING_WAL,
-              source,
-              "WAL that it lacks and " + source + " may have",
-              phase.since()));
+          ahead.isEmpty()
+              ? unreported(context.rules(), facts).orElse(context.me())
+              : ahead.getFirst();
+      String subject = "WAL that it lacks and " + source + " may have";
+      return Optional.of(Delay.of(WaitReason.MISSING_WAL, source, subject, phase.since()));
     }
-    if (wasLastPrimary(state, facts, context.me())) {
-      return forReports(state, context);
-    }
-    if (isInvited(phase, state, facts)) {
+    if (isInvited(phase, state, facts) && !wasLastPrimary(state, facts, context.me())) {
       return Optional.empty();
     }
     // Let the old primary be re-elected first. If it lacks WAL, it fetches that WAL from the other
     // members before it becomes a candidate.
-    MemberId primary = state.primary();
-    return Optional.ofNullable(check.reports().get(primary))
-        .filter(
-            it ->
-                it.expected()
-                    || (it.end().filter(end -> !end.equals(Position.NONE)).isPresent()
-                        && !ahead(state, check).isEmpty()))
-        .flatMap(
-            it ->
-                awaiting(
-                    it,
-                    Delay.of(
-                        WaitReason.OTHER_CANDIDATE,
-                        primary,
-                        "the re-election of " + primary,
-                        it.since()),
-                    context))
-        .or(() -> forReports(state, context).filter(it -> isRecorded(check.reached(), state)));
-  }
-
-  private static boolean isInvited(Phase.Standby phase, ClusterState state, Facts facts) {
-    return phase.candidacyRequest().isPresent()
-        || facts.resignation(state.epoch()).filter(Resignation::isPlanned).isPresent();
+    Report old = check.reports().get(state.primary());
+    if (old != null
+        && isAwaited(old, context)
+        && (old.expected()
+            || (!old.end().orElse(Position.NONE).equals(Position.NONE) && !ahead.isEmpty()))) {
+      String subject = "the re-election of " + state.primary();
+      Delay delay = Delay.of(WaitReason.OTHER_CANDIDATE, state.primary(), subject, old.since());
+      return Optional.of(delay.lasting(limit(old, context)));
+    }
+    return isRecorded(check.reached(), state) ? forReports(state, context) : Optional.empty();
   }
 
   /**
@@ -183,25 +160,24 @@ public final class SnapshotPolicy {
    */
   private static Optional<Delay> forReports(ClusterState state, DecisionContext context) {
     SnapshotCheck check = context.facts().snapshotCheck();
-    Stream<Optional<Delay>> starting =
-        check.reports().entrySet().stream()
-            .sorted(Map.Entry.comparingByKey())
-            .filter(it -> it.getValue().expected() && it.getValue().end().isEmpty())
-            .map(
-                it ->
-                    awaiting(
-                        it.getValue(), forReport(it.getKey(), it.getValue().since()), context));
-    Stream<Optional<Delay>> connecting =
-        state.primaryAndInSync().stream()
-            .filter(it -> !it.equals(context.me()) && !check.reports().containsKey(it))
-            .map(
-                it ->
-                    check
-                        .contactAt()
-                        .flatMap(
-                            at ->
-                                forReport(it, at).lasting(context.rules().lease(), context.now())));
-    return Stream.concat(starting, connecting).flatMap(Optional::stream).findFirst();
+    for (Map.Entry<MemberId, Report> each : new TreeMap<>(check.reports()).entrySet()) {
+      Report report = each.getValue();
+      if (report.expected() && report.end().isEmpty() && isAwaited(report, context)) {
+        return Optional.of(
+            forReport(each.getKey(), report.since()).lasting(limit(report, context)));
+      }
+    }
+    return state.primaryAndInSync().stream()
+        .filter(it -> !it.equals(context.me()) && !check.reports().containsKey(it))
+        .findFirst()
+        .flatMap(
+            it -> check.contactAt().map(at -> forReport(it, at).lasting(context.rules().lease())))
+        .filter(it -> it.isPending(context.now()));
+  }
+
+  private static boolean isInvited(Phase.Standby phase, ClusterState state, Facts facts) {
+    return phase.candidacyRequest().isPresent()
+        || facts.resignation(state.epoch()).filter(Resignation::isPlanned).isPresent();
   }
 
   private static Delay forReport(MemberId member, Moment since) {
@@ -210,48 +186,49 @@ public final class SnapshotPolicy {
   }
 
   /**
-   * Makes a restarted standby fetch WAL from the reachable members that have more, before the
-   * standby becomes a candidate. Returns the next phase, or empty if there is nothing to fetch.
+   * Makes a restarted member fetch WAL from the members that have more, before it becomes a
+   * candidate. Returns the next phase, or empty if it fetches nothing now.
    *
-   * <p>Unless it is known to have been restored, a standby becomes a candidate even if the fetch
-   * has failed. The failover is then unverified, so the other members do not discard their extra
-   * WAL.
+   * <p>A restored primary fetches at once. A restored standby first awaits every report, because
+   * the fetched WAL could remove the evidence of the restore. Any other standby fetches when
+   * nothing else delays it, and becomes a candidate even if the fetch has failed. The failover is
+   * then unverified, so the other members do not discard their extra WAL.
    */
-  static Optional<Phase.Standby> fetchBeforeCandidacy(
-      Phase.Standby phase, ClusterState state, DecisionContext context) {
+  static Optional<Phase.Standby> fetch(
+      Phase.Standby phase, ClusterState state, boolean isDelayed, DecisionContext context) {
     Facts facts = context.facts();
     SnapshotCheck check = facts.snapshotCheck();
-    List<MemberId> sources =
-        ahead(state, check).stream()
-            .filter(it -> Objects.requireNonNull(check.reports().get(it)).isRecent(context.now()))
-            .toList();
-    if (sources.isEmpty()
-        || !check.mayWork(context.now())
-        || !isRecorded(check.reached(), state)
-        || (isInvited(phase, state, facts) && !mustFetch(context))
-        || state.isUpgrading()
-        // S5: a standby that has reported its final position to an election receives no more WAL.
-        || facts.witnesses().detached().isAfter(state.epoch())) {
+    List<MemberId> sources = new ArrayList<>(ahead(state, check));
+    if (sources.isEmpty() || !check.mayWork(context.now())) {
       return Optional.empty();
     }
-    if (phase.moving()) {
-      return Optional.of(phase);
+    Optional<String> problem = problem(context.rules(), facts);
+    if (problem.isPresent() && state.primary().equals(context.me())) {
+      context.warn("%s: fetching the missing WAL", problem.get());
+    } else {
+      boolean isDue =
+          problem.isPresent()
+              ? unreported(context.rules(), facts).isEmpty()
+              : !isDelayed && !isInvited(phase, state, facts);
+      sources.removeIf(
+          it -> !Objects.requireNonNull(check.reports().get(it)).isRecent(context.now()));
+      if (!isDue
+          || sources.isEmpty()
+          || !isRecorded(check.reached(), state)
+          || state.isUpgrading()
+          // S5: a standby that has reported its final position to an election receives no more WAL.
+          || facts.witnesses().detached().isAfter(state.epoch())) {
+        return Optional.empty();
+      }
+      if (phase.moving()) {
+        return Optional.of(phase);
+      }
+      context.log("%s has more WAL: fetching it before the election", sources.getFirst());
     }
-    context
-        .log("%s has more WAL: fetching it before the election", sources.getFirst())
-        .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.FetchWal(sources))
-        .recordSnapshotCheck(check.withBusy(true));
+    context.emit(
+        new Effect.BlockUpstream(Optional.empty()), new Effect.FetchWal(List.copyOf(sources)));
+    context.recordSnapshotCheck(check.withBusy(true));
     return Optional.of(phase.withoutUpstream(context.now()));
-  }
-
-  /**
-   * Limits the wait for the member that sent this report, because PostgreSQL may take a very long
-   * time to start on that member.
-   */
-  private static Optional<Delay> awaiting(Report report, Delay delay, DecisionContext context) {
-    return isAwaited(report, context)
-        ? delay.lasting(limit(report, context), context.now())
-        : Optional.empty();
   }
 
   private static boolean isAwaited(Report report, DecisionContext context) {
@@ -259,6 +236,7 @@ public final class SnapshotPolicy {
         && report.since().isNewerThan(limit(report, context), context.now());
   }
 
+  /** Limits the wait for a member, because PostgreSQL may take a very long time to start there. */
   private static Duration limit(Report report, DecisionContext context) {
     return Durations.times(
         report.expected() ? START_TIMEOUTS : 1, context.rules().timing().timeout());
@@ -274,22 +252,6 @@ public final class SnapshotPolicy {
             .anyMatch(
                 it ->
                     it.expected() && isAwaited(it, context) && it.at().isAfter(phase.inquiredAt()));
-  }
-
-  /** Makes a primary that has lost WAL fetch it from the members that still have it. */
-  static void catchUp(ClusterState state, DecisionContext context) {
-    SnapshotCheck check = context.facts().snapshotCheck();
-    if (!state.primary().equals(context.me()) || !check.mayWork(context.now())) {
-      return;
-    }
-    List<MemberId> ahead = ahead(state, check);
-    Optional<String> problem = problem(context.rules(), context.facts());
-    if (!ahead.isEmpty() && problem.isPresent()) {
-      context
-          .warn("%s: fetching the missing WAL", problem.get())
-          .emit(new Effect.BlockUpstream(Optional.empty()), new Effect.FetchWal(ahead))
-          .recordSnapshotCheck(check.withBusy(true));
-    }
   }
 
   /**
@@ -319,15 +281,6 @@ public final class SnapshotPolicy {
             member ->
                 "%s, and %s may have more but has not reported its WAL position"
                     .formatted(prefix, member));
-  }
-
-  /**
-   * Whether this restored member waits only because it lacks the WAL of other members. It does not
-   * fetch earlier, because the fetched WAL could remove the evidence of the restore.
-   */
-  static boolean mustFetch(DecisionContext context) {
-    return problem(context.rules(), context.facts()).isPresent()
-        && unreported(context.rules(), context.facts()).isEmpty();
   }
 
   /**
@@ -364,17 +317,12 @@ public final class SnapshotPolicy {
    * with the most WAL comes first.
    */
   private static List<MemberId> ahead(ClusterState state, SnapshotCheck check) {
+    Function<MemberId, Position> end = it -> end(it, check).orElse(Position.NONE);
     return check.reports().keySet().stream()
-        .filter(
-            member ->
-                end(member, check)
-                    .filter(
-                        end -> isRecorded(end, state) && end.lsn().isAfter(check.reached().lsn()))
-                    .isPresent())
-        .sorted(
-            Comparator.comparing((MemberId member) -> end(member, check).orElseThrow().lsn())
-                .reversed()
-                .thenComparing(Comparator.naturalOrder()))
+        .filter(it -> end.apply(it).lsn().isAfter(check.reached().lsn()))
+        .filter(it -> isRecorded(end.apply(it), state))
+        .sorted()
+        .sorted(Comparator.comparing(end.andThen(Position::lsn)).reversed())
         .toList();
   }
 
@@ -407,12 +355,8 @@ public final class SnapshotPolicy {
    * primary save any WAL that the new primary lacks before the old primary is rewound or cloned.
    */
   static PromotionRecord marked(PromotionRecord promotion, ClusterState state, Facts facts) {
-    boolean failover =
-        state
-                .lastPromotion()
-                .filter(last -> !last.primary().equals(promotion.primary()))
-                .isPresent()
-            && !state.isForcedPromotionPending();
+    MemberId last = state.lastPromotion().orElse(promotion).primary();
+    boolean failover = !last.equals(promotion.primary()) && !state.isForcedPromotionPending();
     return failover && !facts.snapshotCheck().passed() ? promotion.asUnverified() : promotion;
   }
 

@@ -16,10 +16,12 @@ import dev.regent.core.decision.state.Phase.Detaching;
 import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.VoteRound;
+import dev.regent.core.decision.state.WitnessKnowledge;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Optional;
@@ -52,22 +54,18 @@ public final class StandbyPolicy {
           case Event.Followed e -> before.moved(true, now);
           case Event.Failed(var operation, String reason) ->
               failed(before, operation, reason, context);
+          case Event.Exited e when isLeftDown(before, context) ->
+              context
+                  .warn(DemotionPolicy.LEFT_DOWN)
+                  .to(before.withServerState(ServerState.LEFT_STOPPED, now));
           case Event.Exited e -> {
             Crashes crashes = context.facts().health().crashes();
+            long seconds = Math.max(1, crashes.delay().toSeconds());
             context.warn(
-                isLeftDown(before, context)
-                    ? "PostgreSQL exited and stays down while the cluster is paused: run regent resume to start PostgreSQL"
-                    : "PostgreSQL exited; restarting in %d s, attempt %d"
-                        .formatted(Math.max(1, crashes.delay().toSeconds()), crashes.inARow()));
-            yield before.withServerState(
-                isLeftDown(before, context) ? ServerState.LEFT_STOPPED : ServerState.FAILED, now);
+                "PostgreSQL exited; restarting in %d s, attempt %d", seconds, crashes.inARow());
+            yield before.withServerState(ServerState.FAILED, now);
           }
-          case Event.CandidacyRequested e
-              when context
-                  .facts()
-                  .clusterState()
-                  .filter(m -> !e.epoch().isAfter(m.epoch()))
-                  .isEmpty() ->
+          case Event.CandidacyRequested e when !isOver(e.epoch(), context) ->
               requested(before, context);
           case Event.PromotionRequested e when context.facts().paused() -> {
             context.log("promotion requested, but the cluster is paused: run regent resume first");
@@ -109,15 +107,17 @@ public final class StandbyPolicy {
     return repair.isPresent() ? repair.get() : next(phase, context);
   }
 
+  /** Whether the election for this epoch is over, because it or a later one has been recorded. */
+  private static boolean isOver(Epoch epoch, DecisionContext context) {
+    return context.facts().clusterState().filter(it -> !epoch.isAfter(it.epoch())).isPresent();
+  }
+
   /** Whether this standby may have to take over, so that it must not restart now. */
   private static boolean isNeeded(Standby phase, Event event, DecisionContext context) {
+    Optional<ClusterState> heard = context.facts().clusterState().filter(context::hears);
     return event instanceof Event.DetachRequested
-        || context
-            .facts()
-            .clusterState()
-            .filter(context::hears)
-            .filter(known -> !isSuspected(known, phase, context))
-            .isEmpty();
+        || heard.isEmpty()
+        || isSuspected(heard.get(), phase, context);
   }
 
   private static Standby failed(
@@ -217,12 +217,9 @@ public final class StandbyPolicy {
   private static Phase suspect(Standby phase, ClusterState clusterState, DecisionContext context) {
     Moment now = context.now();
     if (mayBeCandidate(phase, clusterState, context)) {
-      SnapshotPolicy.catchUp(clusterState, context);
+
       boolean early = !ElectionDelayPolicy.delays(phase, clusterState, context).isEmpty();
-      Optional<Standby> fetching =
-          !early || SnapshotPolicy.mustFetch(context)
-              ? SnapshotPolicy.fetchBeforeCandidacy(phase, clusterState, context)
-              : Optional.empty();
+      Optional<Standby> fetching = SnapshotPolicy.fetch(phase, clusterState, early, context);
       if (fetching.isPresent()) {
         return fetching.get();
       }
@@ -293,7 +290,7 @@ public final class StandbyPolicy {
           "about to stop: asking primary %s not to wait for this standby",
           waitedFor.get().primary());
       context.ask(Set.of(waitedFor.get().primary()), new Request.Leave());
-      return phase.leavingSince(context.now());
+      return phase.withLeaving(Optional.of(context.now()));
     }
     return phase.leaving().get().isOlderThan(leaveTimeout(waitedFor.get(), context), context.now())
         ? stopPostgres(phase, context)
@@ -349,36 +346,23 @@ public final class StandbyPolicy {
   static Phase detachFor(Standby phase, Event.DetachRequested asked, DecisionContext context) {
     Facts facts = context.facts();
     boolean stale =
-        facts.witnesses().detached().isAfter(asked.epoch())
-            || facts.clusterState().filter(m -> !asked.epoch().isAfter(m.epoch())).isPresent();
+        facts.witnesses().detached().isAfter(asked.epoch()) || isOver(asked.epoch(), context);
     // S5: the end of the WAL is not final while this standby is fetching WAL.
     boolean fetching = facts.snapshotCheck().busy();
     if (stale || fetching || !phase.isRunning() || facts.copy().isEmpty()) {
-      return context
-          .emit(
-              new Effect.Reply(
-                  asked.replyId(),
-                  new Answer.Refused(
-                      facts.witnesses().promise(),
-                      facts.clusterState(),
-                      facts.witnesses().resignation(),
-                      Refusal.UNABLE)))
-          .to(phase);
+      WitnessKnowledge own = facts.witnesses();
+      Answer refusal =
+          new Answer.Refused(own.promise(), own.clusterState(), own.resignation(), Refusal.UNABLE);
+      return context.emit(new Effect.Reply(asked.replyId(), refusal)).to(phase);
     }
-    return context
-        .log(
-            "%s was elected for epoch %s: disconnecting from the old primary",
-            asked.from(), asked.epoch())
-        .emit(
-            new Effect.BlockUpstream(facts.clusterState().map(ClusterState::primary)),
-            new Effect.Detach(asked.epoch()))
-        .to(
-            new Detaching(
-                phase.withoutUpstream(context.now()),
-                asked.epoch(),
-                asked.replyId(),
-                Optional.empty(),
-                false,
-                context.now().plus(context.rules().detachTimeout())));
+    context.log(
+        "%s was elected for epoch %s: disconnecting from the old primary",
+        asked.from(), asked.epoch());
+    context.emit(
+        new Effect.BlockUpstream(facts.clusterState().map(ClusterState::primary)),
+        new Effect.Detach(asked.epoch()));
+    Standby base = phase.withoutUpstream(context.now());
+    Moment until = context.now().plus(context.rules().detachTimeout());
+    return new Detaching(base, asked.epoch(), asked.replyId(), Optional.empty(), false, until);
   }
 }

@@ -16,7 +16,6 @@ import dev.regent.core.decision.state.Rules;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -111,12 +110,9 @@ final class StartPolicy {
       Duration startDelay = CandidatePriorityPolicy.startDelay(clusterState.get(), context.rules());
       Moment candidateAt = context.now().plus(context.rules().lease()).plus(startDelay);
       if (!directory.isPresent()) {
-        return context
-            .log(
-                "%s: %s",
-                directory.damage().orElse("no data here yet"),
-                nextStep(clusterState.get(), context))
-            .to(Standby.begin(ServerState.ABSENT, context.now(), candidateAt));
+        String reason = directory.damage().orElse("no data here yet");
+        context.log("%s: %s", reason, nextStep(clusterState.get(), context));
+        return Standby.begin(ServerState.ABSENT, context.now(), candidateAt);
       }
       return context
           .log(
@@ -141,19 +137,15 @@ final class StartPolicy {
    * Whether this member should create a new cluster. This member must be the first data member in
    * the member list. Every other member must have answered that it has no data and knows of no
    * cluster. An existing database that {@code regent adopt} has marked does not count as data, but
-   * all such databases must have the same system identifier.
+   * {@code refusal} has checked that all such databases have the same system identifier.
    */
   private static boolean isNew(Starting phase, Directory directory, DecisionContext context) {
     Rules rules = context.rules();
     return isFounder(rules)
         && !directory.isPresent()
         && directory.damage().isEmpty()
-        && phase.known().keySet().containsAll(rules.others())
-        && phase.known().values().stream()
-            .allMatch(
-                known -> known.recorded() && known.clusterState().isEmpty() && !known.holdsData())
-        && memberWithOtherConfiguration(phase, rules).isEmpty()
-        && memberWithOtherDatabase(phase, directory).isEmpty();
+        && isUnknownToAll(phase, rules)
+        && phase.known().values().stream().allMatch(it -> it.recorded() && !it.holdsData());
   }
 
   /** Whether every other member has answered that it knows of no cluster. */
@@ -166,24 +158,15 @@ final class StartPolicy {
     return rules.me().equals(rules.data().getFirst());
   }
 
-  /** Finds a member whose configured member list differs from this member's (S1). */
-  private static Optional<Map.Entry<MemberId, Answer.Known>> memberWithOtherConfiguration(
-      Starting phase, Rules rules) {
+  /** Describes a member whose configured member list differs from this member's (S1). */
+  private static Optional<String> configurationConflict(Starting phase, Rules rules) {
     return phase.known().entrySet().stream()
         .filter(each -> !each.getValue().configured().equals(rules.memberList().names()))
-        .min(Map.Entry.comparingByKey());
-  }
-
-  /**
-   * Finds a member on which {@code regent adopt} has marked a database that this member does not
-   * have.
-   */
-  private static Optional<MemberId> memberWithOtherDatabase(Starting phase, Directory directory) {
-    return phase.known().entrySet().stream()
-        .filter(each -> each.getValue().toAdopt().isPresent())
-        .filter(each -> !each.getValue().toAdopt().equals(directory.toAdopt()))
-        .map(Map.Entry::getKey)
-        .min(MemberId::compareTo);
+        .min(Map.Entry.comparingByKey())
+        .map(
+            it ->
+                "%s is configured with the members %s, and this member with %s: give them the same list, in the same order"
+                    .formatted(it.getKey(), it.getValue().configured(), rules.memberList()));
   }
 
   /**
@@ -193,25 +176,23 @@ final class StartPolicy {
    */
   private static Optional<String> adoptionConflict(Starting phase, Directory directory) {
     String here = directory.toAdopt().isPresent() ? "a different one" : "none";
-    return memberWithOtherDatabase(phase, directory)
+    return phase.known().entrySet().stream()
+        .filter(each -> each.getValue().toAdopt().isPresent())
+        .filter(each -> !each.getValue().toAdopt().equals(directory.toAdopt()))
+        .min(Map.Entry.comparingByKey())
         .map(
-            member ->
-                ("%s has a database to adopt, but this member, which creates the cluster, has %s."
-                        + " Nothing was touched; put the primary's database on this member, or run regent"
-                        + " adopt --undo on %1$s")
-                    .formatted(member, here));
+            it ->
+                ("%s has a database to adopt, but this member, which creates the cluster, has %s. Nothing was"
+                        + " touched; put the primary's database on this member, or run regent adopt --undo on %1$s")
+                    .formatted(it.getKey(), here));
   }
 
   /** Whether a damaged directory is known not to belong to this cluster (S13). */
   private static boolean isForeign(Starting phase, Directory directory, DecisionContext context) {
-    return context
-        .facts()
-        .clusterState()
-        .map(
-            known ->
-                known.systemId().isEmpty()
-                    || directory.systemId().filter(id -> !known.hasHad(id)).isPresent())
-        .orElseGet(() -> isUnknownToAll(phase, context.rules()));
+    ClusterState known = context.facts().clusterState().orElse(null);
+    return known == null
+        ? isUnknownToAll(phase, context.rules())
+        : known.systemId().isEmpty() || !directory.systemId().map(known::hasHad).orElse(true);
   }
 
   private static Optional<String> refusal(
@@ -229,15 +210,7 @@ final class StartPolicy {
                   ::formatted);
     }
     if (clusterState.isEmpty() && isFounder(context.rules()) && !directory.isPresent()) {
-      return memberWithOtherConfiguration(phase, context.rules())
-          .map(
-              other ->
-                  ("%s is configured with the members %s, and this member with %s: give them the"
-                          + " same list, in the same order")
-                      .formatted(
-                          other.getKey(),
-                          other.getValue().configured(),
-                          context.rules().memberList()))
+      return configurationConflict(phase, context.rules())
           .or(() -> adoptionConflict(phase, directory));
     }
     if (!directory.isPresent() && directory.toAdopt().isEmpty()) {

@@ -76,7 +76,7 @@ final class StreamingPolicy {
     if (attempts.kept().isEmpty()) {
       context.warn("the data here may contain commits that the primary lacks: %s", reason);
     }
-    context.recordKeptData(Optional.of(reason));
+    context.recordRejoinAttempts(it -> it.withKept(Optional.of(reason)));
     if (context.facts().data().readers()) {
       context.emit(new Effect.AdmitReaders(false));
     }
@@ -115,13 +115,8 @@ final class StreamingPolicy {
   }
 
   private static String lastError(DecisionContext context) {
-    return context
-        .facts()
-        .data()
-        .rejoinAttempts()
-        .lastError()
-        .map(ProcessFailure::sentence)
-        .orElse("its log does not say why");
+    RejoinAttempts attempts = context.facts().data().rejoinAttempts();
+    return attempts.lastError().map(ProcessFailure::sentence).orElse("its log does not say why");
   }
 
   private static Phase stream(
@@ -136,7 +131,7 @@ final class StreamingPolicy {
       if (held) {
         return phase;
       }
-      context.recordKeptData(Optional.empty());
+      context.recordRejoinAttempts(it -> it.withKept(Optional.empty()));
       return context
           .log(
               "following primary %s, epoch %s (each new primary has a higher one)",
@@ -149,7 +144,9 @@ final class StreamingPolicy {
       if (!context.facts().data().readers() && !isDelayed) {
         // S9: read-only clients are admitted only while the standby streams from the primary named
         // in the cluster state.
-        context.admitReaders();
+        // They can connect before the fence has reported back, so that is noted at once.
+        context.recordData(context.facts().data().withReaders(true));
+        context.emit(new Effect.AdmitReaders(true));
       } else if (context.facts().data().readers() && isDelayed) {
         // Readers of a delayed standby would see old rows.
         context.emit(new Effect.AdmitReaders(false));
@@ -181,10 +178,10 @@ final class StreamingPolicy {
             .formatted(primary, timeout.toSeconds(), lastError(context));
     RejoinAttempts rejoinAttempts = context.facts().data().rejoinAttempts();
     if (mayBeReplaced && rejoinAttempts.mayRestartHelp()) {
-      return context
-          .restart(
-              "%s; restarting PostgreSQL, which then reads WAL from the archive".formatted(reason))
-          .to(phase.withServerState(ServerState.STOPPING, now));
+      context.warn("%s; restarting PostgreSQL, which then reads WAL from the archive", reason);
+      context.recordRejoinAttempts(it -> it.withRestarted(true));
+      context.emit(new Effect.AdmitReaders(false), new Effect.Kill());
+      return phase.withServerState(ServerState.STOPPING, now);
     }
     if (rejoinAttempts.isCopyAtFault()) {
       return mayBeReplaced ? RejoinPolicy.replace(reason, context) : phase;
@@ -200,7 +197,8 @@ final class StreamingPolicy {
     InSyncSet needed =
         context.facts().copy().map(clusterState.inSync()::without).orElse(InSyncSet.EMPTY);
     if (!context.facts().data().syncStandbysAhead().equals(Optional.of(needed))) {
-      context.setSyncStandbysAhead(needed);
+      context.recordData(context.facts().data().withSyncStandbysAhead(Optional.of(needed)));
+      context.emit(new Effect.SetSyncStandbys(needed));
     }
   }
 }

@@ -16,7 +16,9 @@ import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.Phase.UpgradeRequest;
 import dev.regent.core.decision.state.Phase.UpgradeStep;
 import dev.regent.core.decision.state.Phase.Upgrading;
+import dev.regent.core.decision.state.UpgradingBuilder;
 import dev.regent.core.decision.state.VoteRound;
+import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.DatabaseSystem;
@@ -42,48 +44,41 @@ final class UpgradePolicy {
   private static final String UNFINISHED_RESTORE =
       "the data from before the last restore is still kept: run regent restore --finish or regent restore --undo first";
 
+  static final String UNFINISHED_UPGRADE =
+      "the data from before the last upgrade is still kept: run regent upgrade --finish first";
+  private static final String NOTHING_KEPT = "no data from before an upgrade is kept";
+
   private UpgradePolicy() {}
 
   /** Begins to prepare an upgrade, while clients are served. */
   static Phase onCommand(
-      Primary phase, OperatorCommand.Upgrade command, long replyId, DecisionContext context) {
+      Primary phase, OperatorCommand.Upgrade command, CommandReply reply, DecisionContext context) {
     if (phase.committed().paused()) {
-      return context.declineWhilePaused(replyId).to(phase);
+      return reply.rejectWhilePaused();
     }
-    Optional<String> refusal = refusal(phase);
-    if (refusal.isPresent()) {
-      return context.decline(replyId, refusal.get(), false).to(phase);
+    if (phase.committed().formerSystem().isPresent()) {
+      return reply.reject(
+          phase.committed().hasUnfinishedRestore() ? UNFINISHED_RESTORE : UNFINISHED_UPGRADE);
     }
     Optional<MemberId> target = SuccessorPolicy.target(phase, context);
-    Optional<String> objection =
-        target.isEmpty()
-            ? Optional.of("no standby is in sync, so a failed upgrade could not be rolled back")
-            : SuccessorPolicy.objection(target.get(), phase, context)
-                .map(SuccessorPolicy.Objection::reason);
+    if (target.isEmpty()) {
+      return reply.reject("no standby is in sync, so a failed upgrade could not be rolled back");
+    }
+    Optional<Answer.Declined> objection = SuccessorPolicy.objection(target.get(), phase, context);
     if (objection.isPresent()) {
-      boolean passing =
-          target.filter(it -> SuccessorPolicy.mayBeTemporary(it, phase, context)).isPresent();
-      return context.decline(replyId, objection.get(), passing).to(phase);
+      return reply.send(new Answer.Declined(objection.get().reason(), objection.get().passing()));
     }
-    context.accept(
-        replyId,
-        "%s is preparing the upgrade to PostgreSQL %d; %s keeps the old version"
-            .formatted(context.me(), command.version(), target.get()));
-    UpgradeRequest upgrade =
-        new UpgradeRequest(command.version(), Duration.ofMillis(command.limitMillis()));
-    return HandoverPolicy.upgrade(phase, target.get(), upgrade, context);
-  }
-
-  private static Optional<String> refusal(Primary phase) {
-    if (phase.committed().hasUnfinishedRestore()) {
-      return Optional.of(UNFINISHED_RESTORE);
-    }
-    return phase
-        .committed()
-        .formerSystem()
-        .map(
-            former ->
-                "the data from before the last upgrade is still kept: run regent upgrade --finish first");
+    int version = command.version();
+    reply.accept(
+        "%s is preparing the upgrade to PostgreSQL %d; %s keeps the old version",
+        context.me(), version, target.get());
+    // PostgreSQL is stopped as in a switchover, but the target takes over only if the upgrade
+    // fails.
+    context.log("upgrade to PostgreSQL %d requested: preparing it", version);
+    context.emit(
+        new Effect.PrepareUpgrade(version, target.get(), HandoverPolicy.waitLimit(context)));
+    UpgradeRequest upgrade = new UpgradeRequest(version, Duration.ofMillis(command.limitMillis()));
+    return HandingOver.begin(phase, target).withUpgrade(Optional.of(upgrade));
   }
 
   /**
@@ -103,25 +98,21 @@ final class UpgradePolicy {
     UpgradeRequest request = phase.upgrade().orElseThrow();
     ClusterState next = phase.clusterState().upgradingTo(request.version());
     if (request.isRestore()) {
-      context
-          .log("PostgreSQL has stopped: switching to the restored database")
-          .emit(new Effect.InspectRestored());
+      context.log("PostgreSQL has stopped: switching to the restored database");
+      context.emit(new Effect.InspectRestored());
     } else {
-      context
-          .log("PostgreSQL has stopped: upgrading it to version %d", request.version())
-          .emit(new Effect.Upgrade(request.version()));
+      context.log("PostgreSQL has stopped: upgrading it to version %d", request.version());
+      context.emit(new Effect.Upgrade(request.version()));
     }
-    return context.to(
-        new Upgrading(
-            UpgradeStep.UPGRADING,
-            phase.before(),
-            request.version(),
-            phase.target(),
-            ((Event.Stopped) event).end(),
-            ClusterStateUpdate.begin(next, context),
-            Optional.empty(),
-            Optional.empty(),
-            context.now().plus(request.limit())));
+    return UpgradingBuilder.builder()
+        .step(UpgradeStep.UPGRADING)
+        .before(phase.before())
+        .version(request.version())
+        .successor(phase.target())
+        .end(((Event.Stopped) event).end())
+        .update(ClusterStateUpdate.begin(next, context))
+        .until(context.now().plus(request.limit()))
+        .build();
   }
 
   static Phase upgrading(Upgrading phase, Event event, DecisionContext context) {
@@ -136,10 +127,8 @@ final class UpgradePolicy {
           context.facts().stopping()
               ? "this member was asked to stop"
               : "clients have waited too long");
-      HandingOver ending = handingOver(phase).expecting(Expected.EXIT);
-      return context
-          .emit(new Effect.Kill())
-          .to(HandoverPolicy.stopped(ending, context).withoutDeadline());
+      context.emit(new Effect.Kill());
+      return HandoverPolicy.stopped(handingOver(phase), context).withoutDeadline();
     }
     return switch (event) {
       case Event.Failed(Operation operation, String reason) when operation == Operation.UPGRADE -> {
@@ -156,25 +145,27 @@ final class UpgradePolicy {
         context.log(
             "%s: asking for re-election, in a new epoch",
             isRestore ? "the restored database is ready" : "PostgreSQL is upgraded");
-        yield phase.electing(made, VoteRound.beginReelection(context));
+        Optional<VoteRound> votes = Optional.of(VoteRound.beginReelection(context));
+        yield phase.withStep(UpgradeStep.ELECTING).withMade(Optional.of(made)).withVotes(votes);
       }
-      case Event.Answered answer -> {
-        Optional<VoteRound> votes = phase.votes().map(it -> it.answered(answer, context));
-        yield votes.isPresent()
-            ? elected(phase.withVotes(votes), context)
-            : phase.update(phase.update().answered(answer, context).orElse(phase.update()));
-      }
-      case Event.Ticked due -> askAgain(phase, context);
-      case Event.FromMembers other -> phase;
+      case Event.Answered answer when phase.votes().isPresent() ->
+          elected(phase.withVotes(phase.votes().map(it -> it.answered(answer, context))), context);
+      case Event.Ticked due when phase.votes().isPresent() ->
+          phase.withVotes(VoteRound.advanceRenewal(phase.votes(), phase.clusterState(), context));
+      case Event.Ticked due -> record(phase, event, context);
+      case Event.FromMembers other -> record(phase, event, context);
       case Event.FromDatabase other -> phase;
       case Event.FromOperator other -> phase;
     };
   }
 
-  private static Upgrading askAgain(Upgrading phase, DecisionContext context) {
-    return phase.votes().isPresent()
-        ? phase.withVotes(VoteRound.advanceRenewal(phase.votes(), phase.clusterState(), context))
-        : phase.update(phase.update().resendIfDue(context));
+  /** Continues to record the revision that announces the upgrade or the rollback. */
+  private static Upgrading record(Upgrading phase, Event event, DecisionContext context) {
+    ClusterStateUpdate update = phase.update();
+    if (event instanceof Event.Answered answer) {
+      return phase.withUpdate(update.answered(answer, context).orElse(update));
+    }
+    return event instanceof Event.Ticked ? phase.withUpdate(update.resendIfDue(context)) : phase;
   }
 
   /**
@@ -187,23 +178,18 @@ final class UpgradePolicy {
     Directory made = phase.made().orElseThrow();
     Optional<ClusterState> next =
         phase.votes().flatMap(votes -> votes.renewed(phase.clusterState(), context));
-    return next.<Phase>map(
-            state ->
-                PromotionPolicy.begin(
-                    state.withNextSystem(
-                        new DatabaseSystem(
-                            made.systemId().orElseThrow(),
-                            made.copy(),
-                            InSyncSet.EMPTY,
-                            List.of())),
-                    context))
-        .orElse(phase);
+    if (next.isEmpty()) {
+      return phase;
+    }
+    DatabaseSystem system =
+        new DatabaseSystem(made.systemId().orElseThrow(), made.copy(), InSyncSet.EMPTY, List.of());
+    return PromotionPolicy.begin(next.get().withNextSystem(system), context);
   }
 
   private static HandingOver handingOver(Upgrading phase) {
     return HandingOver.begin(phase.before(), phase.successor())
         .at(HandoverStep.STOPPING, 0)
-        .expecting(Expected.NOTHING);
+        .withServer(Expected.NOTHING);
   }
 
   /**
@@ -212,17 +198,16 @@ final class UpgradePolicy {
    * earlier primary may have admitted some, and a logical replication subscription writes without a
    * client connection.
    */
-  static Phase rollBack(
-      Primary phase, OperatorCommand.UndoUpgrade command, long replyId, DecisionContext context) {
+  static Phase rollBack(Primary phase, boolean force, CommandReply reply, DecisionContext context) {
     if (memberWithOldData(phase).isEmpty()) {
-      return context.decline(replyId, "no data from before an upgrade is kept", false).to(phase);
+      return reply.reject(NOTHING_KEPT);
     }
     if (phase.committed().paused()) { // No standby could be elected.
-      return context.declineWhilePaused(replyId).to(phase);
+      return reply.rejectWhilePaused();
     }
-    return command.force()
-        ? leave(phase, UpgradeStep.ROLLING_BACK, replyId, context)
-        : context.emit(new Effect.CheckForWrites(replyId)).to(phase);
+    return force
+        ? leave(phase, UpgradeStep.ROLLING_BACK, reply, context)
+        : context.emit(new Effect.CheckForWrites(reply.id())).to(phase);
   }
 
   /** The member that has kept a data directory of the old version. */
@@ -237,13 +222,13 @@ final class UpgradePolicy {
   /** Rolls back if nothing has been written, or reports what would be lost. */
   static Phase onWritesChecked(
       Primary phase, Event.CheckedForWrites event, DecisionContext context) {
+    CommandReply reply = new CommandReply(phase, event.replyId(), context);
     if (phase.isChanging() || memberWithOldData(phase).isEmpty()) {
-      return context.decline(event.replyId(), "the cluster state is being changed", true).to(phase);
+      return reply.defer("the cluster state is being changed");
     }
-    if (event.found()) {
-      return context.decline(event.replyId(), loss(phase, context), false).to(phase);
-    }
-    return leave(phase, UpgradeStep.CHECKING_ROLLBACK, event.replyId(), context);
+    return event.found()
+        ? reply.reject("%s", loss(phase, context))
+        : leave(phase, UpgradeStep.CHECKING_ROLLBACK, reply, context);
   }
 
   /**
@@ -267,27 +252,18 @@ final class UpgradePolicy {
    * is elected in the usual way.
    */
   private static Phase leave(
-      Primary phase, UpgradeStep step, long replyId, DecisionContext context) {
-    MemberId holder = memberWithOldData(phase).orElseThrow();
+      Primary phase, UpgradeStep step, CommandReply reply, DecisionContext context) {
     boolean sure = step == UpgradeStep.ROLLING_BACK;
     context.warn("rolling back the upgrade: blocking client connections");
-    return context
-        .accept(replyId, takesOver(phase))
-        .emit(new Effect.BlockClientAccess(), new Effect.AdmitReaders(false))
-        .emit(sure ? new Effect.Kill() : new Effect.Stop())
-        .to(
-            new Upgrading(
-                step,
-                phase,
-                0,
-                Optional.of(holder).filter(member -> !member.equals(context.me())),
-                Optional.empty(),
-                sure
-                    ? ClusterStateUpdate.begin(phase.committed().rolledBack(), context)
-                    : ClusterStateUpdate.inForce(phase.committed(), context.now()),
-                Optional.empty(),
-                Optional.empty(),
-                DemotionPolicy.deadline(context)));
+    reply.accept("%s", takesOver(phase));
+    context.emit(new Effect.BlockClientAccess(), new Effect.AdmitReaders(false));
+    context.emit(sure ? new Effect.Kill() : new Effect.Stop());
+    ClusterStateUpdate update =
+        sure
+            ? ClusterStateUpdate.begin(phase.committed().rolledBack(), context)
+            : ClusterStateUpdate.inForce(phase.committed(), context.now());
+    return Upgrading.rollback(step, phase, update, DemotionPolicy.deadline(context))
+        .withSuccessor(memberWithOldData(phase).filter(it -> !it.equals(context.me())));
   }
 
   private static String takesOver(Primary phase) {
@@ -312,23 +288,20 @@ final class UpgradePolicy {
     }
     // Only the result of the final check may start the rollback. Any other result belongs to a
     // repeated command, whose check may have run while clients could still write.
-    return looked.replyId() != FINAL_CHECK_ID
-        ? context.accept(looked.replyId(), takesOver(phase.before())).to(phase)
-        : phase
-            .ended()
-            .update(ClusterStateUpdate.begin(phase.clusterState().rolledBack(), context));
+    if (looked.replyId() != FINAL_CHECK_ID) {
+      return new CommandReply(phase, looked.replyId(), context)
+          .accept("%s", takesOver(phase.before()));
+    }
+    ClusterState rolledBack = phase.clusterState().rolledBack();
+    return phase.ended().withUpdate(ClusterStateUpdate.begin(rolledBack, context));
   }
 
   private static Phase rollingBack(Upgrading before, Event event, DecisionContext context) {
     if (before.step() == UpgradeStep.CHECKING_ROLLBACK) {
       return checkingForWrites(before, event, context);
     }
-    Upgrading phase = event instanceof Event.Stopped ? before.ended() : before;
-    if (event instanceof Event.Answered answer) {
-      phase = phase.update(phase.update().answered(answer, context).orElse(phase.update()));
-    } else if (event instanceof Event.Ticked) {
-      phase = phase.update(phase.update().resendIfDue(context));
-    }
+    Upgrading phase =
+        record(event instanceof Event.Stopped ? before.ended() : before, event, context);
     if (phase.step() == UpgradeStep.ROLLING_BACK) {
       return phase; // S3: no other member may serve before every process has exited.
     }
@@ -343,16 +316,14 @@ final class UpgradePolicy {
   }
 
   /** Finishes the upgrade, so that every member deletes its data of the old version. */
-  static Phase finish(Primary phase, long replyId, DecisionContext context) {
+  static Phase finish(Primary phase, CommandReply reply, DecisionContext context) {
     if (phase.committed().hasUnfinishedRestore()) {
-      return context.decline(replyId, UNFINISHED_RESTORE, false).to(phase);
+      return reply.reject(UNFINISHED_RESTORE);
     }
-    return phase.committed().formerSystem().isEmpty()
-        ? context.accept(replyId, "no data from before an upgrade is kept").to(phase)
-        : context
-            .accept(replyId, "deleting the data from before the upgrade")
-            .to(
-                phase.update(
-                    ClusterStateUpdate.begin(phase.committed().withoutFormerSystem(), context)));
+    if (phase.committed().formerSystem().isEmpty()) {
+      return reply.accept(NOTHING_KEPT);
+    }
+    reply.accept("deleting the data from before the upgrade");
+    return phase.propose(phase.committed().withoutFormerSystem(), context);
   }
 }

@@ -241,7 +241,7 @@ class PromotionPolicyTest {
   void s12AnotherClusterStateEndsThePromotionAtEveryStep() {
     for (PromotionStep step : PromotionStep.values()) {
       TestNode node = promoting();
-      node.in(node.phase(Promoting.class).at(step));
+      node.in(node.phase(Promoting.class).withStep(step));
       node.on(TestNode.witnessed(clusterState(3, 1, MASTER, NOBODY)));
       assertThat(node.effects())
           .as("%s", step)
@@ -263,7 +263,7 @@ class PromotionPolicyTest {
   void aFailedPromotionStepBlocksClientsAndRestartsPostgres(
       PromotionStep step, Event.Operation operation) {
     TestNode node = promoting();
-    node.in(node.phase(Promoting.class).at(step));
+    node.in(node.phase(Promoting.class).withStep(step));
     for (Event.Operation other : Event.Operation.values()) {
       if (other != operation) {
         node.on(new Event.Failed(other, "an order of the time before"));

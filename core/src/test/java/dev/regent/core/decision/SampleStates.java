@@ -152,7 +152,7 @@ final class SampleStates {
       if (step == Phase.PromotionStep.RECORDING_PROMOTION) {
         node.on(new Event.SyncStandbysSet(NOBODY, lsn("0/0")), promoted());
       } else {
-        node.in(node.phase(Phase.Promoting.class).at(step));
+        node.in(node.phase(Phase.Promoting.class).withStep(step));
       }
       all.put("pg-slave is being promoted: " + step, node);
     }

@@ -11,6 +11,7 @@ import dev.regent.core.decision.state.SyncReplication;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Decides whether the primary admits clients, and until when (S9, S10, S11). */
 public final class ClientAccessPolicy {
@@ -60,13 +61,12 @@ public final class ClientAccessPolicy {
     InSyncSet set = phase.committed().inSync();
     SyncReplication replication = phase.replication();
     Lsn end = phase.promotion().switchLsn();
-    return set.isEmpty()
-        ? !context.rules().commits().strict()
-        : (replication.effectiveAfter().isPresent()
-            && replication
-                    .standbys()
-                    .confirmedPast(set.copies(), Lsn.max(end, replication.effectiveAfter().get()))
-                >= set.acks());
+    if (set.isEmpty()) {
+      return !context.rules().commits().strict();
+    }
+    Optional<Lsn> after = replication.effectiveAfter().map(it -> Lsn.max(end, it));
+    return after.isPresent()
+        && replication.standbys().confirmedPast(set.copies(), after.get()) >= set.acks();
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.regent.core.decision.primary;
 
-import dev.regent.core.decision.state.ClusterStateUpdate;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.protocol.messages.OperatorCommand;
@@ -11,7 +10,7 @@ import dev.regent.protocol.values.Member.Role;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import dev.regent.protocol.values.Voters;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,57 +27,72 @@ public final class MembershipPolicy {
 
   private static final int MIN_DATA_MEMBERS = 2;
 
-  /** The member list with the added member; the current list if there is nothing to do. */
-  public static MemberList wanted(OperatorCommand.Add command, DecisionContext context) {
-    return context.rules().memberList().with(command.member());
+  /**
+   * The member list that a command asks for; it is the current list if there is nothing to do.
+   *
+   * @param objection why the change is rejected
+   * @param reasonToWait why the change is not possible yet
+   */
+  public record Proposal(
+      MemberList members, Optional<String> objection, Optional<String> reasonToWait) {}
+
+  public static Proposal add(Member member, DecisionContext context) {
+    MemberList next = context.rules().memberList().with(member);
+    return new Proposal(next, objectionToAdd(member, context), Optional.empty());
+  }
+
+  /** Proposes to mark the member as leaving. */
+  public static Proposal remove(MemberId member, Primary primary, DecisionContext context) {
+    MemberList now = context.rules().memberList();
+    return new Proposal(
+        now.member(member).map(it -> now.with(it.asLeaving())).orElse(now),
+        objectionToRemove(member, primary, context),
+        reasonToKeep(member, primary, context));
   }
 
   /**
-   * The member list in which the member is marked as leaving; the current list if there is nothing
-   * to do.
+   * Proposes a new address. A data member that still answers at the old one would share its name
+   * and its vote with the node at the new one (S1). An arbiter moves while it runs, because {@code
+   * regent arbiter move} stops it before the new node starts.
    */
-  public static MemberList wanted(OperatorCommand.Remove command, DecisionContext context) {
+  public static Proposal move(
+      OperatorCommand.Move command, Primary primary, DecisionContext context) {
     MemberList now = context.rules().memberList();
-    return now.member(command.member())
-        .map(configured -> now.with(configured.asLeaving()))
-        .orElse(now);
-  }
-
-  /** The member list with the member's new address. */
-  public static MemberList wanted(OperatorCommand.Move command, DecisionContext context) {
-    MemberList now = context.rules().memberList();
-    return now.member(command.member())
-        .map(before -> now.with(before.withHost(command.host())))
-        .orElse(now);
+    Member before = now.member(command.member()).orElse(null);
+    if (before == null || before.leaving()) {
+      String reason = "%s is not a member, or is being removed".formatted(command.member());
+      return new Proposal(now, Optional.of(reason), Optional.empty());
+    }
+    Member after = before.withHost(command.host());
+    boolean runs =
+        before.role() == Role.DATA && VoterPolicy.answering(context).contains(before.name());
+    String wait =
+        "%s still answers at %s: stop that node first".formatted(before.name(), before.host());
+    return new Proposal(
+        now.with(after),
+        objectionToMove(after, primary, context),
+        Optional.of(wait).filter(it -> runs));
   }
 
   /**
    * Why the member cannot be moved; empty if it can. A member does not vote while it is being
    * moved, so the other voters must form a majority without it.
    */
-  public static Optional<String> objection(
-      OperatorCommand.Move command, Primary primary, DecisionContext context) {
-    MemberId member = command.member();
-    Optional<Member> before = context.rules().memberList().member(member);
-    if (before.isEmpty() || before.get().leaving()) {
-      return Optional.of("%s is not a member, or is being removed".formatted(member));
-    }
+  private static Optional<String> objectionToMove(
+      Member moved, Primary primary, DecisionContext context) {
+    MemberId member = moved.name();
     if (member.equals(context.me())) {
       return Optional.of("%s is the primary: run regent switchover first".formatted(member));
     }
-    Member after = before.get().withHost(command.host());
-    Optional<String> taken = takenBy(after, context);
-    if (taken.isPresent()) {
-      return taken;
-    }
+    Optional<String> taken = takenBy(moved, context);
     Set<MemberId> answering = answeringWithout(member, context);
     Voters voters = primary.committed().voters();
-    if (!voters.contains(member) || voters.hasMajority(answering)) {
-      return Optional.empty();
+    if (taken.isPresent() || !voters.contains(member) || voters.hasMajority(answering)) {
+      return taken;
     }
     List<MemberId> silent =
         voters.members().stream()
-            .filter(voter -> !voter.equals(member) && !answering.contains(voter))
+            .filter(it -> !it.equals(member) && !answering.contains(it))
             .toList();
     return Optional.of(
         "the vote of %s is needed now, because these members are unreachable: %s"
@@ -86,51 +100,28 @@ public final class MembershipPolicy {
   }
 
   /**
-   * Why a data member's address cannot change yet; empty if it can. A node that still answers at
-   * the old address would share its name and its vote with the node at the new one (S1). An arbiter
-   * moves while it runs, because {@code regent arbiter move} stops it before the new node starts.
-   */
-  public static Optional<String> reasonToWait(
-      OperatorCommand.Move command, DecisionContext context) {
-    return context
-        .rules()
-        .memberList()
-        .member(command.member())
-        .filter(it -> it.role() == Role.DATA)
-        .filter(it -> context.facts().heard().answering().contains(it.name()))
-        .map(it -> "%s still answers at %s: stop that node first".formatted(it.name(), it.host()));
-  }
-
-  /**
    * Why a standby cannot be removed yet; empty if it can. Another promotable standby must have the
    * data first, or the primary would be left with the only copy.
    */
-  public static Optional<String> reasonToWait(
-      OperatorCommand.Remove command, Primary primary, DecisionContext context) {
-    List<MemberId> awaited = awaitedReplacements(command.member(), primary, context);
+  private static Optional<String> reasonToKeep(
+      MemberId member, Primary primary, DecisionContext context) {
+    List<MemberId> awaited = awaitedReplacements(member, primary, context);
     if (!awaited.isEmpty()) {
       return Optional.of(
           "the replacement %s does not answer yet: start its node, and repeat this command"
               .formatted(awaited));
     }
-    List<MemberId> standbys =
-        counted(it -> !it.equals(context.me()), context).stream()
-            .filter(Member::promotable)
-            .map(Member::name)
-            .toList();
-    List<MemberId> others =
-        standbys.stream()
-            .filter(it -> !it.equals(command.member()))
-            .filter(context.facts().heard().answering()::contains)
-            .toList();
-    if (!standbys.contains(command.member())
-        || others.stream().anyMatch(other -> hasData(other, primary))) {
+    List<MemberId> standbys = new ArrayList<>(context.rules().promotable());
+    standbys.remove(context.me());
+    boolean isStandby = standbys.remove(member);
+    standbys.retainAll(context.facts().heard().answering());
+    if (!isStandby || standbys.stream().anyMatch(other -> hasData(other, primary))) {
       return Optional.empty();
     }
     return Optional.of(
         ("no other standby has the data yet: repeat this command when regent status shows one of"
                 + " %s in sync")
-            .formatted(others));
+            .formatted(standbys));
   }
 
   private static boolean hasData(MemberId standby, Primary primary) {
@@ -142,8 +133,7 @@ public final class MembershipPolicy {
    * Why the member cannot be added; empty if it can. A member that is being removed may be added
    * again.
    */
-  public static Optional<String> objection(OperatorCommand.Add command, DecisionContext context) {
-    Member configured = command.member();
+  private static Optional<String> objectionToAdd(Member configured, DecisionContext context) {
     Optional<Member> before = context.rules().memberList().member(configured.name());
     if (before.filter(it -> it.role() != configured.role()).isPresent()) {
       return Optional.of(
@@ -173,13 +163,12 @@ public final class MembershipPolicy {
   }
 
   /** Why the member cannot be removed; empty if it can. */
-  public static Optional<String> objection(
-      OperatorCommand.Remove command, Primary primary, DecisionContext context) {
-    MemberId member = command.member();
+  private static Optional<String> objectionToRemove(
+      MemberId member, Primary primary, DecisionContext context) {
     if (member.equals(context.me())) {
       return Optional.of("%s is the primary: run regent switchover first".formatted(member));
     }
-    // For a replacement that is still starting, reasonToWait rejects the command instead.
+    // For a replacement that is still starting, reasonToKeep rejects the command instead.
     if (!isCounted(member, context) || !awaitedReplacements(member, primary, context).isEmpty()) {
       return Optional.empty();
     }
@@ -225,8 +214,7 @@ public final class MembershipPolicy {
   }
 
   private static Set<MemberId> answeringWithout(MemberId member, DecisionContext context) {
-    Set<MemberId> answering = new HashSet<>(context.facts().heard().answering());
-    answering.add(context.me());
+    Set<MemberId> answering = VoterPolicy.answering(context);
     answering.remove(member);
     return answering;
   }
@@ -282,7 +270,7 @@ public final class MembershipPolicy {
 
   public static Primary change(Primary phase, MemberList next, DecisionContext context) {
     context.log("changing the members to %s", next);
-    return phase.update(ClusterStateUpdate.begin(phase.committed().withMemberList(next), context));
+    return phase.propose(phase.committed().withMemberList(next), context);
   }
 
   /**

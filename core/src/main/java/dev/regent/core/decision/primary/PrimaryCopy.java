@@ -57,21 +57,24 @@ public final class PrimaryCopy {
    * the member no longer has the primary's data directory. Otherwise returns empty.
    */
   public static Optional<String> problem(Facts facts, MemberId me) {
-    return facts
-        .clusterState()
-        .filter(
-            clusterState -> clusterState.primary().equals(me) && !isHere(clusterState, facts, me))
-        // There is no problem if this member is in the in-sync set. That happens after a rollback,
-        // when the set lists this member's old data directory.
-        .filter(clusterState -> clusterState.inSync().copyOf(me).isEmpty())
-        // Nothing can be reported before the data directory has been inspected.
-        .filter(clusterState -> facts.data().directory().isPresent())
-        .flatMap(ClusterState::primaryCopy)
+    ClusterState state = facts.clusterState().orElse(null);
+    // After a rollback, the in-sync set lists this member's old data directory, which is no
+    // problem.
+    if (state == null
+        || facts.data().directory().isEmpty()
+        || !state.primary().equals(me)
+        || isHere(state, facts, me)
+        || state.inSync().copyOf(me).isPresent()) {
+      return Optional.empty();
+    }
+    String here = facts.copy().map(Copy::toString).orElse("none");
+    return state
+        .primaryCopy()
         .map(
             recorded ->
-                ("the recorded primary had copy %s, and this member has %s: it cannot be"
-                        + " elected. If no other member is elected, put the recorded copy back, or"
-                        + " choose the new primary: regent promote --accept-data-loss")
-                    .formatted(recorded, facts.copy().map(Copy::toString).orElse("none")));
+                ("the recorded primary had copy %s, and this member has %s: it cannot be elected. If no other"
+                        + " member is elected, put the recorded copy back, or choose the new primary: regent"
+                        + " promote --accept-data-loss")
+                    .formatted(recorded, here));
   }
 }

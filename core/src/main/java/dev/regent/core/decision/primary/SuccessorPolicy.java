@@ -4,11 +4,14 @@ import dev.regent.core.decision.state.DatabaseHealth;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.Standbys;
+import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import dev.regent.protocol.values.Shortfall;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,22 +20,6 @@ import java.util.Optional;
  */
 public final class SuccessorPolicy {
   private SuccessorPolicy() {}
-
-  /** Why a member cannot take over. */
-  public record Objection(String reason, Shortfall shortfall) {
-    static Objection of(String reason) {
-      return new Objection(reason, Shortfall.NONE);
-    }
-  }
-
-  /**
-   * Returns the member that should be the only voter if just two members are left and this primary
-   * is stopping. That member is the successor, so that the successor can elect itself after this
-   * node has stopped. If there is no successor, this member is returned.
-   */
-  public static MemberId soleVoter(Primary phase, DecisionContext context) {
-    return successor(phase, context).orElse(context.me());
-  }
 
   /** The standby that takes over when this node stops; empty during a pause. */
   public static Optional<MemberId> successor(Primary phase, DecisionContext context) {
@@ -64,7 +51,8 @@ public final class SuccessorPolicy {
   /** Why an accepted switchover would lose commits or stall now; empty if it would not. */
   public static Optional<String> hindrance(
       MemberId target, Primary primary, DecisionContext context) {
-    return health(context).or(() -> objection(target, primary, context).map(Objection::reason));
+    return health(context)
+        .or(() -> objection(target, primary, context).map(Answer.Declined::reason));
   }
 
   /**
@@ -80,23 +68,33 @@ public final class SuccessorPolicy {
   }
 
   /** Why the member cannot take over without a loss or a delay; empty if it can. */
-  public static Optional<Objection> objection(
+  public static Optional<Answer.Declined> objection(
       MemberId target, Primary primary, DecisionContext context) {
-    Standbys standbys = primary.replication().standbys();
-    Optional<Copy> copy = copyOf(target, primary, context);
+    boolean passing = mayBeTemporary(target, primary, context);
     // regent switchover ends a standby's replay delay if it has a shortfall. The shortfalls
     // therefore come after the reasons that ending the delay would not remove.
     Optional<String> other = unfitness(target, primary, context);
     if (other.isPresent()) {
-      return other.map(Objection::of);
+      return Optional.of(new Answer.Declined(other.get(), passing));
     }
+    Optional<Copy> copy = copyOf(target, primary, context);
     if (copy.isEmpty()) {
       String reason = "%s does not stream from %s".formatted(target, context.me());
-      return Optional.of(new Objection(reason, Shortfall.STREAM));
+      return Optional.of(new Answer.Declined(reason, passing, Shortfall.STREAM));
     }
-    return lag(target, standbys.lsn().bytesAfter(standbys.confirmed(copy.get())), context)
-        .map(Objection::of)
-        .or(() -> backlog(target, standbys.unreplayed(copy.get()), context));
+    Standbys standbys = primary.replication().standbys();
+    long lag = standbys.lsn().bytesAfter(standbys.confirmed(copy.get()));
+    if (lag > context.rules().commits().maximumLag()) {
+      String reason = "%s lags by %d bytes: clients would wait for it".formatted(target, lag);
+      return Optional.of(new Answer.Declined(reason, passing));
+    }
+    long backlog = standbys.unreplayed(copy.get());
+    if (backlog > context.rules().commits().maximumLag()) {
+      String reason =
+          "%s has yet to replay %d bytes: clients would wait for it".formatted(target, backlog);
+      return Optional.of(new Answer.Declined(reason, passing, Shortfall.REPLAY));
+    }
+    return Optional.empty();
   }
 
   private static Optional<String> unfitness(
@@ -109,7 +107,12 @@ public final class SuccessorPolicy {
           "%s is not a data member; those are %s".formatted(target, context.rules().data()));
     }
     if (context.rules().isRemote(target)) {
-      return objectionInAnotherSite(target, context);
+      boolean answers = context.facts().heard().answering().contains(target);
+      return objectionInAnotherSite(target, context)
+          .or(
+              () ->
+                  Optional.of(target + " does not answer, so it cannot be elected")
+                      .filter(it -> !answers));
     }
     if (!context.rules().promotable().contains(target)) {
       return Optional.of("%s is configured with nofailover or nosync".formatted(target));
@@ -119,12 +122,12 @@ public final class SuccessorPolicy {
       return Optional.of(
           "%s is not in sync: commits that it lacks would be lost".formatted(target));
     }
-    return primary
-        .replication()
-        .standbys()
-        .fault(copy.get(), context.rules())
-        .map(fault -> "%s is not ready: %s".formatted(target, fault))
-        .or(() -> lost(target, context));
+    Optional<String> fault = primary.replication().standbys().fault(copy.get(), context.rules());
+    if (fault.isPresent()) {
+      return Optional.of("%s is not ready: %s".formatted(target, fault.get()));
+    }
+    return Optional.of(target + " is unreachable, so it cannot be elected")
+        .filter(it -> context.facts().lost().contains(target));
   }
 
   /**
@@ -132,9 +135,9 @@ public final class SuccessorPolicy {
    * standby's return some seconds later than replication does, and a standby that streams usually
    * catches up.
    */
-  public static boolean mayBeTemporary(MemberId target, Primary primary, DecisionContext context) {
+  private static boolean mayBeTemporary(MemberId target, Primary primary, DecisionContext context) {
     return context.facts().lost().contains(target)
-        || canTakeOverOnceCaughtUp(target, context)
+        || (context.rules().isRemote(target) && objectionInAnotherSite(target, context).isEmpty())
         || isCatchingUp(target, primary, context);
   }
 
@@ -148,64 +151,26 @@ public final class SuccessorPolicy {
         && primary.replication().standbys().streaming(member).isPresent();
   }
 
-  private static Optional<String> lag(MemberId target, long bytes, DecisionContext context) {
-    return bytes > context.rules().commits().maximumLag()
-        ? Optional.of("%s lags by %d bytes: clients would wait for it".formatted(target, bytes))
-        : Optional.empty();
-  }
-
   /**
-   * Why a member in another site cannot take over; empty if it can. It does not have to be in sync,
-   * because it takes over only after it has received all WAL up to the primary's shutdown (S14).
+   * Why a member in another site cannot take over even when it has caught up. It does not have to
+   * be in sync, because it takes over only after it has received all WAL up to the primary's
+   * shutdown (S14).
    */
   private static Optional<String> objectionInAnotherSite(MemberId target, DecisionContext context) {
-    Optional<String> permanent = permanentObjectionInAnotherSite(target, context);
-    return permanent.isPresent() || context.facts().heard().answering().contains(target)
-        ? permanent
-        : Optional.of("%s does not answer, so it cannot be elected".formatted(target));
-  }
-
-  /** Whether a member in another site can take over as soon as it has caught up. */
-  private static boolean canTakeOverOnceCaughtUp(MemberId target, DecisionContext context) {
-    return context.rules().isRemote(target)
-        && permanentObjectionInAnotherSite(target, context).isEmpty();
-  }
-
-  private static Optional<String> permanentObjectionInAnotherSite(
-      MemberId target, DecisionContext context) {
-    boolean mayBePrimary =
-        context
-            .rules()
-            .memberList()
-            .member(target)
-            .filter(member -> member.promotable() && !member.leaving())
-            .isPresent();
-    if (!mayBePrimary) {
-      return Optional.of(
-          "%s is being removed, or configured with nofailover or nosync".formatted(target));
-    }
-    return context.rules().commits().strict() && isAloneInItsSite(target, context)
-        ? Optional.of(
-            "%s has no standby in its site, so it would admit no clients (replication.strict)"
-                .formatted(target))
-        : Optional.empty();
-  }
-
-  private static Optional<Objection> backlog(MemberId target, long bytes, DecisionContext context) {
-    return bytes > context.rules().commits().maximumLag()
-        ? Optional.of(
-            new Objection(
-                "%s has yet to replay %d bytes: clients would wait for it".formatted(target, bytes),
-                Shortfall.REPLAY))
-        : Optional.empty();
-  }
-
-  private static boolean isAloneInItsSite(MemberId target, DecisionContext context) {
     MemberList all = context.rules().memberList();
-    return all.members().stream()
-        .filter(member -> member.site().equals(all.siteOf(target)))
-        .filter(member -> member.promotable() && !member.leaving())
-        .allMatch(member -> member.name().equals(target));
+    List<MemberId> promotable =
+        all.members().stream()
+            .filter(it -> it.site().equals(all.siteOf(target)) && it.promotable() && !it.leaving())
+            .map(Member::name)
+            .toList();
+    if (!promotable.contains(target)) {
+      return Optional.of(target + " is being removed, or configured with nofailover or nosync");
+    }
+    return context.rules().commits().strict() && promotable.size() == 1
+        ? Optional.of(
+            target
+                + " has no standby in its site, so it would admit no clients (replication.strict)")
+        : Optional.empty();
   }
 
   /**
@@ -216,11 +181,5 @@ public final class SuccessorPolicy {
     return context.rules().isRemote(target)
         ? primary.replication().standbys().streaming(target)
         : primary.committed().inSync().copyOf(target);
-  }
-
-  private static Optional<String> lost(MemberId target, DecisionContext context) {
-    return context.facts().lost().contains(target)
-        ? Optional.of("%s is unreachable, so it cannot be elected".formatted(target))
-        : Optional.empty();
   }
 }

@@ -1,6 +1,5 @@
 package dev.regent.core.decision.primary;
 
-import dev.regent.core.decision.state.ClusterStateUpdate;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Phase.Primary;
@@ -26,40 +25,40 @@ public final class VoterPolicy {
   /** The smallest number of voters that still has a majority after losing one voter. */
   static final int MIN_VOTERS = 3;
 
-  /** What to do about the list of voters. */
-  public sealed interface Change {
-    /** The voters stay as they are, because no change is needed or possible now. */
-    record None() implements Change {}
-
-    /** The voters change after the lease that the previous voters granted has expired. */
-    record Later() implements Change {}
-
-    /** The voters change now, by one member. */
-    record Now(Voters next) implements Change {}
-  }
-
   /**
-   * Decides whether the voters change. At least one lease must pass between two changes (S10).
-   * After one change, every majority of the new voters still includes a voter that granted the
-   * current lease, and that voter prevents an election. After two changes, another member could be
-   * elected while the lease is still running.
+   * The next list of voters that this primary needs; empty if no change is needed or possible. If
+   * just two members are left and this one is stopping, its successor becomes the only voter, so
+   * that the successor can elect itself afterwards.
    */
-  public static Change change(Primary phase, MemberId soleVoter, DecisionContext context) {
+  public static Optional<Voters> wanted(Primary phase, DecisionContext context) {
     if (phase.committed().paused()) {
-      return new Change.None();
+      return Optional.empty();
     }
+    MemberId soleVoter =
+        context.facts().stopping()
+            ? SuccessorPolicy.successor(phase, context).orElse(context.me())
+            : context.me();
     Voters current = phase.committed().voters();
     Set<MemberId> silent =
         needsOwnMajority(phase, soleVoter, context)
             ? Set.copyOf(current.members())
             : context.facts().heard().silent();
-    Optional<Voters> next = next(current, soleVoter, silent, context);
-    if (next.isEmpty()) {
-      return new Change.None();
+    return next(current, soleVoter, silent, context);
+  }
+
+  /**
+   * Proposes the wanted voters, if they may change now. At least one lease must pass between two
+   * changes (S10). After one change, every majority of the new voters still includes a voter that
+   * granted the current lease, and that voter prevents an election. After two changes, another
+   * member could be elected while the lease is still running.
+   */
+  public static Optional<Primary> change(Primary phase, DecisionContext context) {
+    Optional<Voters> next = wanted(phase, context);
+    if (next.isEmpty() || !phase.hasSettledVoters(context.rules().lease(), context.now())) {
+      return Optional.empty();
     }
-    return phase.hasSettledVoters(context.rules().lease(), context.now())
-        ? new Change.Now(next.get())
-        : new Change.Later();
+    logChange(phase.committed().voters(), next.get(), context);
+    return Optional.of(phase.propose(phase.committed().withVoters(next.get()), context));
   }
 
   /**
@@ -82,11 +81,6 @@ public final class VoterPolicy {
                 > context.rules().commits().maximumLag());
   }
 
-  public static Primary apply(Primary phase, Voters next, DecisionContext context) {
-    logChange(phase.committed().voters(), next, context);
-    return phase.update(ClusterStateUpdate.begin(phase.committed().withVoters(next), context));
-  }
-
   private static void logChange(Voters before, Voters next, DecisionContext context) {
     next.members().stream()
         .filter(member -> !before.contains(member))
@@ -103,8 +97,7 @@ public final class VoterPolicy {
         context.warn(
             "%s is no longer a voter: unreachable for %d s; it will be a voter again once it answers",
             member, context.rules().timing().witnessGone().toSeconds());
-      } else if (!member.equals(context.me())
-          && !context.facts().heard().answering().contains(member)) {
+      } else if (!answering(context).contains(member)) {
         context.warn(
             "%s is no longer a voter: it does not answer, and the primary is stopping", member);
       } else {
@@ -134,7 +127,7 @@ public final class VoterPolicy {
       return phase;
     }
     context.warn("no majority recorded the new voters %s: keeping %s", proposed.voters(), inForce);
-    return phase.update(ClusterStateUpdate.begin(proposed.withVoters(inForce), context));
+    return phase.propose(proposed.withVoters(inForce), context);
   }
 
   /** This member, and those that have acknowledged one of its recent heartbeats. */

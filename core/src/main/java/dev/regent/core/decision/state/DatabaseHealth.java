@@ -30,16 +30,12 @@ public record DatabaseHealth(
     ServerFault fault)
     implements DatabaseHealthBuilder.With {
   public static final DatabaseHealth NONE =
-      new DatabaseHealth(
-          Optional.empty(),
-          Optional.empty(),
-          Duration.ZERO,
-          false,
-          "",
-          false,
-          false,
-          Crashes.NONE,
-          ServerFault.NONE);
+      DatabaseHealthBuilder.builder()
+          .watched(Duration.ZERO)
+          .reason("")
+          .crashes(Crashes.NONE)
+          .fault(ServerFault.NONE)
+          .build();
 
   /**
    * The longest interval between two failed probes that counts toward the timeout. A longer

@@ -24,10 +24,12 @@ public record Delay(
     return new Delay(reason, member, subject, since, Optional.of(end));
   }
 
-  /** Limits the wait to this duration, and returns empty if that has passed. */
-  public Optional<Delay> lasting(Duration duration, Moment now) {
-    return since.isNewerThan(duration, now)
-        ? Optional.of(endingAt(since.plus(duration)))
-        : Optional.empty();
+  public Delay lasting(Duration duration) {
+    return endingAt(since.plus(duration));
+  }
+
+  /** Whether the wait has no end, or has not reached it. */
+  public boolean isPending(Moment now) {
+    return until.map(now::isBefore).orElse(true);
   }
 }

@@ -167,37 +167,27 @@ public record Facts(
   }
 
   public static Facts none(Moment now) {
-    return new Facts(
-        WitnessKnowledge.none(now),
-        Set.of(),
-        new Event.WitnessesHeard(Set.of(), Set.of()),
-        new Data(
-            Optional.empty(),
-            Position.NONE,
-            false,
-            Optional.empty(),
-            Optional.empty(),
-            false,
-            RejoinAttempts.NONE,
-            Optional.empty(),
-            now,
-            Optional.empty(),
-            Lsn.ZERO,
-            ReplicationView.Remote.NONE,
-            false,
-            Optional.empty(),
-            Optional.empty()),
-        DatabaseHealth.NONE,
-        new FenceReport(false, now, false),
-        Poolers.NONE,
-        Optional.empty(),
-        Optional.empty(),
-        SiteCheck.NONE,
-        SnapshotCheck.NONE,
-        Elections.NONE,
-        FailoverMode.AUTOMATIC,
-        Optional.empty(),
-        0);
+    Data data =
+        DataBuilder.builder()
+            .position(Position.NONE)
+            .rejoinAttempts(RejoinAttempts.NONE)
+            .shortageSince(now)
+            .replayed(Lsn.ZERO)
+            .remote(ReplicationView.Remote.NONE)
+            .build();
+    return FactsBuilder.builder()
+        .witnesses(WitnessKnowledge.none(now))
+        .lost(Set.of())
+        .heard(new Event.WitnessesHeard(Set.of(), Set.of()))
+        .data(data)
+        .health(DatabaseHealth.NONE)
+        .fence(new FenceReport(false, now, false))
+        .poolers(Poolers.NONE)
+        .siteCheck(SiteCheck.NONE)
+        .snapshotCheck(SnapshotCheck.NONE)
+        .elections(Elections.NONE)
+        .failover(FailoverMode.AUTOMATIC)
+        .build();
   }
 
   /** Adds what the event reports. */
@@ -342,6 +332,11 @@ public record Facts(
     return resignation(epoch).flatMap(Resignation::finalPosition);
   }
 
+  /** The end of the primary's WAL as this standby last saw it, if that was during this epoch. */
+  public Optional<Source> source(Epoch epoch) {
+    return data.source().filter(it -> it.epoch().equals(epoch));
+  }
+
   /** Whether a cluster state with a higher epoch is known. */
   public boolean hasSuccessor(ClusterState of) {
     return clusterState().filter(newest -> newest.epoch().isAfter(of.epoch())).isPresent();
@@ -380,7 +375,7 @@ public record Facts(
     Epoch epoch = clusterState().get().epoch();
     Optional<Moment> completeAt =
         view.sourceEnd().isAfter(view.lsn())
-            ? data.source().filter(it -> it.epoch().equals(epoch)).flatMap(Source::completeAt)
+            ? source(epoch).flatMap(Source::completeAt)
             : Optional.of(now);
     return next.withSource(Optional.of(new Source(epoch, end, completeAt)));
   }

@@ -88,16 +88,10 @@ public enum Pace {
       return RESTING;
     }
     boolean calm =
-        !troubled
-            && switch (state.phase()) {
-              case Standby standby -> isCalm(standby, facts, now);
-              case Primary primary -> isCalm(primary, rules) && !isNew(facts, now);
-              case Phase.InRecovery p -> false;
-              case Phase.Writable p -> false;
-              case Phase.Serving p -> false;
-              case Phase.WithoutServer p -> false;
-            };
-    return calm ? CALM : BRISK;
+        state.phase() instanceof Primary primary
+            ? isCalm(primary, rules) && !isNew(facts, now)
+            : state.phase() instanceof Standby standby && isCalm(standby, facts, now);
+    return calm && !troubled ? CALM : BRISK;
   }
 
   private static boolean isLongWithoutPrimary(State state, Moment now, Duration lease) {

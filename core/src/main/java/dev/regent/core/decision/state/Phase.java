@@ -39,6 +39,12 @@ public sealed interface Phase {
     }
   }
 
+  /** The phases of a standby that takes part in an election. */
+  sealed interface Electing extends InRecovery {
+    /** The phase to which it returns unless it is promoted. */
+    Standby base();
+  }
+
   /** The phases in which PostgreSQL does not run or is not expected to answer. */
   sealed interface WithoutServer extends Phase {}
 
@@ -155,28 +161,17 @@ public sealed interface Phase {
     }
 
     public Standby withServerState(ServerState next, Moment now) {
-      return StandbyBuilder.from(this)
-          .server(next)
-          .upstream(Optional.empty())
-          .upstreamChange(UpstreamChange.DONE)
-          .since(now)
-          .build();
+      return withServer(next).withoutUpstream(now);
     }
 
     public Standby movingTo(MemberId primary, Moment now) {
-      return StandbyBuilder.from(this)
-          .upstream(Optional.of(primary))
-          .upstreamChange(UpstreamChange.UNDER_WAY)
-          .since(now)
-          .build();
+      return changed(Optional.of(primary), UpstreamChange.UNDER_WAY, now);
     }
 
     public Standby moved(boolean done, Moment now) {
-      return StandbyBuilder.from(this)
-          .upstream(done ? upstream : Optional.empty())
-          .upstreamChange(done ? UpstreamChange.DONE : UpstreamChange.FAILED)
-          .since(now)
-          .build();
+      return done
+          ? changed(upstream, UpstreamChange.DONE, now)
+          : changed(Optional.empty(), UpstreamChange.FAILED, now);
     }
 
     public boolean moving() {
@@ -185,11 +180,11 @@ public sealed interface Phase {
 
     /** Describes the standby without an upstream. */
     public Standby withoutUpstream(Moment now) {
-      return withServerState(server, now);
+      return changed(Optional.empty(), UpstreamChange.DONE, now);
     }
 
-    public Standby leavingSince(Moment now) {
-      return withLeaving(Optional.of(now));
+    private Standby changed(Optional<MemberId> next, UpstreamChange change, Moment now) {
+      return StandbyBuilder.from(this).upstream(next).upstreamChange(change).since(now).build();
     }
 
     /** Describes the standby after a planned stop was cancelled. */
@@ -231,7 +226,7 @@ public sealed interface Phase {
   record Rejoining(RejoinStep step, Moment since) implements WithoutServer {}
 
   /** A standby that collects votes. */
-  record Candidate(Standby base, VoteRound voteRound) implements InRecovery {}
+  record Candidate(Standby base, VoteRound voteRound) implements Electing {}
 
   /**
    * The member was elected, and detaches the in-sync set from the old primary (S5).
@@ -250,7 +245,7 @@ public sealed interface Phase {
       Map<MemberId, Answer.Detached> detachedStandbys,
       boolean refused,
       Moment until)
-      implements InRecovery, ElectedBuilder.With {
+      implements Electing, ElectedBuilder.With {
     public Elected {
       detachedStandbys = Map.copyOf(detachedStandbys);
     }
@@ -260,10 +255,6 @@ public sealed interface Phase {
       return newestClusterState.inSync().members().stream()
           .filter(member -> !detachedStandbys.containsKey(member))
           .toList();
-    }
-
-    public Elected detached(Position position) {
-      return withOwn(Optional.of(position));
     }
 
     public Elected withDetachedStandby(MemberId member, Answer.Detached answer) {
@@ -286,7 +277,7 @@ public sealed interface Phase {
       Optional<Position> position,
       boolean requested,
       Moment until)
-      implements InRecovery, DetachingBuilder.With {}
+      implements Electing, DetachingBuilder.With {}
 
   enum PromotionStep {
     /** The witnesses are recording the election. */
@@ -335,10 +326,6 @@ public sealed interface Phase {
     @Override
     public ClusterState clusterState() {
       return update.clusterState();
-    }
-
-    public Promoting at(PromotionStep next) {
-      return withStep(next);
     }
 
     public Promoting update(ClusterStateUpdate next) {
@@ -404,6 +391,15 @@ public sealed interface Phase {
 
     public Primary update(ClusterStateUpdate next) {
       return PrimaryBuilder.from(this).update(Optional.of(next)).renewal(Optional.empty()).build();
+    }
+
+    public Primary withStandbys(Standbys next) {
+      return withReplication(replication.withStandbys(next));
+    }
+
+    /** Begins to record this revision. */
+    public Primary propose(ClusterState next, DecisionContext context) {
+      return update(ClusterStateUpdate.begin(next, context));
     }
 
     /** Whether a revision is being recorded, or a re-election is in progress. */
@@ -479,15 +475,13 @@ public sealed interface Phase {
       return update.clusterState();
     }
 
-    public Upgrading update(ClusterStateUpdate next) {
-      return withUpdate(next);
-    }
-
-    public Upgrading electing(Event.Directory upgraded, VoteRound round) {
-      return UpgradingBuilder.from(this)
-          .step(UpgradeStep.ELECTING)
-          .made(Optional.of(upgraded))
-          .votes(Optional.of(round))
+    public static Upgrading rollback(
+        UpgradeStep step, Primary before, ClusterStateUpdate update, Moment until) {
+      return UpgradingBuilder.builder()
+          .step(step)
+          .before(before)
+          .update(update)
+          .until(until)
           .build();
     }
 
@@ -546,25 +540,18 @@ public sealed interface Phase {
     }
 
     public static HandingOver begin(Primary primary, Optional<MemberId> target) {
-      return new HandingOver(
-          HandoverStep.CHECKPOINTING,
-          primary,
-          Expected.CHECKPOINT,
-          target,
-          Set.of(),
-          0,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
+      return HandingOverBuilder.builder()
+          .step(HandoverStep.CHECKPOINTING)
+          .before(primary)
+          .server(Expected.CHECKPOINT)
+          .target(target)
+          .notified(Set.of())
+          .build();
     }
 
     /** Whether PostgreSQL is stopped in order to switch to a restored database. */
     public boolean isRestore() {
       return upgrade.filter(UpgradeRequest::isRestore).isPresent();
-    }
-
-    public HandingOver toUpgrade(UpgradeRequest request) {
-      return withUpgrade(Optional.of(request));
     }
 
     public ClusterState clusterState() {
@@ -574,10 +561,6 @@ public sealed interface Phase {
     @Override
     public ClientAccess access() {
       return before.access();
-    }
-
-    public HandingOver expecting(Expected next) {
-      return withServer(next);
     }
 
     public HandingOver at(HandoverStep next, long asked) {

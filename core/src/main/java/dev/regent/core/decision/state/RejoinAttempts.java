@@ -36,18 +36,7 @@ public record RejoinAttempts(
     long discardedBytes,
     Optional<String> kept)
     implements RejoinAttemptsBuilder.With {
-  public static final RejoinAttempts NONE =
-      new RejoinAttempts(
-          0,
-          false,
-          0,
-          false,
-          0,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          0,
-          Optional.empty());
+  public static final RejoinAttempts NONE = RejoinAttemptsBuilder.builder().build();
 
   private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
 

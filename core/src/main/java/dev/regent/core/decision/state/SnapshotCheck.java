@@ -49,17 +49,11 @@ public record SnapshotCheck(
     Optional<PromotionRecord> followed)
     implements SnapshotCheckBuilder.With {
   static final SnapshotCheck NONE =
-      new SnapshotCheck(
-          false,
-          false,
-          Optional.empty(),
-          Position.NONE,
-          Position.NONE,
-          Map.of(),
-          false,
-          Optional.empty(),
-          0,
-          Optional.empty());
+      SnapshotCheckBuilder.builder()
+          .reached(Position.NONE)
+          .confirmed(Position.NONE)
+          .reports(Map.of())
+          .build();
 
   /** A member counts as reachable for this long after its last answer. */
   private static final Duration CONTACT = Duration.ofSeconds(5);
@@ -112,20 +106,16 @@ public record SnapshotCheck(
    */
   public SnapshotCheck answered(MemberId from, Answer answer, Moment now) {
     Optional<Report> before = Optional.ofNullable(reports.get(from));
-    Optional<Report> recent = before.filter(it -> it.isRecent(now));
-    Moment since = recent.map(Report::since).orElse(now);
+    Moment since = before.filter(it -> it.isRecent(now)).map(Report::since).orElse(now);
     Optional<Position> end = before.flatMap(Report::end);
     Map<MemberId, Report> all = new HashMap<>(reports);
-    all.put(
-        from,
-        answer instanceof Answer.Known known
-            ? new Report(since, now, known.starting(), known.walEnd().or(() -> end))
-            : before
-                // Other answers, such as a vote that arrives late, carry no WAL position. Keep the
-                // member's previous report if it is recent or has a position. Replacing that report
-                // would make this member wait for the position again.
-                .filter(it -> it.isRecent(now) || it.end().isPresent())
-                .orElse(new Report(now, now, true, end)));
+    if (answer instanceof Answer.Known known) {
+      all.put(from, new Report(since, now, known.starting(), known.walEnd().or(() -> end)));
+    } else if (end.isEmpty() && before.filter(it -> it.isRecent(now)).isEmpty()) {
+      // Other answers, such as a late vote, carry no WAL position. They replace no report that is
+      // recent or has a position, because this member would then wait for the position again.
+      all.put(from, new Report(now, now, true, end));
+    }
     return withReports(all);
   }
 

@@ -7,7 +7,6 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -182,21 +181,21 @@ public record Standbys(
     Lsn at = view.lsn();
     Map<MemberId, Moment> stillLeaving = new HashMap<>();
     for (ReplicationView.Standby session : view.standbys()) {
-      copyOf(session.applicationName(), rules)
-          .ifPresent(
-              copy -> {
-                // A standby in another site may delay its replay, so its progress is measured by
-                // the WAL that it has flushed.
-                ReplicationView.Standby seen =
-                    rules.isRemote(copy.member()) ? session.confirmingReceipt() : session;
-                StandbyProgress before =
-                    standbys.getOrDefault(copy, StandbyProgress.unseen(now, at, now));
-                next.put(copy, before.seen(seen, at, now));
-                Moment since = leaving.get(copy.member());
-                if (since != null && since.isNewerThan(LEAVE_TIMEOUT, now)) {
-                  stillLeaving.put(copy.member(), since);
-                }
-              });
+      Copy copy = copyOf(session.applicationName(), rules).orElse(null);
+      if (copy == null) {
+        continue;
+      }
+      // A standby in another site may delay its replay, so its progress is measured by the WAL that
+      // it
+      // has flushed.
+      ReplicationView.Standby seen =
+          rules.isRemote(copy.member()) ? session.confirmingReceipt() : session;
+      StandbyProgress before = standbys.getOrDefault(copy, StandbyProgress.unseen(now, at, now));
+      next.put(copy, before.seen(seen, at, now));
+      Moment since = leaving.get(copy.member());
+      if (since != null && since.isNewerThan(LEAVE_TIMEOUT, now)) {
+        stillLeaving.put(copy.member(), since);
+      }
     }
     return new Standbys(next, stillLeaving, at, now);
   }
@@ -260,8 +259,7 @@ public record Standbys(
   /** How many of these copies have confirmed WAL up to this LSN. */
   public long confirmedPast(List<Copy> copies, Lsn position) {
     return copies.stream()
-        .map(standbys::get)
-        .filter(each -> each != null && each.confirmed().compareTo(position) >= 0)
+        .filter(it -> standbys.containsKey(it) && !position.isAfter(confirmed(it)))
         .count();
   }
 
@@ -284,7 +282,7 @@ public record Standbys(
     if (it == null) {
       return Optional.of("it never connected to this primary");
     }
-    if (!it.streaming() && hasBeenReplaced(copy)) {
+    if (!it.streaming() && streaming(copy.member()).isPresent()) {
       return Optional.of("its data directory was replaced");
     }
     if (!it.streaming() && it.seenAt().isOlderThan(timing.goneAfter(), polledAt)) {
@@ -302,29 +300,20 @@ public record Standbys(
     return Optional.empty();
   }
 
-  private boolean hasBeenReplaced(Copy copy) {
-    return standbys.entrySet().stream()
-        .anyMatch(
-            other ->
-                other.getKey().member().equals(copy.member())
-                    && !other.getKey().equals(copy)
-                    && other.getValue().streaming());
-  }
-
   /**
    * The standbys that should be in the in-sync set: its current standbys that have no {@code
    * fault}, and other standbys that are fit to join.
    */
   public List<Copy> wanted(InSyncSet inSync, Rules rules, Moment now) {
-    List<Copy> wanted = new ArrayList<>();
-    standbys.forEach(
-        (copy, it) -> {
-          boolean stays = inSync.contains(copy) && fault(copy, rules).isEmpty();
-          if (stays || (!inSync.contains(copy) && isFitToJoin(copy, it, rules, now))) {
-            wanted.add(copy);
-          }
-        });
-    return wanted.stream().sorted().toList();
+    return standbys.entrySet().stream()
+        .filter(
+            it ->
+                inSync.contains(it.getKey())
+                    ? fault(it.getKey(), rules).isEmpty()
+                    : isFitToJoin(it.getKey(), it.getValue(), rules, now))
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
   }
 
   private boolean isOverdue(StandbyProgress it, Rules.Timing timing) {

@@ -127,14 +127,12 @@ public record VoteRound(
           own.epoch());
       return Optional.of(beginReelection(context));
     }
-    return before.map(
-        votes -> {
-          boolean again =
-              votes.stage() != Stage.ELECTED
-                  && votes.isAbandoned(context)
-                  && votes.mayAskAgain(context);
-          return again ? requestPromise(promise.next(), context) : votes;
-        });
+    boolean again =
+        before
+            .filter(it -> it.stage != Stage.ELECTED)
+            .filter(it -> it.isAbandoned(context) && it.mayAskAgain(context))
+            .isPresent();
+    return again ? Optional.of(beginReelection(context)) : before;
   }
 
   /**
@@ -163,14 +161,8 @@ public record VoteRound(
   }
 
   private static VoteRound stage(Stage stage, Epoch epoch, long round, DecisionContext context) {
-    return new VoteRound(
-        stage,
-        epoch,
-        round,
-        Map.of(),
-        Map.of(),
-        context.now(),
-        context.now().plus(stageTimeout(context)));
+    Moment until = context.now().plus(stageTimeout(context));
+    return new VoteRound(stage, epoch, round, Map.of(), Map.of(), context.now(), until);
   }
 
   /**
@@ -255,12 +247,12 @@ public record VoteRound(
           majority && granted.containsKey(context.me()) ? afterPreVote(context) : this;
       case PROMISING -> {
         if (majority) { // This member is the only voter.
-          yield elected();
+          yield withStage(Stage.ELECTED);
         }
         long asked = context.ask(context.rules().others(), new Request.RequestVote(epoch));
         yield stage(Stage.COLLECTING, epoch, asked, context).withGranted(granted);
       }
-      case COLLECTING -> majority ? elected() : this;
+      case COLLECTING -> majority ? withStage(Stage.ELECTED) : this;
       case PROBING_PRIMARY, WITHHELD, ELECTED -> this;
     };
   }
@@ -322,15 +314,6 @@ public record VoteRound(
         || (stage == Stage.COLLECTING && !hasMajority(left, context));
   }
 
-  private VoteRound elected() {
-    return withStage(Stage.ELECTED);
-  }
-
-  /** Whether this round can no longer succeed, or has timed out. */
-  private boolean hasFailed(DecisionContext context) {
-    return isLost(context) || (stage != Stage.ELECTED && context.now().isAfter(until));
-  }
-
   /**
    * Whether a candidate abandons this round. If witnesses are merely silent, the candidate waits up
    * to {@code BUSY_TIMEOUT}, even beyond the normal timeout. The normal timeout applies if a
@@ -342,15 +325,15 @@ public record VoteRound(
     boolean unopposed =
         refusals.isEmpty() && !own.promise().isAfter(epoch) && !own.heardAt().isAfter(askedAt);
     boolean mayBeBusy = unopposed && askedAt.isNewerThan(BUSY_TIMEOUT, context.now());
-    return mayBeBusy ? isLost(context) : hasFailed(context);
+    return isLost(context)
+        || (!mayBeBusy && stage != Stage.ELECTED && context.now().isAfter(until));
   }
 
   private boolean isLost(DecisionContext context) {
+    WitnessKnowledge own = context.facts().witnesses();
     return switch (stage) {
-      case ASKING_WOULD_YOU -> context.facts().witnesses().promise().compareTo(epoch) >= 0;
-      case PROBING_PRIMARY ->
-          context.facts().witnesses().promise().compareTo(epoch) >= 0
-              || context.facts().witnesses().heardAt().isAfter(askedAt);
+      case ASKING_WOULD_YOU -> !epoch.isAfter(own.promise());
+      case PROBING_PRIMARY -> !epoch.isAfter(own.promise()) || own.heardAt().isAfter(askedAt);
       case WITHHELD -> true;
       case PROMISING -> !refusals.isEmpty();
       case COLLECTING -> {
@@ -361,7 +344,7 @@ public record VoteRound(
         yield !hasMajority(left, context)
             || (!refusals.isEmpty() && askedAt.isOlderThan(STAGE_TIMEOUT, context.now()));
       }
-      case ELECTED -> context.facts().witnesses().promise().isAfter(epoch);
+      case ELECTED -> own.promise().isAfter(epoch);
     };
   }
 

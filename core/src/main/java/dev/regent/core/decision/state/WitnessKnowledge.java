@@ -7,6 +7,7 @@ import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -88,20 +89,16 @@ public record WitnessKnowledge(
    * generation, because the first epoch of a cluster or of a generation begins without an election.
    */
   private boolean isRival(ClusterState told) {
-    return clusterState
-        .filter(known -> known.epoch().equals(told.epoch()))
-        .filter(known -> !known.primary().equals(told.primary()))
-        .filter(
-            known ->
-                known.history().stream()
-                    .filter(it -> it.epoch().generation() == told.epoch().generation())
-                    .map(PromotionRecord::asUnverified) // Regent 0.3.0 drops that flag.
-                    .anyMatch(
-                        it ->
-                            told.history().stream()
-                                .map(PromotionRecord::asUnverified)
-                                .anyMatch(it::equals)))
-        .isPresent();
+    ClusterState known = clusterState.orElse(told);
+    if (!known.epoch().equals(told.epoch()) || known.primary().equals(told.primary())) {
+      return false;
+    }
+    // Regent 0.3.0 drops the flag "unverified".
+    List<PromotionRecord> theirs =
+        told.history().stream().map(PromotionRecord::asUnverified).toList();
+    return known.history().stream()
+        .filter(it -> it.epoch().generation() == told.epoch().generation())
+        .anyMatch(it -> theirs.contains(it.asUnverified()));
   }
 
   /**
