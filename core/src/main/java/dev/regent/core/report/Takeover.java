@@ -1,6 +1,7 @@
 package dev.regent.core.report;
 
 import dev.regent.core.decision.state.Facts;
+import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
@@ -98,6 +99,9 @@ record Takeover(
   static Takeover noticed(Facts facts, MemberId me, boolean back, boolean requested, long now) {
     ClusterState known = facts.clusterState().orElseThrow();
     Optional<Resignation> resigned = facts.resignation(known.epoch());
+    // An operator or another member also requests an election after the primary has failed.
+    boolean isLost = facts.lost().contains(known.primary());
+    boolean isPlanned = requested && !isLost && facts.witnesses().hears(known, new Moment(now));
     Cause cause =
         known.primary().equals(me)
             ? Cause.RESTART
@@ -105,9 +109,7 @@ record Takeover(
                 ? resigned.get().isPlanned()
                     ? Cause.HANDOVER
                     : back ? Cause.WENT_BACK : Cause.DATABASE
-                : requested
-                    ? Cause.REQUESTED
-                    : facts.lost().contains(known.primary()) ? Cause.UNREACHABLE : Cause.SILENT;
+                : isPlanned ? Cause.REQUESTED : isLost ? Cause.UNREACHABLE : Cause.SILENT;
     long since = facts.vacantSince(known.epoch()).nanos();
     long missing =
         facts

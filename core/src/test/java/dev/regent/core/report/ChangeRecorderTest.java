@@ -90,6 +90,17 @@ class ChangeRecorderTest {
   }
 
   @Test
+  void aResumeAfterTheLossOfThePrimaryIsAFailover() {
+    TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), PAIR.withPaused(true));
+    slave.later(Duration.ofSeconds(30)).on(UNREACHABLE);
+    slave.on(new Event.CommandReceived(new OperatorCommand.Resume(false), 7));
+    slave.later(Duration.ofSeconds(2));
+    takeOver(slave, new Event.Ticked());
+
+    assertThat(the(Change.Kind.FAILOVER).facts()).containsEntry("cause", "unreachable");
+  }
+
+  @Test
   void aPlannedChangeOfThePrimaryIsASwitchover() {
     TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), PAIR);
     takeOver(
