@@ -4,6 +4,7 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 
 /**
  * Finds clock skew. Leases do not depend on wall clocks, but the order of the history, certificate
@@ -14,26 +15,40 @@ public final class Clocks implements Comparison {
 
   @Override
   public List<Finding> findings(List<Answer> answers) {
-    return answers.stream()
-        .filter(answer -> difference(answer).compareTo(TOLERATED) > 0)
-        .map(
-            answer ->
-                Finding.warning(
-                        ProblemCode.CLOCK_SKEW,
-                        "its clock differs by %d s from the clock of the member that runs this command"
-                            .formatted(difference(answer).toSeconds()),
-                        "synchronize all machines with the same NTP servers (chrony, systemd-timesyncd)")
-                    .on(List.of(answer.report().member())))
+    List<Answer> skewed = answers.stream().filter(it -> isLarge(skew(it))).toList();
+    LongSummaryStatistics skews = skewed.stream().mapToLong(Clocks::skew).summaryStatistics();
+    // If most members agree with each other, the clock that this command uses is the wrong one.
+    if (2 * skewed.size() > answers.size()
+        && skewed.size() < answers.size()
+        && !isLarge(skews.getMax() - skews.getMin())) {
+      return answers.stream()
+          .filter(it -> !skewed.contains(it))
+          .map(it -> finding(it, skews.getMax(), "the clocks of most other members"))
+          .toList();
+    }
+    return skewed.stream()
+        .map(it -> finding(it, skew(it), "the clock of the member that runs this command"))
         .toList();
   }
 
+  private static Finding finding(Answer answer, long skewMillis, String reference) {
+    return Finding.warning(
+            ProblemCode.CLOCK_SKEW,
+            "its clock differs by %d s from %s".formatted(Math.abs(skewMillis) / 1000, reference),
+            "synchronize all machines with the same NTP servers (chrony, systemd-timesyncd)")
+        .on(List.of(answer.report().member()));
+  }
+
+  private static boolean isLarge(long skewMillis) {
+    return Math.abs(skewMillis) > TOLERATED.toMillis();
+  }
+
   /**
-   * Returns a lower bound for the clock skew. The exact skew is unknown, because the member read
-   * its clock at some time between the request and the response.
+   * Returns by how many milliseconds the member's clock is at least ahead, or behind if negative.
+   * The member read its clock at an unknown time between the request and the response.
    */
-  private static Duration difference(Answer answer) {
+  private static long skew(Answer answer) {
     long clock = answer.report().clockMillis();
-    return Duration.ofMillis(
-        Math.max(0, Math.max(clock - answer.cameMillis(), answer.askedMillis() - clock)));
+    return Math.max(0, clock - answer.cameMillis()) + Math.min(0, clock - answer.askedMillis());
   }
 }

@@ -20,8 +20,8 @@ final class Answers {
     return at(new Report(member, ASKED, "17.9", Map.of(), installed, List.of()));
   }
 
-  static Answer withClock(long millis) {
-    return at(new Report("pg-1", millis, "", Map.of(), Map.of(), List.of()));
+  static Answer withClock(String member, long millis) {
+    return at(new Report(member, millis, "", Map.of(), Map.of(), List.of()));
   }
 
   private static Answer at(Report report) {
