@@ -12,9 +12,10 @@ const key = finding => `${finding.members} ${finding.problem}`;
 function headline(finding) {
   const where = finding.members.length ? `${finding.members.join(', ')}: ` : '';
   const since = begun.has(key(finding)) ? `, since ${begun.get(key(finding))}` : '';
+  const [title] = finding.problem.split(': '); // A quoted error can be many lines long.
   return make('p', {},
-      make('strong', {textContent: `${where}${finding.problem}`}),
-      `${since}${finding.meaning ? `; ${finding.meaning}` : ''}${finding.code ? ` [${finding.code}]` : ''}`);
+      make('strong', {textContent: `${where}${title}`}),
+      `${finding.problem.slice(title.length)}${since}${finding.meaning ? `; ${finding.meaning}` : ''}${finding.code ? ` [${finding.code}]` : ''}`);
 }
 
 /** The remedy of the root cause applies to a consequence, unless that has a command of its own. */

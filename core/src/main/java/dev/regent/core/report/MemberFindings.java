@@ -17,7 +17,7 @@ public final class MemberFindings {
         ProblemCode.WITNESS_WRITE_FAILED,
         message,
         "this member cannot vote, because each vote must be written to disk",
-        "check the disk of this member: free space, permissions and I/O errors");
+        Remedies.forWrite(message));
   }
 
   static Finding diskAlmostFull(String message) {
@@ -30,14 +30,14 @@ public final class MemberFindings {
 
   /**
    * Reports that the primary's data is missing. The finding has no separate consequence, because
-   * the message already states it.
+   * the message already states it. It omits the forced promotion, which is only the last resort.
    */
   static Finding primaryDataMissing(String message) {
     return warning(
         ProblemCode.PRIMARY_DATA_MISSING,
-        message,
+        message.replaceFirst(", or choose the new primary.*", ""),
         "",
-        "check that this member's data disk is mounted, then restart its node");
+        "check that this member's data disk is mounted, then restart its node. If that disk is lost, run regent explain PRIMARY_DATA_MISSING");
   }
 
   static Finding primaryDataOutdated(String message) {
@@ -97,11 +97,12 @@ public final class MemberFindings {
         "if the whole cluster has moved, stop all members and run regent readdress on each; if only this member has moved, stop it and run regent readdress --this-member; otherwise correct the configuration");
   }
 
-  /** PostgreSQL exits at its start with this error. */
+  /** PostgreSQL exits at its start with this error. The text omits what changes with each start. */
   public static Finding startFailed(String reason) {
     return warning(
         ProblemCode.POSTGRES_START_FAILED,
-        "PostgreSQL does not start: " + reason,
+        "PostgreSQL does not start: "
+            + reason.replaceAll("^.*during startup; its log: |\\[\\d+] (postmaster )?", ""),
         "Regent keeps the data and retries the start",
         Remedies.forStart(reason));
   }
@@ -146,7 +147,7 @@ public final class MemberFindings {
     return warning(
         ProblemCode.STANDBY_NOT_STREAMING,
         "receives no WAL from the primary: " + reason,
-        "this standby cannot take over",
+        "it cannot take over once the primary commits without it",
         Remedies.forStream(reason));
   }
 

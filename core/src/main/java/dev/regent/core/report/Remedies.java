@@ -31,8 +31,8 @@ final class Remedies {
               "the machine or container lacks memory: add memory, or lower shared_buffers"),
           row("Too many open files", "the limit on open files is too low: raise it for the node"),
           row(
-              "Permission denied|wrong ownership|Operation not permitted",
-              "the user that runs PostgreSQL may not use that path: correct its owner and mode"));
+              "Permission denied|wrong ownership|Operation not permitted|is not accessible to",
+              "the node's user may not use that path: correct its owner and mode"));
 
   private static final List<Row> CONNECTION =
       List.of(
@@ -128,6 +128,10 @@ final class Remedies {
   /** Also applies to {@code initdb}, which starts a server too. */
   static String forStart(String error) {
     return find(error, "PostgreSQL's log on this member", START, List.of());
+  }
+
+  static String forWrite(String error) {
+    return find(error, "this member's log, and the kernel's with dmesg", List.of(), List.of());
   }
 
   private static String find(String error, String logs, List<Row> first, List<Row> second) {

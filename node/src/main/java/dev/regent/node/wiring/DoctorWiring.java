@@ -22,6 +22,7 @@ import dev.regent.node.observation.doctor.check.CloneDiskSpace;
 import dev.regent.node.observation.doctor.check.CollationVersions;
 import dev.regent.node.observation.doctor.check.ConfigurationFile;
 import dev.regent.node.observation.doctor.check.Confirmations;
+import dev.regent.node.observation.doctor.check.ConnectionLimit;
 import dev.regent.node.observation.doctor.check.DataDirectoryPlacement;
 import dev.regent.node.observation.doctor.check.DebianClusters;
 import dev.regent.node.observation.doctor.check.DefaultMemory;
@@ -201,6 +202,7 @@ record DoctorWiring(
                       settings.postgres().dataDirectory()),
                   new WalDiskSpace(postgres::ask, directory().resolve("pg_wal")),
                   new CloneDiskSpace(postgres::ask, DataLocation.parent(directory())),
+                  new ConnectionLimit(postgres::ask),
                   new ReplicationLimits(postgres::ask),
                   new CollationVersions(postgres::ask),
                   new UnreadSlots(postgres::ask),

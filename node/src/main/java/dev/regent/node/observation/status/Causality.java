@@ -14,6 +14,7 @@ import static dev.regent.protocol.status.ProblemCode.DATA_DIVERGED;
 import static dev.regent.protocol.status.ProblemCode.DISK_ALMOST_FULL;
 import static dev.regent.protocol.status.ProblemCode.ELECTION_IN_PROGRESS;
 import static dev.regent.protocol.status.ProblemCode.FAILOVER_AWAITS_COMMAND;
+import static dev.regent.protocol.status.ProblemCode.FAILOVER_PAUSED;
 import static dev.regent.protocol.status.ProblemCode.FAILOVER_SLOW;
 import static dev.regent.protocol.status.ProblemCode.INITDB_FAILED;
 import static dev.regent.protocol.status.ProblemCode.LARGE_PACKETS_LOST;
@@ -29,6 +30,7 @@ import static dev.regent.protocol.status.ProblemCode.PORT_UNREACHABLE;
 import static dev.regent.protocol.status.ProblemCode.POSTGRES_DAMAGED;
 import static dev.regent.protocol.status.ProblemCode.POSTGRES_START_FAILED;
 import static dev.regent.protocol.status.ProblemCode.PRIMARY_BLOCKS_CLIENTS;
+import static dev.regent.protocol.status.ProblemCode.PRIMARY_DATA_MISSING;
 import static dev.regent.protocol.status.ProblemCode.PRIMARY_DEGRADED;
 import static dev.regent.protocol.status.ProblemCode.PRIMARY_UNREACHABLE;
 import static dev.regent.protocol.status.ProblemCode.QUORUM_AT_RISK;
@@ -38,6 +40,7 @@ import static dev.regent.protocol.status.ProblemCode.REPLICATION_LIMIT_REACHED;
 import static dev.regent.protocol.status.ProblemCode.STANDBY_NOT_IN_SYNC;
 import static dev.regent.protocol.status.ProblemCode.STANDBY_NOT_STREAMING;
 import static dev.regent.protocol.status.ProblemCode.TOO_FEW_SYNC_STANDBYS;
+import static dev.regent.protocol.status.ProblemCode.WAITING_FOR_OTHER_SITE;
 import static dev.regent.protocol.status.ProblemCode.WITNESS_WRITE_FAILED;
 
 import dev.regent.protocol.status.ClusterStatus;
@@ -77,10 +80,14 @@ record Causality(ClusterStatus status) {
     PRIMARY,
     /** The primary, unless it serves clients normally. */
     FAILED_PRIMARY,
+    /** The consequence is a failed connection to the last primary, whose node alone is running. */
+    PRIMARY_WITHOUT_SERVER,
     /** A data member in the primary's site, other than the primary. */
     STANDBY,
     /** A member in the primary's site. */
     SITE,
+    /** A member outside the primary's site. */
+    OTHER_SITE,
     ANY
   }
 
@@ -133,12 +140,17 @@ record Causality(ClusterStatus status) {
               Set.of(
                   PRIMARY_UNREACHABLE, ELECTION_IN_PROGRESS, STANDBY_NOT_STREAMING, CLONE_FAILED)),
           new Row(SILENT, Scope.PRIMARY, Set.of(NO_ELIGIBLE_CANDIDATE, FAILOVER_AWAITS_COMMAND)),
+          new Row(
+              Set.of(PRIMARY_DATA_MISSING, FAILOVER_PAUSED),
+              Scope.PRIMARY_WITHOUT_SERVER,
+              Set.of(PORT_UNREACHABLE, STANDBY_NOT_STREAMING)),
           new Row(SILENT, Scope.STANDBY, Set.of(NO_ELIGIBLE_CANDIDATE)),
           new Row(SILENT, Scope.STANDBY, NO_STANDBY),
           new Row(SILENT, Scope.SITE, NO_MAJORITY),
           new Row(Set.of(WITNESS_WRITE_FAILED), Scope.SITE, NO_MAJORITY),
           new Row(Set.of(WITNESS_WRITE_FAILED), Scope.STANDBY, Set.of(TOO_FEW_SYNC_STANDBYS)),
           new Row(Set.of(LINK_BROKEN), Scope.STANDBY, Set.of(QUORUM_AT_RISK)),
+          new Row(SILENT, Scope.OTHER_SITE, Set.of(WAITING_FOR_OTHER_SITE)),
           new Row(SILENT, Scope.ANY, Set.of(CLUSTER_NOT_INITIALIZED)),
           new Row(Set.of(PASSWORDS_DIFFER), Scope.SAME_MEMBER, CANNOT_REPLICATE),
           new Row(Set.of(REPLICATION_LIMIT_REACHED), Scope.PRIMARY, Set.of(CLONE_FAILED)),
@@ -187,11 +199,13 @@ record Causality(ClusterStatus status) {
       case SAME_LINK -> ends.containsAll(effect.members());
       case LINK_TO_PRIMARY -> ends.contains(primary) && ends.containsAll(effect.members());
       case TARGET -> target(effect).anyMatch(cause.members()::contains);
-      case POSTGRES_PORT ->
-          target(effect)
-              .filter(cause.members()::contains)
-              .flatMap(it -> status.member(it).flatMap(MemberRow::postgresPort).stream())
-              .anyMatch(port -> port.toString().equals(effect.details().get("ports")));
+      case POSTGRES_PORT -> cause.members().stream().anyMatch(it -> isPostgresPort(it, effect));
+      case PRIMARY_WITHOUT_SERVER ->
+          status
+                  .member(primary)
+                  .filter(it -> it.reachable() && it.role().equals("none"))
+                  .isPresent()
+              && (effect.code() != PORT_UNREACHABLE || isPostgresPort(primary, effect));
       case STOPPED_TARGET ->
           target(effect).anyMatch(it -> cause.members().contains(it) && isDown(it));
       case RUNNING_TARGET ->
@@ -207,8 +221,15 @@ record Causality(ClusterStatus status) {
           inSite(cause)
               .anyMatch(row -> row.postgresPort().isPresent() && !row.member().equals(primary));
       case SITE -> inSite(cause).findAny().isPresent();
+      case OTHER_SITE -> inSite(cause).findAny().isEmpty();
       case ANY -> true;
     };
+  }
+
+  private boolean isPostgresPort(String member, Finding closed) {
+    return target(closed).anyMatch(member::equals)
+        && status.member(member).flatMap(MemberRow::postgresPort).stream()
+            .anyMatch(port -> port.toString().equals(closed.details().get("ports")));
   }
 
   /** A blocked port is the cause of a running member's silence, and not its consequence. */

@@ -267,14 +267,18 @@ public final class Diagnosis {
         && member.findings().stream().noneMatch(Causality::endangersFailover)
         && !member.nosync()
         && !member.leaving()) {
+      boolean lagsInReplay =
+          member.replay().filter(it -> 2 * it.bytes() > member.lagBytes().orElse(0L)).isPresent();
       found.add(
           Finding.of(
                   ProblemCode.STANDBY_NOT_IN_SYNC,
                   Tone.WARNING,
                   "is not in sync",
                   "commits do not wait for it, and it cannot take over",
-                  "if it does not catch up, check its disk, its network link to the primary,"
-                      + " and whether WAL replay is paused")
+                  lagsInReplay
+                      ? "it has received WAL that it has not replayed: if replay is paused, run select"
+                          + " pg_wal_replay_resume() on it; otherwise wait, or give it a faster disk"
+                      : "if it does not catch up, check its disk and its network link to the primary")
               .on(List.of(member.member())));
     }
     if (isFarBehind(member)) {

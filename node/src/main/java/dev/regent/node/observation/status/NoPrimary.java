@@ -199,12 +199,19 @@ record NoPrimary(ClusterStatus status) {
                     "run regent status again in a few seconds"));
   }
 
-  private static Optional<Finding> paused(RecordedState state) {
+  private Optional<Finding> paused(RecordedState state) {
+    boolean hasExited =
+        status.member(state.primary()).stream()
+            .anyMatch(row -> row.phaseCode() == PhaseCode.POSTGRES_DOWN);
+    String problem =
+        hasExited
+            ? "PostgreSQL has exited on %s, and stays down because the cluster is paused"
+            : "the cluster is paused, so only %s can be elected";
     return state.paused()
         ? Optional.of(
             bad(
                     ProblemCode.FAILOVER_PAUSED,
-                    "the cluster is paused, so only %s can be elected".formatted(state.primary()),
+                    problem.formatted(state.primary()),
                     "",
                     "run regent resume to enable failover again")
                 .withCommand("regent resume"))

@@ -6,6 +6,7 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reports members that do not answer and broken links, with the cause that the evidence shows. */
@@ -56,10 +57,18 @@ record Unreachable(ClusterStatus status) {
     if (!member.cutOffFrom().isEmpty()) {
       return "it is running, and other members reach it: repair its link to " + status.answeredBy();
     }
+    List<MemberRow> silent = UnreachableTime.of(status);
+    if (silent.size() > 1
+        && silent.size() == status.members().size() - 1
+        && silent.stream().allMatch(it -> it.portState().equals(Optional.of("unreachable")))) {
+      return ("no other machine replies to %1$s, so %1$s may be cut off: check its own network first."
+              + " Then run regent status on the others, or start them if they are off")
+          .formatted(status.answeredBy());
+    }
     return switch (member.portState().orElse("")) {
       case "refused" ->
-          "its machine replies with \"Connection refused\", so its node is stopped: start it, and"
-              + " read its log if it exits again";
+          "its machine replies with \"Connection refused\", so its node is stopped: run systemctl"
+              + " start regent there, or start its container. Read its log if it exits again";
       case "open" ->
           "it accepts connections, so its node is running but hangs, or its messages are lost or"
               + " rejected: read its log, and check the firewalls and the MTU on its network link";

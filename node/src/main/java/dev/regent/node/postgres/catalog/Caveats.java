@@ -92,7 +92,8 @@ public record Caveats(Path data, Supplier<String> synchronousCommit, PersistentS
                 Finding.warning(
                     ProblemCode.SYNCHRONOUS_COMMIT_OVERRIDDEN,
                     weaker,
-                    "ALTER ROLE … (or DATABASE …) RESET synchronous_commit, unless these commits may be lost"))
+                    "unless these commits may be lost, run on the primary: "
+                        + CommitLevels.resets(levels, synchronousCommit)))
         .ifPresent(all::add);
     if (!unlogged.isEmpty()) {
       all.add(

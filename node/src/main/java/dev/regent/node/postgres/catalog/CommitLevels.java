@@ -2,6 +2,7 @@ package dev.regent.node.postgres.catalog;
 
 import dev.regent.node.database.catalog.CatalogFile;
 import dev.regent.node.database.sql.Session;
+import dev.regent.node.settings.syntax.Quoted;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds roles and databases whose {@code synchronous_commit} is weaker than the configured level.
@@ -61,6 +63,13 @@ public final class CommitLevels {
    * @param database the database; empty for every database
    */
   record Setting(String role, String database, String level) {
+    String reset() {
+      return "ALTER ROLE %s%s RESET synchronous_commit;"
+          .formatted(
+              role.isEmpty() ? "ALL" : Quoted.identifier(role),
+              database.isEmpty() ? "" : " IN DATABASE " + Quoted.identifier(database));
+    }
+
     @Override
     public String toString() {
       String who = role.isEmpty() ? "every role" : "role " + role;
@@ -104,17 +113,21 @@ public final class CommitLevels {
    * Returns a warning that lists the settings that are weaker than the configured level, if any.
    */
   public static Optional<String> warning(List<Setting> all, String configured) {
-    Names weaker =
-        Names.of(
-            all.stream()
-                .filter(each -> rank(each.level()) < rank(configured))
-                .map(Setting::toString)
-                .toList());
+    Names weaker = Names.of(weaker(all, configured).map(Setting::toString).toList());
     return weaker.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "synchronous_commit is %s instead of %s: a failover may lose these commits"
                 .formatted(weaker, configured));
+  }
+
+  /** Returns the statements that remove the first few of the weaker settings. */
+  static String resets(List<Setting> all, String configured) {
+    return String.join(" ", Names.of(weaker(all, configured).map(Setting::reset).toList()).first());
+  }
+
+  private static Stream<Setting> weaker(List<Setting> all, String configured) {
+    return all.stream().filter(each -> rank(each.level()) < rank(configured));
   }
 
   /** Returns this level and all stronger ones, in every spelling. */

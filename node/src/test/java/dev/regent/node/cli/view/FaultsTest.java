@@ -103,7 +103,7 @@ class FaultsTest {
                 .in(S, "standby", PhaseCode.WAITING_FOR_PRIMARY, "has no primary to follow")
                 .reports(A, CANNOT_VOTE),
             "WITNESS_WRITE_FAILED a",
-            "check the disk"),
+            "the disk or file system is failing"),
         new Fault(
             "the standby is damaged",
             withoutStandby().reports(S, DAMAGED),
@@ -127,10 +127,17 @@ class FaultsTest {
             "REPLAY_BLOCKED s",
             "end the query"),
         new Fault(
+            "replay is paused",
+            withoutStandby()
+                .change(
+                    S, it -> it.replay(Optional.of(new ReplayStatus(1 << 25, Optional.empty())))),
+            "STANDBY_NOT_IN_SYNC s",
+            "pg_wal_replay_resume()"),
+        new Fault(
             "the arbiter's disk fails",
             new Incident().reports(A, CANNOT_VOTE),
             "WITNESS_WRITE_FAILED a",
-            "check the disk"));
+            "the disk or file system is failing"));
   }
 
   private static List<Fault> ofReplication() {
@@ -304,6 +311,30 @@ class FaultsTest {
         .startsWith("failover is not possible: only 1 of 3 voters");
     assertThat(view.failoverMillis()).isEmpty();
     assertThat(view.findings().getLast().causedBy()).contains(view.findings().getFirst().code());
+  }
+
+  @Test
+  void anIsolatedMemberSuspectsItsOwnNetworkFirst() {
+    Incident incident = withoutStandby().cut(S, P, UNREACHABLE).cut(S, A, UNREACHABLE);
+
+    for (ClusterStatus view : incident.views()) {
+      boolean isIsolated = view.answeredBy().equals("s");
+      Finding first = view.findings().getFirst();
+      assertThat(first.code()).isEqualTo(ProblemCode.MEMBER_UNREACHABLE);
+      assertThat(first.members()).containsExactly(isIsolated ? "p" : "s");
+      assertThat(first.remedy()).contains(isIsolated ? "s may be cut off" : "does not reply");
+    }
+  }
+
+  /** A problem whose text changes never counts as lasting, so it would run no hook. */
+  @Test
+  void repeatedFailedStartsAreOneProblem() {
+    String error = "PostgreSQL exited during startup; its log: [%d] postmaster FATAL:  no socket";
+
+    assertThat(startFailed(error.formatted(7513)))
+        .isEqualTo(startFailed(error.formatted(7520)))
+        .extracting(Finding::problem)
+        .isEqualTo("PostgreSQL does not start: FATAL:  no socket");
   }
 
   @Test

@@ -159,7 +159,7 @@ class StatusTableTest {
                 List.of(
                     MemberFindings.witnessWriteFailed("cannot write: No space left on device")));
     assertThat(new StatusTable(Statuses.status(troubled), false).render())
-        .contains("\na: cannot write: No space left on device; ", "\n    -> check the disk");
+        .contains("\na: cannot write: No space left on device; ", "\n    -> the disk is full");
   }
 
   @Test

@@ -71,7 +71,7 @@ final class BackupFindings {
                 ProblemCode.BACKUP_NOT_RESTORABLE,
                 "the newest backup, %s, cannot be replayed to the present: %s"
                     .formatted(newest.label(), reason),
-                "take a new backup, unless a scheduled backup is already running")
+                "take a new backup on a data member, unless a scheduled backup is already running")
             .withCommand("regent backup")
             .withDetails(Map.of(BACKUP, newest.label())));
   }
@@ -120,9 +120,10 @@ final class BackupFindings {
         .map(
             problem ->
                 Finding.warning(
-                    ProblemCode.BACKUP_VERIFICATION_FAILED,
-                    problem,
-                    "fix the cause, then run regent backup and regent backup verify"));
+                        ProblemCode.BACKUP_VERIFICATION_FAILED,
+                        problem,
+                        "check the repository's storage and the members' disks, then take and test a new backup on a data member")
+                    .withCommand("regent backup && regent backup verify"));
   }
 
   static Optional<Finding> ofOverdueTest(
