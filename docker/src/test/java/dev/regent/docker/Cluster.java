@@ -420,6 +420,23 @@ public final class Cluster {
     await("all report %s first".formatted(code), now -> now.all().allReportFirst(code, names));
   }
 
+  /**
+   * Waits until the others report the isolated member first, and that member reports one of them.
+   */
+  void awaitFirstProblemOfIsolated(Member isolated) {
+    String problem = ProblemCode.MEMBER_UNREACHABLE + " [%s]";
+    Predicate<Map.Entry<String, String>> isRight =
+        view ->
+            profile.members().stream()
+                .filter(member -> (member == isolated) != view.getKey().equals(isolated.service()))
+                .anyMatch(member -> view.getValue().equals(problem.formatted(member)));
+    await(
+        "each side reports the other first",
+        now ->
+            now.all().firstProblems().entrySet().stream().filter(isRight).count()
+                == profile.members().size());
+  }
+
   public Status await(String what, Predicate<Status> condition) {
     return await.present(what, TIMEOUT, () -> Optional.of(status()).filter(condition));
   }

@@ -72,6 +72,7 @@ final class DiskFullIT {
     cluster.await("who has room takes over", now -> now.serves(PG_MASTER));
     Report report = run.finish().assertNothingLost();
     Output.measured("primary's disk full: outage", report.outage());
+    cluster.awaitFirstProblem(ProblemCode.DISK_ALMOST_FULL, PG_SLAVE);
   }
 
   private static void fill(Cluster cluster) {

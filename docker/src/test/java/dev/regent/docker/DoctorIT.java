@@ -126,12 +126,37 @@ final class DoctorIT {
                         .assertThat(findings)
                         .as(fault)
                         .anyMatch(each -> each.path("problem").asText().contains(words))));
+    assertThat(codesOf(Member.ARBITER, findings)).contains("CLOCK_SKEW", "DISK_SLOW");
+    assertThat(codesOf(primary.partner(), findings))
+        .contains("PORT_UNREACHABLE", "CERTIFICATE_EXPIRING", "STANDBY_NOT_IN_SYNC");
+    assertThat(codesOf(primary, findings))
+        .contains(
+            "HOST_NOT_RESOLVED",
+            "FENCE_RULES_CHANGED",
+            "NO_SPACE_FOR_WAL",
+            "POSTGRES_VERSIONS_DIFFER",
+            "TOO_MANY_CONFIRMATIONS",
+            "SETTINGS_DIFFER",
+            "SYNCHRONOUS_COMMIT_OVERRIDDEN",
+            "UNLOGGED_TABLES",
+            "SLOT_RETAINS_WAL",
+            "PASSWORD_EXPIRING",
+            "ARCHIVING_FAILED",
+            "ARCHIVE_GAP_POSSIBLE",
+            "BACKUP_OVERDUE");
     assertThat(findings)
         // The status reports the cut link only after some seconds.
         .filteredOn(each -> !each.path("code").asText().equals("LINK_BROKEN"))
         // The ports are reported from both sides, and the settings in two ways.
         .hasSize(PLANTED.size() + 2)
         .noneMatch(each -> each.path("remedy").asText().isBlank());
+  }
+
+  private static List<String> codesOf(Member member, List<JsonNode> findings) {
+    return findings.stream()
+        .filter(each -> each.path("members").toString().contains("\"%s\"".formatted(member)))
+        .map(each -> each.path("code").asText())
+        .toList();
   }
 
   /** Repeats the doctor while it reports late answers, which a busy machine can cause. */

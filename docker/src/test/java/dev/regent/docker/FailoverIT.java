@@ -70,6 +70,7 @@ final class FailoverIT {
 
     cluster.pause(old);
     cluster.never("a third", Duration.ofSeconds(10), now -> now.serves(old));
+    cluster.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, old);
     cluster.unpause(old);
     cluster.never("two primaries", Duration.ofSeconds(3), now -> now.primariesServing() > 1);
     cluster.awaitRedundant();

@@ -6,6 +6,7 @@ import static dev.regent.docker.RoutedHosts.FIRST;
 import static dev.regent.docker.RoutedHosts.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,6 +93,7 @@ final class NetworksIT {
 
     awaitDoctor(
         FIRST, "pg-1, pg-2: the host name arbiter.db.test cannot be resolved, so Regent uses");
+    awaitFirstProblem("(pg-1|pg-2|arbiter)", ProblemCode.HOST_NOT_RESOLVED);
     backUp();
   }
 
@@ -208,10 +210,12 @@ final class NetworksIT {
         ARBITER,
         "pg-1: cannot connect to pg-2 (10.0.2.1), port 5432",
         "pg-2: cannot connect to arbiter (10.0.3.1), port 7627");
+    awaitFirstProblem("pg-[12]", ProblemCode.PORT_UNREACHABLE);
     filter(
         "ip saddr { 10.0.1.1, 10.0.2.1 } ip daddr { 10.0.1.1, 10.0.2.1 } meta length > 1400 drop");
     awaitDoctor(FIRST, "pg-1: large packets to and from pg-2 (10.0.2.1) are lost", "MTU");
     awaitDoctor(ARBITER, "pg-2: large packets to and from pg-1 (10.0.1.1) are lost");
+    awaitFirstProblem("pg-[12]", ProblemCode.LARGE_PACKETS_LOST);
     filter("");
     awaitDoctor(ARBITER, HEALTHY);
 
@@ -330,6 +334,18 @@ final class NetworksIT {
         () ->
             assertThat(host.tryToType("docker compose exec member regent doctor").output())
                 .contains(texts));
+  }
+
+  /** Waits until the doctor on each host prints this problem of a matching member first. */
+  private void awaitFirstProblem(String member, ProblemCode code) {
+    for (Host host : ALL) {
+      await.untilAsserted(
+          TIMEOUT,
+          () ->
+              assertThat(host.tryToType("docker compose exec member regent doctor").output())
+                  .as(host.name())
+                  .containsPattern("\\A\\s*%s[,:] .*\\[%s]".formatted(member, code)));
+    }
   }
 
   private boolean commits(Host client, String servers) {

@@ -41,6 +41,7 @@ final class PartitionIT {
     }
     run.goesOn();
     cluster.never("the old one serves", Duration.ofSeconds(3), now -> now.serves(old));
+    cluster.awaitFirstProblemOfIsolated(old);
     cluster.network().heal(old);
     Status after = cluster.awaitRedundant();
 
@@ -87,6 +88,7 @@ final class PartitionIT {
     cluster.network().isolate(primary.partner());
     cluster.await("the standby is dropped", now -> now.inSync().isEmpty());
     run.goesOn();
+    cluster.awaitFirstProblemOfIsolated(primary.partner());
     cluster.network().heal(primary.partner());
     Status after = cluster.awaitRedundant();
 
