@@ -1,5 +1,6 @@
 package dev.regent.core.decision;
 
+import dev.regent.core.decision.primary.MembershipPolicy;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Delay;
 import dev.regent.core.decision.state.Durations;
@@ -162,7 +163,10 @@ public final class SnapshotPolicy {
     SnapshotCheck check = context.facts().snapshotCheck();
     for (Map.Entry<MemberId, Report> each : new TreeMap<>(check.reports()).entrySet()) {
       Report report = each.getValue();
-      if (report.expected() && report.end().isEmpty() && isAwaited(report, context)) {
+      // A removed member answers as if it were starting, but never starts PostgreSQL.
+      boolean starts =
+          report.expected() && !MembershipPolicy.isRemovalComplete(each.getKey(), context);
+      if (starts && report.end().isEmpty() && isAwaited(report, context)) {
         return Optional.of(
             forReport(each.getKey(), report.since()).lasting(limit(report, context)));
       }

@@ -28,6 +28,7 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.MemberList;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
@@ -271,6 +272,19 @@ class SnapshotPolicyTest {
     Event starting = reports(SLAVE, Optional.empty());
     assertThat(becomesCandidate(node, Duration.ofSeconds(59), starting)).isFalse();
     assertThat(becomesCandidate(node, Duration.ofSeconds(2), starting)).isTrue();
+  }
+
+  @Test
+  void aPrimaryDoesNotWaitForTheWalPositionOfARemovedMember() {
+    MemberList members = Fixtures.pair(MASTER).memberList();
+    ClusterState state =
+        BEFORE
+            .withInSync(NOBODY)
+            .withVoters(BEFORE.voters().without(SLAVE))
+            .withMemberList(members.with(members.member(SLAVE).orElseThrow().asLeaving()));
+    TestNode node = restarted(MASTER, state, NEW).on(reports(SLAVE, Optional.empty()));
+    assertThat(becomesCandidate(node, Duration.ofSeconds(3), reports(SLAVE, Optional.empty())))
+        .isTrue();
   }
 
   @Test

@@ -277,14 +277,19 @@ public final class MembershipPolicy {
    * Whether this node was removed from the cluster, and is neither a voter nor in sync any more.
    */
   public static boolean isRemovalComplete(DecisionContext context) {
-    boolean marked = !context.rules().isMember() || context.rules().isLeaving(context.me());
+    return isRemovalComplete(context.me(), context);
+  }
+
+  public static boolean isRemovalComplete(MemberId member, DecisionContext context) {
+    boolean marked =
+        !context.rules().memberList().contains(member) || context.rules().isLeaving(member);
     return marked
         && context
             .facts()
             .clusterState()
             .filter(m -> m.memberList().isPresent())
-            .filter(m -> !m.primary().equals(context.me()))
-            .filter(m -> !isVoterOrInSync(context.me(), m))
+            .filter(m -> !m.primary().equals(member))
+            .filter(m -> !isVoterOrInSync(member, m))
             .isPresent();
   }
 }

@@ -245,14 +245,6 @@ public final class Rules {
     return arbiters.contains(me);
   }
 
-  /**
-   * Whether this node is in the member list. Returns false before the node has been added, and
-   * after it has been removed.
-   */
-  public boolean isMember() {
-    return memberList.contains(me);
-  }
-
   public Duration lease() {
     return timing.lease();
   }
