@@ -77,6 +77,9 @@ function run(bar, member, whole) {
   }
 }
 
+/** The WAL that a standby has not confirmed, or has not replayed if that is more. */
+const lag = member => Math.max(member.lagBytes, member.replay?.bytes ?? 0);
+
 function cache({role, cache: state}) {
   if (role !== 'standby' || !state?.hotBytes) return '';
   return `${state.state}, ${Math.round(100 * state.cachedBytes / state.hotBytes)} % of ${bytes(state.hotBytes)}`;
@@ -94,7 +97,7 @@ function update(parts, member, status) {
   const remote = primary && primary.site !== member.site;
   say(parts.copy, member === primary ? (member.role === 'primary' ? 'primary' : 'last known primary')
       : member.inSync ? 'in sync' : remote ? `remote standby, site ${member.site || '(unnamed)'}` : 'not in sync');
-  say(parts.behind, member.lagBytes === null ? '' : `${bytes(Math.max(member.lagBytes, member.replay?.bytes ?? 0))} behind`);
+  say(parts.behind, member.lagBytes === null ? '' : `${bytes(lag(member))} behind`);
   const longer = member.longerLease && `${(member.longerLease.millis / 1000).toFixed(1)} s, because ${member.longerLease.reason}`;
   say(parts.leaseText, member.leaseLeftMillis ? longer ?? 'valid' : member.reachable ? 'none' : 'unknown');
   run(parts.bar, member, status.leaseMillis);
@@ -173,7 +176,7 @@ function connect(status) {
     shapes.push(shape('path', {d: line.whole, class: `wal ${standby.inSync ? 'in-sync' : ''}`, 'marker-end': 'url(#arrow)'}));
     if (!sideways && !list.classList.contains('many')) {
       shapes.push(shape('text', {x: line.middle[0], y: line.middle[1] - 7, class: 'lag'},
-          `WAL, ${bytes(standby.lagBytes)} behind`));
+          `WAL, ${bytes(lag(standby))} behind`));
     }
   });
   const arrow = shape('marker', {
@@ -185,7 +188,7 @@ function connect(status) {
 /** Redraws the lines only if they have changed, because redrawing restarts their animation. */
 function reconnect(status) {
   const now = JSON.stringify([innerWidth, status.members.map(member =>
-      [member.member, member.role, member.inSync, member.upstream, member.lagBytes, missed(member, status), cards.get(member.member).item.offsetHeight])]);
+      [member.member, member.role, member.inSync, member.upstream, member.lagBytes, lag(member), missed(member, status), cards.get(member.member).item.offsetHeight])]);
   if (now !== drawn) connect(status);
   drawn = now;
 }

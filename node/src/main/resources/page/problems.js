@@ -28,8 +28,17 @@ function item(finding) {
   return element;
 }
 
+/** Joins consecutive problems that differ only in their member, as regent doctor does. */
+function merged(findings) {
+  const text = finding => JSON.stringify({...finding, members: null});
+  return findings.reduce((all, finding) => all.length && text(all.at(-1)) === text(finding)
+      ? [...all.slice(0, -1), {...finding, members: [...all.at(-1).members, ...finding.members]}]
+      : [...all, finding], []);
+}
+
 /** Lists the problems in the order of the status: each root cause, with its consequences below it. */
-export function report(findings) {
+export function report(all) {
+  const findings = merged(all);
   const now = JSON.stringify(findings.map(finding => ({...finding, forMillis: null})));
   if (now === shown) return; // Redrawing would disturb a selection.
   shown = now;

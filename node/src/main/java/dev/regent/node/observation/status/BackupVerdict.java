@@ -5,6 +5,7 @@ import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,8 +21,12 @@ final class BackupVerdict {
     if (problem.isPresent()) {
       // The list of problems has the details, which follow the colon.
       String headline = problem.get().problem().split(": ", 2)[0];
+      // Nothing is known to be restorable from a repository that is gone.
       String text =
-          stored.map(it -> it.contains(headline) ? it : headline + "; " + it).orElse(headline);
+          stored
+              .filter(it -> problem.get().code() != ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE)
+              .map(it -> it.contains(headline) ? it : headline + "; " + it)
+              .orElse(headline);
       return Optional.of(line(text, problem.get().tone(), problem));
     }
     return stored.map(text -> withoutProblem(status, text));

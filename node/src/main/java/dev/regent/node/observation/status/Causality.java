@@ -144,6 +144,7 @@ record Causality(ClusterStatus status) {
               Set.of(PRIMARY_DATA_MISSING, FAILOVER_PAUSED),
               Scope.PRIMARY_WITHOUT_SERVER,
               Set.of(PORT_UNREACHABLE, STANDBY_NOT_STREAMING)),
+          new Row(Set.of(ELECTION_IN_PROGRESS), Scope.ANY, Set.of(STANDBY_NOT_STREAMING)),
           new Row(SILENT, Scope.STANDBY, Set.of(NO_ELIGIBLE_CANDIDATE)),
           new Row(SILENT, Scope.STANDBY, NO_STANDBY),
           new Row(SILENT, Scope.SITE, NO_MAJORITY),

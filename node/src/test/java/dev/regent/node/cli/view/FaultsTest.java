@@ -338,6 +338,24 @@ class FaultsTest {
   }
 
   @Test
+  void aLostRepositoryIsNotCalledRestorable() {
+    assertThat(ofBackups().getFirst().incident().seenBy(A).backupSummary().map(SummaryLine::text))
+        .contains("the repository is unavailable");
+  }
+
+  @Test
+  void aRefusedStreamDuringAnElectionIsNotBlamedOnAFirewall() {
+    Incident incident =
+        new Incident()
+            .in(P, "none", PhaseCode.DEMOTING, "demoting")
+            .reports(S, notStreaming(CONNECTING + "Connection refused"));
+
+    assertThat(incident.seenBy(A).findings())
+        .extracting(Finding::causedBy)
+        .containsExactly(Optional.empty(), Optional.of(ProblemCode.ELECTION_IN_PROGRESS));
+  }
+
+  @Test
   void aFailoverNeedsNoVoteOfThePrimary() {
     assertThat(new Incident().reports(P, CANNOT_VOTE).seenBy(A).failoverMillis()).isPresent();
   }
