@@ -1,111 +1,328 @@
 package dev.regent.playground;
 
+import static dev.regent.protocol.status.ProblemCode.ASYNCHRONOUS_COMMIT;
+import static dev.regent.protocol.status.ProblemCode.CONFIG_INVALID;
+import static dev.regent.protocol.status.ProblemCode.CONNECTION_LIMIT_REACHED;
+import static dev.regent.protocol.status.ProblemCode.FAILOVER_PAUSED;
+import static dev.regent.protocol.status.ProblemCode.MEMBER_UNREACHABLE;
+import static dev.regent.protocol.status.ProblemCode.PASSWORDS_DIFFER;
+import static dev.regent.protocol.status.ProblemCode.POSTGRES_START_FAILED;
+import static dev.regent.protocol.status.ProblemCode.PRIMARY_DATA_MISSING;
+import static dev.regent.protocol.status.ProblemCode.REPLAY_BLOCKED;
+import static dev.regent.protocol.status.ProblemCode.RESTART_PENDING;
+import static dev.regent.protocol.status.ProblemCode.SETTINGS_REJECTED;
+import static dev.regent.protocol.status.ProblemCode.STANDBY_NOT_IN_SYNC;
+import static dev.regent.protocol.status.ProblemCode.STANDBY_NOT_STREAMING;
+import static dev.regent.protocol.status.ProblemCode.SYNCHRONOUS_COMMIT_OVERRIDDEN;
+import static dev.regent.protocol.status.ProblemCode.WITNESS_WRITE_FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
-import dev.regent.playground.load.Load;
-import dev.regent.protocol.MemberClient;
-import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.status.ProblemCode;
+import dev.regent.playground.cluster.Members;
+import dev.regent.playground.cluster.Status;
 import dev.regent.testing.Area;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.time.Duration;
-import java.util.Set;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.TestInfo;
 
 /**
- * Every member names the real cause of a fault, and the doctor's commands fix it. The timing is
- * patient, because a pause of a busy machine would be a second fault.
+ * Every member names the real cause of a fault first, and the doctor's advice fixes it. The timing
+ * is patient, because a pause of a busy machine would be a second fault.
  */
-@OnPlayground(patient = true)
-@Area("administration")
+@OnPlayground(patient = true, started = false)
+@Area("diagnosis")
 final class DiagnosisIT {
-  private static final Logger LOG = LoggerFactory.getLogger(DiagnosisIT.class);
+  private static final String STOPPED = "so its node is stopped";
+
+  private TestCluster trial;
+  private Cluster cluster;
+  private Drill drill;
+  private Member primary;
+  private Member standby;
+  private Member arbiter;
+
+  @BeforeEach
+  void begin(TestCluster lent, TestInfo test) throws IOException {
+    trial = lent;
+    cluster = trial.cluster();
+    if (cluster.members().stream().noneMatch(Member::runs)) {
+      giveEachMemberItsOwnSecrets();
+      trial.configure("regent.hooks.failover = \"cat >%s\"".formatted(lastFailover()));
+      ClassArchive.start(cluster, trial::redundant);
+    }
+    drill = new Drill(trial, test);
+    primary = trial.primary();
+    standby = trial.standby();
+    arbiter = cluster.member("arbiter");
+  }
+
+  @AfterEach
+  void end() {
+    drill.close();
+  }
 
   @Test
-  void aHungNodeAStoppedNodeAndAPortInUseGetDifferentAdvice(TestCluster trial) throws Exception {
-    Member standby = trial.standby();
-    Member arbiter = trial.cluster().member("arbiter");
-    Operator operator = new Operator(trial.cluster(), trial.primary().name());
-
+  void aNodeHangs() throws Exception {
     arbiter.freeze();
-    trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, arbiter);
-    awaitAdvice(trial, operator, "its node is running but hangs");
+    drill.expect(MEMBER_UNREACHABLE, "its node is running but hangs", arbiter);
     arbiter.thaw();
-    awaitNoProblem(trial);
+    drill.expectHealthy();
+  }
 
+  @Test
+  void theStandbyIsStoppedAndAnotherProcessTakesItsPort() throws Exception {
     standby.stop();
-    trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, standby);
-    assertThat(awaitAdvice(trial, operator, "so its node is stopped"))
+    assertThat(drill.expect(MEMBER_UNREACHABLE, STOPPED, standby))
         .containsPattern("Consequence: no standby is in sync.*\\[NO_SYNC_STANDBY]");
 
     int port = URI.create("//" + standby.postgresAddress()).getPort();
     try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       assertThat(other.isBound()).isTrue();
       standby.start();
-      trial.awaitFirstProblem(ProblemCode.POSTGRES_START_FAILED, standby);
-      awaitAdvice(trial, operator, "another process uses PostgreSQL's port");
+      drill.expect(POSTGRES_START_FAILED, "another process uses PostgreSQL's port", standby);
     }
-    awaitNoProblem(trial);
+    drill.expectHealthy();
   }
 
   @Test
-  void theDoctorsCommandsMakeTheClusterHealthyWithoutLosingARow(TestCluster trial)
-      throws Exception {
-    Member primary = trial.primary();
-    Operator operator = new Operator(trial.cluster(), "arbiter");
-    try (Load load = trial.write()) {
-      assertThat(operator.types("pause").status()).isZero();
-      trial.awaitFirstProblem(ProblemCode.FAILOVER_PAUSED);
-      assertThat(operator.followsTheDoctor()).containsExactly("regent resume");
-      awaitNoProblem(trial);
+  void thePrimaryAndTheArbiterAreKilled() throws Exception {
+    arbiter.kill();
+    primary.kill();
+    assertThat(drill.expect(MEMBER_UNREACHABLE, STOPPED, primary)).contains("[NO_QUORUM]");
+    cluster.start();
+    drill.expectHealthy();
+  }
 
-      assertThat(
-              operator.types("config", "set", "replication.synchronous-commit", "local").status())
-          .isZero();
-      trial.awaitFirstProblem(ProblemCode.ASYNCHRONOUS_COMMIT);
-      assertThat(operator.followsTheDoctor()).hasSize(1);
-      awaitNoProblem(trial);
+  @Test
+  void theOnlyMemberWithEveryCommitIsKilledAndReturnsWithoutItsData() throws Exception {
+    stopTheStandby();
+    primary.kill();
+    standby.start();
+    trial.await("the standby answers", now -> now.row(standby.name()).isPresent());
+    assertThat(drill.expect(MEMBER_UNREACHABLE, STOPPED, primary))
+        .contains("[NO_ELIGIBLE_CANDIDATE]");
 
-      assertThat(operator.types("config", "set", "shared_buffers", "48MB").status()).isZero();
-      trial.awaitFirstProblem(
-          ProblemCode.RESTART_PENDING, trial.cluster().dataMembers().getFirst());
-      assertThat(operator.followsTheDoctor()).containsExactly("regent restart --pending");
-      awaitNoProblem(trial);
+    Path data = file(primary, "data");
+    Path unmounted = Files.move(data, file(primary, "unmounted"));
+    primary.start();
+    drill.expect(PRIMARY_DATA_MISSING, "data disk is mounted", primary);
+    primary.stop();
+    Files.deleteIfExists(data);
+    Files.move(unmounted, data);
+    primary.start();
+    drill.expectHealthy();
+  }
 
-      assertThat(trial.primary()).isNotEqualTo(primary);
-      trial.nothingLost(load);
+  @Test
+  void thePrimaryIsKilledDuringAPause() throws Exception {
+    run("pause");
+    drill.expectInStatus(FAILOVER_PAUSED, "regent resume");
+    Files.deleteIfExists(lastFailover());
+    primary.kill();
+    assertThat(drill.expect(FAILOVER_PAUSED, "")).contains(primary.name() + ": does not answer");
+    drill.runPrintedCommands("regent resume");
+    trial.await("the standby serves", now -> now.serves(standby.name()));
+    drill.expect(MEMBER_UNREACHABLE, STOPPED, primary);
+    primary.start();
+    drill.expectHealthy();
+    assertThat(lastFailover()).content().contains(standby.name() + " is primary");
+  }
+
+  @Test
+  void postgresIsKilledDuringAPause() throws Exception {
+    run("pause");
+    primary.crashPostgres();
+    trial.await("no member serves", now -> now.primariesServing() == 0);
+    assertThat(drill.expect(FAILOVER_PAUSED, "")).contains("PostgreSQL has exited on");
+    drill.runPrintedCommands("regent resume");
+    drill.expectHealthy();
+  }
+
+  @Test
+  void thePrimaryIsKilledWhileFailoverIsManual() throws Exception {
+    run("config set failover manual");
+    primary.kill();
+    drill.expect(MEMBER_UNREACHABLE, STOPPED, primary);
+    drill.runPrintedCommands("regent failover");
+    primary.start();
+    trial.redundant();
+    run("config unset failover");
+    drill.expectHealthy();
+  }
+
+  @Test
+  void theArbiterCannotWriteItsRecord() throws Exception {
+    chmod(file(arbiter, "witness"), "r-x------");
+    run("pause");
+    run("resume");
+    drill.expect(WITNESS_WRITE_FAILED, "correct its owner and mode", arbiter);
+    chmod(file(arbiter, "witness"), "rwx------");
+    drill.expectHealthy();
+  }
+
+  @Test
+  void theStandbyHasAnotherReplicationPassword() throws Exception {
+    Path password = file(standby, "secrets/replicator");
+    stopTheStandby();
+    Files.writeString(password, "a-password-of-another-cluster");
+    standby.start();
+    drill.expectInStatus(STANDBY_NOT_STREAMING, "another password", standby);
+    drill.expectFromDoctor(PASSWORDS_DIFFER, "copy the current files", standby);
+    Files.writeString(password, Files.readString(file(primary, "secrets/replicator")));
+    drill.expectHealthy();
+  }
+
+  @Test
+  void replayIsPaused() throws Exception {
+    sql(standby, "select pg_wal_replay_pause()");
+    drill.expect(STANDBY_NOT_IN_SYNC, "has not replayed", standby);
+    drill.runPrintedSql(standby, "select pg_wal_replay_resume\\(\\)");
+    drill.expectHealthy();
+  }
+
+  @Test
+  void aQueryBlocksReplay() throws Exception {
+    run("config set replication.max-standby-delay 1h");
+    sql(primary, "create table sale as select 1 as amount");
+    try (Client report = Client.superuser(standby, "app", cluster.passwordFile())) {
+      report.run("begin");
+      report.run("select count(*) from sale");
+      sql(primary, "drop table sale");
+      drill.expect(REPLAY_BLOCKED, "pg_terminate_backend", standby);
+      drill.runPrintedSql(standby, "select pg_terminate_backend\\(\\d+\\)");
+    }
+    run("config unset replication.max-standby-delay");
+    drill.expectHealthy();
+  }
+
+  @Test
+  void allConnectionsAreInUse() throws Exception {
+    List<Client> crowd = new ArrayList<>();
+    try {
+      while (crowd.size() < 1000) {
+        crowd.add(Client.of(primary, cluster.passwordFile()));
+      }
+    } catch (SQLException e) {
+      assertThat(e.getSQLState()).isEqualTo("53300");
+    }
+    drill.expectFromDoctor(CONNECTION_LIMIT_REACHED, "end unused sessions", primary);
+    for (Client each : crowd) {
+      each.close();
+    }
+    drill.expectHealthy();
+  }
+
+  @Test
+  void commitsAreAsynchronous() throws Exception {
+    run("config set replication.synchronous-commit local");
+    drill.expect(ASYNCHRONOUS_COMMIT, "");
+    drill.runPrintedCommands("regent config set replication.synchronous-commit on");
+    run("config unset replication.synchronous-commit");
+    drill.expectHealthy();
+  }
+
+  @Test
+  void aSettingWaitsForARestart() throws Exception {
+    run("config set shared_buffers 48MB");
+    drill.expectInStatus(RESTART_PENDING, "", cluster.dataMembers().getFirst());
+    drill.expectFromDoctor(RESTART_PENDING, "", primary, standby);
+    drill.runPrintedCommands("regent restart --pending");
+    assertThat(trial.primary()).isNotEqualTo(primary);
+    drill.expectHealthy();
+  }
+
+  @Test
+  void aPreloadedLibraryIsMisspelled() throws Exception {
+    String configuration = Files.readString(cluster.configuration());
+    standby.stop();
+    trial.configure("regent.postgres.settings.shared_preload_libraries = pg_stat_statments");
+    standby.start();
+    drill.expect(SETTINGS_REJECTED, "correct regent.postgres in application.conf", standby);
+    Files.writeString(cluster.configuration(), configuration);
+    run("reload");
+    drill.expectHealthy();
+  }
+
+  @Test
+  void theConfigurationFileHasAMistake() throws Exception {
+    String configuration = Files.readString(cluster.configuration());
+    trial.configure("regent.timing.leese = 1s");
+    drill.expectFromDoctor(CONFIG_INVALID, "correct application.conf", primary, standby, arbiter);
+    Files.writeString(cluster.configuration(), configuration);
+    drill.expectHealthy();
+  }
+
+  @Test
+  void aRoleCommitsAsynchronously() throws Exception {
+    sql(primary, "create role batch; alter role batch set synchronous_commit = off");
+    drill.expectFromDoctor(SYNCHRONOUS_COMMIT_OVERRIDDEN, "", primary);
+    drill.runPrintedSql(primary, "ALTER ROLE .*");
+    drill.expectHealthy();
+  }
+
+  @Test
+  void aRemoteStandbyStaysDownAfterAPowerCut() throws Exception {
+    Member remote = trial.grow("pg-3");
+    remote.start();
+    run("add pg-3 --site b --wait " + String.join(" ", Members.addressOptions(remote)));
+    cluster.members().forEach(Member::kill);
+    List.of(primary, standby, arbiter).forEach(Member::start);
+    trial.await("three members answer", now -> now.members().size() == 3);
+    drill.expect(MEMBER_UNREACHABLE, STOPPED, remote);
+    drill.runPrintedCommands("regent resume --ignore-other-site");
+    trial.await("a primary serves", Status::served);
+    run("remove pg-3");
+    cluster.forget(remote);
+    drill.expectHealthy();
+  }
+
+  private void giveEachMemberItsOwnSecrets() throws IOException {
+    for (Member member : cluster.members()) {
+      String shared = cluster.folder().resolve("secrets").toString();
+      cluster.plan().account().check(List.of("cp", "-a", shared, file(member, "").toString()));
+    }
+    trial.configure(
+        "regent.postgres.secrets = \"%s/\"${regent.member}\"/secrets\""
+            .formatted(cluster.folder()));
+  }
+
+  /** The hook writes to this file. All members may write to the writer's folder. */
+  private Path lastFailover() {
+    return cluster.folder().resolve("writer/last-failover");
+  }
+
+  private void stopTheStandby() {
+    standby.stop();
+    trial.await("no standby is in sync", now -> now.inSync().isEmpty());
+  }
+
+  private void run(String command) throws IOException, InterruptedException {
+    new Operator(cluster, "arbiter").runs(List.of("regent " + command));
+  }
+
+  private void sql(Member server, String statements) throws SQLException {
+    try (Client client = Client.superuser(server, "app", cluster.passwordFile())) {
+      client.run(statements);
     }
   }
 
-  private static void awaitNoProblem(TestCluster trial) {
-    trial.redundant();
-    trial.await(
-        "no problems", now -> Set.copyOf(now.firstProblems().values()).equals(Set.of("none")));
+  private Path file(Member member, String name) {
+    return cluster.folder().resolve(member.name()).resolve(name);
   }
 
-  /** Returns the doctor's output once the primary's status has this advice. */
-  private static String awaitAdvice(TestCluster trial, Operator operator, String advice)
-      throws IOException, InterruptedException {
-    MemberClient<ClusterStatus> client = MemberClient.forStatus(Duration.ofSeconds(2));
-    trial.await(
-        advice,
-        now ->
-            now.primary()
-                .map(trial.cluster()::member)
-                .flatMap(primary -> client.ask(primary.managementAddress()).join().ifReceived())
-                .filter(
-                    status ->
-                        status.findings().stream().anyMatch(it -> it.remedy().contains(advice)))
-                .isPresent());
-    String output = operator.types("doctor").out();
-    LOG.info("regent doctor:\n{}", output);
-    assertThat(output).contains(advice);
-    return output;
+  private static void chmod(Path file, String mode) throws IOException {
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
   }
 }

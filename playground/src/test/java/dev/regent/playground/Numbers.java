@@ -79,11 +79,16 @@ final class Numbers {
     }
   }
 
+  /** Stops writing, without a check. */
+  void stop() {
+    over = true;
+  }
+
   /**
    * Stops writing, checks that nothing was lost, and returns the longest outage in milliseconds.
    */
   long nothingLost() throws InterruptedException, SQLException {
-    over = true;
+    stop();
     thread.join();
     List<String> found = new ArrayList<>();
     try (Client client = Client.by(url, cluster.passwordFile())) {

@@ -13,13 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 
 /** Runs {@code regent} commands on a member, as the members' user. */
 final class Operator {
-  private static final Logger LOG = LoggerFactory.getLogger(Operator.class);
-
   private final Cluster cluster;
   private final String member;
   private final Duration deadline;
@@ -65,26 +62,23 @@ final class Operator {
     }
   }
 
-  /**
-   * Runs the doctor, and then each command that it prints, exactly as printed.
-   *
-   * @return the commands, which have all succeeded
-   */
-  List<String> followsTheDoctor() throws IOException, InterruptedException {
-    String advice = types("doctor").out();
-    LOG.info("regent doctor:\n{}", advice);
-    List<String> commands =
-        advice
-            .lines()
-            .map(String::strip)
-            .filter(line -> line.startsWith("regent "))
-            .distinct()
-            .toList();
+  /** Returns the commands that have a line to themselves in the doctor's output. */
+  static List<String> commandsIn(String advice) {
+    return advice
+        .lines()
+        .map(String::strip)
+        .filter(line -> line.startsWith("regent "))
+        .flatMap(line -> Stream.of(line.split(" && ")))
+        .distinct()
+        .toList();
+  }
+
+  /** Runs these commands exactly as written. All must succeed. */
+  void runs(List<String> commands) throws IOException, InterruptedException {
     for (String command : commands) {
       Outcome outcome = types(command.substring("regent ".length()).split(" "));
       assertThat(outcome.status()).as("%s: %s", command, outcome).isZero();
     }
-    return commands;
   }
 
   private static String read(Path file) throws IOException {
