@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.DamageTrial.Outcome;
 import dev.regent.testing.Area;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Damages one file of one member at a time. Whenever PostgreSQL notices the damage, the cluster
  * must become redundant again with every acknowledged row, or the doctor must name the file and a
  * command that works. {@code damage.seed} and a damage's number determine what is damaged, but not
- * the timing.
+ * the timing. {@code damage.also} lists further numbers, which run first.
  */
 @OnPlayground(patient = true)
 @Area("damage")
@@ -29,20 +33,28 @@ final class RandomDamageIT {
   private static final int COUNT = Integer.getInteger("damage.count", 300);
 
   /** The share of repairs is checked only in a run that is long enough to show it. */
-  private static final int SIGNIFICANT = 100;
+  private static final int SIGNIFICANT = 300;
 
   @Test
   void theClusterRepairsADamagedMemberOrTheDoctorSaysHow() throws Exception {
     OnPlayground wanted = RandomDamageIT.class.getAnnotation(OnPlayground.class);
     Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
     List<String> failures = new ArrayList<>();
-    int number = FIRST;
-    while (number < FIRST + COUNT) {
+    Deque<Integer> numbers = new ArrayDeque<>();
+    Pattern.compile("\\d+")
+        .matcher(System.getProperty("damage.also", ""))
+        .results()
+        .forEach(found -> numbers.add(Integer.valueOf(found.group())));
+    IntStream.range(FIRST, FIRST + COUNT).forEach(numbers::add);
+    int total = numbers.size();
+    while (!numbers.isEmpty()) {
+      int number;
       DamageTrial trial = new DamageTrial(wanted);
       DamageTrial.Result result;
       try {
         trial.prepare();
         do {
+          number = numbers.remove();
           long begun = System.nanoTime();
           result = trial.run(new Random(new SplittableRandom(SEED << 32 | number).nextLong()));
           counts.merge(result.outcome(), 1, Integer::sum);
@@ -52,8 +64,7 @@ final class RandomDamageIT {
               result.outcome(),
               (System.nanoTime() - begun) / 1_000_000_000,
               result.description());
-          number++;
-        } while (result.isReusable() && number < FIRST + COUNT);
+        } while (result.isReusable() && !numbers.isEmpty());
       } catch (Exception | AssertionError e) {
         trial.keepEvidence();
         throw e;
@@ -61,19 +72,19 @@ final class RandomDamageIT {
       if (result.outcome() == Outcome.NEITHER) {
         failures.add(
             "-Ddamage.seed=%d -Ddamage.first=%d -Ddamage.count=1: %s"
-                .formatted(SEED, number - 1, result.description()));
+                .formatted(SEED, number, result.description()));
         trial.keepEvidence();
       } else {
         trial.close();
       }
     }
-    System.out.printf("%d damages with seed %d: %s%n", COUNT, SEED, counts);
+    System.out.printf("%d damages with seed %d: %s%n", total, SEED, counts);
 
     assertThat(failures).isEmpty();
     int repaired =
         counts.getOrDefault(Outcome.REPAIRED, 0) + counts.getOrDefault(Outcome.REPAIRED_EARLY, 0);
     int noticed = repaired + counts.getOrDefault(Outcome.ADVISED, 0);
-    assertThat(noticed < SIGNIFICANT || repaired >= 0.95 * noticed)
+    assertThat(COUNT < SIGNIFICANT || repaired >= 0.95 * noticed)
         .as("95 %% are repaired: %s", counts)
         .isTrue();
   }
