@@ -27,7 +27,8 @@ public final class Examination {
 
   private final List<Check> checks;
   private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
-  private CompletableFuture<List<Finding>> answer = CompletableFuture.completedFuture(List.of());
+  private CompletableFuture<Void> answerable = ended;
+  private List<Running> running = List.of();
   private final Deadline cacheExpiry = Deadline.expired(CACHE_LIFETIME);
 
   public Examination(List<Check> checks) {
@@ -66,17 +67,21 @@ public final class Examination {
   public synchronized CompletableFuture<List<Finding>> findings() {
     if (ended.isDone() && cacheExpiry.hasPassed()) {
       cacheExpiry.renew();
-      List<Running> all = checks.stream().map(Running::start).toList();
+      Deadline limit = Deadline.after(DEADLINE);
+      running = checks.stream().map(Running::start).toList();
       ended =
           CompletableFuture.allOf(
-              all.stream().map(Running::findings).toArray(CompletableFuture[]::new));
-      answer =
-          ended
-              .copy()
-              .completeOnTimeout(null, DEADLINE.toMillis(), TimeUnit.MILLISECONDS)
-              .thenApply(
-                  done -> all.stream().flatMap(each -> each.soFar().stream()).distinct().toList());
+                  running.stream().map(Running::findings).toArray(CompletableFuture[]::new))
+              .thenRun(
+                  () -> {
+                    if (limit.hasPassed()) {
+                      cacheExpiry.renew(); // A client that asks again gets the late results.
+                    }
+                  });
+      answerable = ended.copy().completeOnTimeout(null, DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
     }
-    return answer.copy();
+    List<Running> all = running;
+    return answerable.thenApply(
+        done -> all.stream().flatMap(each -> each.soFar().stream()).distinct().toList());
   }
 }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.api.Check;
 import dev.regent.node.observation.doctor.check.WithLogin;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -17,7 +19,7 @@ class ExaminationTest {
       Finding.warning(ProblemCode.SETTINGS_REJECTED, "it is wrong", "mend it");
 
   @Test
-  void aCheckThatHangsOrFailsIsAFindingAndHidesNoOther() {
+  void aCheckThatHangsOrFailsIsAFindingAndHidesNoOther() throws InterruptedException {
     CountDownLatch never = new CountDownLatch(1);
     Check hangs =
         () -> {
@@ -29,8 +31,24 @@ class ExaminationTest {
           throw new IllegalStateException("no such table");
         };
 
-    List<Finding> findings =
-        new Examination(List.of(hangs, fails, () -> List.of(FOUND))).findings().join();
+    CountDownLatch answered = new CountDownLatch(1);
+    Finding late = Finding.warning(ProblemCode.POSTGRES_WOULD_NOT_START, "it is late", "wait");
+    Check slow =
+        () -> {
+          answered.await();
+          return List.of(late);
+        };
+    Examination examination = new Examination(List.of(hangs, fails, () -> List.of(FOUND)));
+    Examination ofSlow = new Examination(List.of(slow, hangs));
+    var early = ofSlow.findings();
+    List<Finding> findings = examination.findings().join();
+    assertThat(early.join()).doesNotContain(late);
+    answered.countDown();
+    assertThat(
+            Deadline.after(Duration.ofMinutes(1))
+                .await(Duration.ofMillis(10), () -> ofSlow.findings().join().contains(late)))
+        .as("a repeated request gets a late result")
+        .isTrue();
     never.countDown();
 
     assertThat(findings).hasSize(3).contains(FOUND);

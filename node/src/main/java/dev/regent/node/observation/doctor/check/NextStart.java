@@ -13,6 +13,12 @@ import java.util.function.Supplier;
  * rolling restart does not stop such a server.
  */
 public record NextStart(Supplier<CompletionStage<Optional<String>>> obstacle) implements Check {
+  /** Whether the finding says that this check has failed or has not ended yet. */
+  public static boolean isMissingResult(Finding finding) {
+    return finding.code() == ProblemCode.CHECK_FAILED
+        && finding.problem().startsWith("cannot check next start:");
+  }
+
   @Override
   public List<Finding> findings() {
     return obstacle.get().toCompletableFuture().join().stream()
