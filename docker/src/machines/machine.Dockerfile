@@ -30,3 +30,7 @@ RUN sed -i 's/^port = [0-9]*/port = 5432/' /etc/postgresql/*/main/postgresql.con
 FROM database AS patroni
 RUN apt-get install -qq --no-install-recommends patroni python3-etcd etcd-server haproxy openjdk-25-jre-headless >/dev/null \
  && systemctl disable etcd haproxy && pg_dropcluster 17 main
+
+# A plain machine with a name server.
+FROM plain AS names
+RUN apt-get install -qq --no-install-recommends dnsmasq >/dev/null

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Locale;
 
 /** A Debian release for the simulated machines. */
-enum Debian {
+public enum Debian {
   BOOKWORM("15"),
   TRIXIE("17");
 
@@ -19,18 +19,23 @@ enum Debian {
   }
 
   /** Builds the image of a machine without PostgreSQL, and returns its name. */
-  String plain() {
+  public String plain() {
     return image("plain");
   }
 
   /** Builds the image of a machine that runs Debian's PostgreSQL, and returns its name. */
-  String withPostgres() {
+  public String withPostgres() {
     return image("database");
   }
 
   /** Builds the image of a machine with Patroni, etcd, HAProxy and Java, and returns its name. */
   String withPatroni() {
     return image("patroni");
+  }
+
+  /** Builds the image of a machine with the name server dnsmasq, and returns its name. */
+  public String withNameServer() {
+    return image("names");
   }
 
   /** Adapts a script that is written for PostgreSQL 17, as the manual's commands are. */

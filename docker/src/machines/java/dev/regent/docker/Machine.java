@@ -11,12 +11,12 @@ import java.util.stream.Stream;
  *
  * @param number the last part of its address
  */
-record Machine(String name, int number) {
+public record Machine(String name, int number) {
   private static final String NETWORK = Compose.PROJECT + "-machines";
   private static final String SUBNET = "10.0.7.";
 
   /** The address of this host in the machines' network. */
-  static final String GATEWAY = SUBNET + "254";
+  public static final String GATEWAY = SUBNET + "254";
 
   private static final String OTHER_NETWORK = NETWORK + "-other";
   private static final String OTHER_SUBNET = "10.0.8.";
@@ -24,7 +24,7 @@ record Machine(String name, int number) {
   /** This is enough to install a package and its dependencies on a busy host. */
   private static final Duration DEADLINE = Duration.ofMinutes(10);
 
-  static void createNetwork() {
+  public static void createNetwork() {
     removeAll(); // An interrupted run may have left its machines.
     Program.docker(
         "network", "create", "--subnet=" + SUBNET + "0/24", "--gateway=" + GATEWAY, NETWORK);
@@ -42,19 +42,19 @@ record Machine(String name, int number) {
   }
 
   /** Returns those of the machines that are powered on. */
-  static Stream<Machine> running(List<Machine> machines) {
+  public static Stream<Machine> running(List<Machine> machines) {
     List<String> names = Program.docker("ps", "--format={{.Names}}").lines().toList();
     return machines.stream().filter(each -> names.contains(each.container()));
   }
 
   /** Removes all machines. */
-  static void removeAll() {
+  public static void removeAll() {
     String all = Program.docker("ps", "--all", "--quiet", "--filter=network=" + NETWORK);
     all.lines().forEach(each -> Program.docker("rm", "--force", "--volumes", each));
     Program.docker(DEADLINE, "", "network", "rm", NETWORK, OTHER_NETWORK);
   }
 
-  String address() {
+  public String address() {
     return SUBNET + number;
   }
 
@@ -63,7 +63,16 @@ record Machine(String name, int number) {
   }
 
   /** Boots the machine for the first time. It can resolve the names of the others. */
-  void make(String image, Machine... others) {
+  public void make(String image, Machine... others) {
+    make(image, Stream.of(others).map(each -> "--add-host=" + each.name + ":" + each.address()));
+  }
+
+  /** Boots the machine for the first time. It resolves all other names through this server. */
+  public void makeWithNameServer(String image, Machine server) {
+    make(image, Stream.of("--dns=" + server.address(), "--dns-search=."));
+  }
+
+  private void make(String image, Stream<String> options) {
     Program.docker(
         Stream.of(
                 Stream.of(
@@ -85,7 +94,7 @@ record Machine(String name, int number) {
                         + " systemd.mask=systemd-sysctl.service",
                     "--tmpfs=/run",
                     "--tmpfs=/run/lock"),
-                Stream.of(others).map(each -> "--add-host=" + each.name + ":" + each.address()),
+                options,
                 Stream.of(image))
             .flatMap(each -> each)
             .toArray(String[]::new));
@@ -102,16 +111,16 @@ record Machine(String name, int number) {
     return OTHER_SUBNET + number;
   }
 
-  void put(Path file, String target) {
+  public void put(Path file, String target) {
     Program.docker("cp", file.toString(), container() + ":" + target);
   }
 
   /** Runs the script as root, and throws if it fails. */
-  String type(String script) {
+  public String type(String script) {
     return tryToType(script).orFail().output();
   }
 
-  Program.Result tryToType(String script) {
+  public Program.Result tryToType(String script) {
     return Program.docker(
         DEADLINE, "", "exec", "--workdir=/root", container(), "bash", "-euc", script);
   }
@@ -127,16 +136,16 @@ record Machine(String name, int number) {
   }
 
   /** Reboots gracefully: systemd stops every unit. */
-  void reboot() {
+  public void reboot() {
     Program.docker("restart", "--time=90", container());
   }
 
   /** Cuts its power. */
-  void kill() {
+  public void kill() {
     Program.docker("kill", container());
   }
 
-  void start() {
+  public void start() {
     Program.docker("start", container());
   }
 }

@@ -15,15 +15,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The machines of {@code docs/install/debian.md}, and the cluster that its commands create. */
-final class MachineCluster {
-  static final Machine FIRST = new Machine("pg-1", 1);
-  static final Machine SECOND = new Machine("pg-2", 2);
-  static final Machine ARBITER = new Machine("arbiter", 3);
+public final class MachineCluster {
+  public static final Machine FIRST = new Machine("pg-1", 1);
+  public static final Machine SECOND = new Machine("pg-2", 2);
+  public static final Machine ARBITER = new Machine("arbiter", 3);
   static final Machine THIRD = new Machine("pg-3", 4);
   static final Machine FOURTH = new Machine("pg-4", 6);
 
   /** The application server, which is not a member. */
-  static final Machine WEB = new Machine("web", 5);
+  public static final Machine WEB = new Machine("web", 5);
 
   static final List<Machine> ALL = List.of(FIRST, SECOND, ARBITER, THIRD, FOURTH, WEB);
 
@@ -66,17 +66,20 @@ final class MachineCluster {
     for (Machine each : machines) {
       each.make(image, ALL.toArray(Machine[]::new));
     }
-    for (Machine each : machines) {
-      // Some units cannot start in a container, so the state may be "degraded".
-      new Await()
-          .until(
-              each.name() + " has booted",
-              TIMEOUT,
-              () ->
-                  each.tryToType("systemctl is-system-running --wait")
-                      .output()
-                      .matches("(running|degraded)\n"));
-    }
+    Stream.of(machines).forEach(MachineCluster::awaitBoot);
+  }
+
+  public static void awaitBoot(Machine machine) {
+    // Some units cannot start in a container, so the state may be "degraded".
+    new Await()
+        .until(
+            machine.name() + " has booted",
+            TIMEOUT,
+            () ->
+                machine
+                    .tryToType("systemctl is-system-running --wait")
+                    .output()
+                    .matches("(running|degraded)\n"));
   }
 
   /** Creates the network, and starts two machines with PostgreSQL and a plain one. */
@@ -87,24 +90,24 @@ final class MachineCluster {
   }
 
   /** Returns the package file that matches this pattern. */
-  static Path built(String glob) throws IOException {
+  public static Path built(String glob) throws IOException {
     return find(Path.of("../machines/target"), glob);
   }
 
-  static Path find(Path folder, String glob) throws IOException {
+  public static Path find(Path folder, String glob) throws IOException {
     try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, glob)) {
       return found.iterator().next();
     }
   }
 
-  static TypedPage page(String path) {
+  public static TypedPage page(String path) {
     return TypedPage.read(Path.of("../docs", path));
   }
 
   /**
    * Runs on one machine at a time, because the next command may need the cluster to have recovered.
    */
-  void type(String page, String section) {
+  public void type(String page, String section) {
     page(page)
         .type(
             section,
@@ -133,11 +136,11 @@ final class MachineCluster {
             });
   }
 
-  static Machine named(String name) {
+  public static Machine named(String name) {
     return ALL.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
   }
 
-  static String sql(Machine machine, String statement) {
+  public static String sql(Machine machine, String statement) {
     return machine
         .type("cd / && runuser -u postgres -- psql -XAtqc \"%s\"".formatted(statement))
         .strip();

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Debian's Patroni on two machines, with etcd on the arbiter and HAProxy on the web server. */
-final class PatroniMachines {
-  static final String PAGE = "install/patroni.md";
+public final class PatroniMachines {
+  public static final String PAGE = "install/patroni.md";
   static final String YAML = "/etc/patroni/17-main.yml";
   static final String CONTROL = "patronictl -c " + YAML + " ";
   static final String PASSWORD = "app-pass";
@@ -48,7 +48,7 @@ final class PatroniMachines {
    *
    * @param edits sed commands for the configuration that Debian's template gives
    */
-  static void begin(String edits) throws IOException {
+  public static void begin(String edits) throws IOException {
     Machine.createNetwork();
     MachineCluster.boot(Debian.TRIXIE.withPatroni(), "*_all.deb", FIRST, SECOND, ARBITER, WEB);
     ARBITER.type(
@@ -76,7 +76,7 @@ final class PatroniMachines {
   }
 
   /** Fixes the obstacle that the role app has a password. */
-  static void keepPassword() {
+  public static void keepPassword() {
     FIRST.type(
         "mkdir -p -m 700 regent regent/secrets; echo %s >regent/secrets/app".formatted(PASSWORD));
   }

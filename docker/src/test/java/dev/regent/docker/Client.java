@@ -21,9 +21,14 @@ public final class Client implements AutoCloseable {
 
   /** Creates a client of a published port, which asks for the password at each login. */
   public Client(int port, Supplier<String> password, Duration socketTimeout) {
+    this("127.0.0.1:" + port, password, socketTimeout);
+  }
+
+  /** Creates a client of the server at {@code HOST:PORT}. */
+  public Client(String address, Supplier<String> password, Duration socketTimeout) {
     this.url =
-        "jdbc:postgresql://127.0.0.1:%d/app?connectTimeout=2&socketTimeout=%d"
-            .formatted(port, socketTimeout.toSeconds());
+        "jdbc:postgresql://%s/app?connectTimeout=2&socketTimeout=%d"
+            .formatted(address, socketTimeout.toSeconds());
     this.password = password;
   }
 

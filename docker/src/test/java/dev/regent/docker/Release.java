@@ -57,7 +57,7 @@ public enum Release {
   }
 
   /** Builds the Debian package if it is not there, and returns its directory. */
-  Path packages() {
+  public Path packages() {
     Path folder = checkout();
     Path target = folder.resolve("machines/target");
     if (!Files.isDirectory(target)) {

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Runs the commands of a page of the manual exactly as they are written. */
-record TypedPage(String text) {
+public record TypedPage(String text) {
   private static final Pattern SECTION = Pattern.compile("(?ms)^## (.+?)$(.*?)(?=^## |\\z)");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```$");
   private static final Pattern CODE = Pattern.compile("(?ms)^ *```\\w*\n(.*?)^ *```$|`([^`]+)`");
@@ -25,7 +25,7 @@ record TypedPage(String text) {
   }
 
   /** Passes each block of a section to the callback, with the name of its machine. */
-  void type(String section, BiConsumer<String, String> typed) {
+  public void type(String section, BiConsumer<String, String> typed) {
     for (Matcher machine = MACHINE.matcher(lines(section)); machine.find(); ) {
       typed.accept(machine.group(1), machine.group(2));
     }
@@ -37,7 +37,7 @@ record TypedPage(String text) {
   }
 
   /** Returns the shell code blocks of a section, in order. */
-  List<String> blocks(String heading) {
+  public List<String> blocks(String heading) {
     String content =
         SECTION
             .matcher(text)

@@ -28,12 +28,12 @@ final class LongOperationsIT {
   @ParameterizedTest
   @MethodSource("seeds")
   void random(long seed, Cluster cluster) {
-    List<Step> steps =
+    List<Step<Operation>> steps =
         new ArrayList<>(
             Step.sequence(seed, Integer.getInteger("operations.steps", ALL.size()), ALL));
     Optional<Release> release = Optional.of(Release.newest()).filter(it -> seed % 5 == 0);
-    release.ifPresent(it -> steps.addFirst(new Step(Operation.UPDATE, 0, false)));
-    new Run(cluster, release, "seed-" + seed).verify(steps);
+    release.ifPresent(it -> steps.addFirst(new Step<>(Operation.UPDATE, 0, false)));
+    ComposeMode.run(cluster, release, "seed-" + seed).verify(steps);
   }
 
   @Test
@@ -61,6 +61,7 @@ final class LongOperationsIT {
   void replay(String steps, Cluster cluster) {
     Optional<Release> release =
         Optional.ofNullable(System.getProperty("operations.release")).map(Release::valueOf);
-    new Run(cluster, release, "replay-%08x".formatted(steps.hashCode())).verify(Step.parse(steps));
+    ComposeMode.run(cluster, release, "replay-%08x".formatted(steps.hashCode()))
+        .verify(Step.parse(steps, Operation::valueOf));
   }
 }

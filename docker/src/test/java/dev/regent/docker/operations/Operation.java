@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /** What can happen to the cluster. Each operation is valid in any state that another one leaves. */
 @SuppressWarnings("ImmutableEnumChecker") // The procedures have no state.
-enum Operation {
+enum Operation implements Mode.Kind {
   INSPECT(Routine::inspect, "status", "history", "events", "url", "explain"),
   SWITCHOVER(Routine::switchOver, "switchover"),
   RESTART(Routine::restart, "restart"),
@@ -70,8 +70,8 @@ enum Operation {
     return commands;
   }
 
-  /** Whether a fault may interrupt the operation's command. */
-  boolean isTask() {
+  @Override
+  public boolean isTask() {
     return EnumSet.of(
             SWITCHOVER,
             RESTART,

@@ -28,7 +28,7 @@ final class OperationsIT {
 
   @Test
   void everyOutcomeHoldsAfterEveryStep(Cluster cluster) {
-    new Run(cluster, Optional.empty(), "quick-seed-" + SEED)
+    ComposeMode.run(cluster, Optional.empty(), "quick-seed-" + SEED)
         .verify(Step.sequence(SEED, QUICK.size(), QUICK));
   }
 }

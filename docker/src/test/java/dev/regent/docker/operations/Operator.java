@@ -30,7 +30,7 @@ final class Operator {
   private final Set<Remedy> remedies = EnumSet.noneOf(Remedy.class);
   private boolean isFaultDue;
 
-  Operator(Deployment deployment, Step step, Consumer<String> journal) {
+  Operator(Deployment deployment, Step<Operation> step, Consumer<String> journal) {
     this.deployment = deployment;
     this.cluster = deployment.cluster;
     this.random = new SplittableRandom(step.seed());

@@ -1,11 +1,6 @@
 package dev.regent.docker.operations;
 
-import static dev.regent.docker.Member.ARBITER;
-
-import dev.regent.docker.Cluster;
-import dev.regent.docker.Member;
 import dev.regent.docker.Output;
-import dev.regent.docker.Release;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -14,115 +9,115 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** One sequence on a new cluster. Its journal and logs go to {@code target/operations}. */
-record Run(Cluster cluster, Optional<Release> release, String name) {
+record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
+  /** Whether a run goes on after a failed step, unless the next step fails too. */
+  private static final boolean CONTINUES = Boolean.getBoolean("operations.continue");
+
   /**
    * A check that did not hold.
    *
-   * @param steps the steps up to the one that failed
+   * @param number the number of the step, from 1
    */
-  private record Failure(List<Step> steps, String check, Throwable cause) {}
+  private record Failure(int number, String check, Throwable cause) {}
 
   /** Runs the steps. After a failure, shortens them and prints the command that replays them. */
-  void verify(List<Step> steps) {
-    Optional<Failure> result = execute(steps);
-    if (result.isEmpty()) {
+  void verify(List<Step<O>> steps) {
+    Mode<O> mode = modes.get();
+    List<Failure> failures = execute(mode, steps);
+    if (failures.isEmpty()) {
       return;
     }
-    Failure failure = result.get();
+    Failure failure = failures.getFirst();
     Instant end =
         Instant.now().plus(Duration.ofMinutes(Long.getLong("operations.shrink-minutes", 10)));
-    Run attempt = new Run(cluster, release, name + "-shrinking");
-    List<Step> shortest =
+    Run<O> attempt = new Run<>(modes, name + "-shrinking");
+    List<Step<O>> shortest =
         Shrinker.shrink(
-            failure.steps(),
+            steps.subList(0, failure.number()),
             fewer ->
-                attempt
-                    .execute(fewer)
-                    .filter(it -> it.steps().equals(fewer) && it.check().equals(failure.check()))
-                    .isPresent(),
+                attempt.execute(modes.get(), fewer).stream()
+                    .anyMatch(
+                        it -> it.number() == fewer.size() && it.check().equals(failure.check())),
             () -> Instant.now().isBefore(end));
     throw new AssertionError(
         """
         %s: "%s" failed in step %d: %s
-        The journal is in %s. To replay:
-        ./regent test 'LongOperationsIT#replay' -Doperations.replay=%s%s"""
+        The journal is in %s. Failed steps: %s. To replay the first:
+        %s"""
             .formatted(
                 name,
                 failure.check(),
-                failure.steps().size(),
+                failure.number(),
                 failure.cause().getMessage(),
                 journal(),
-                Step.format(shortest),
-                release.map(it -> " -Doperations.release=" + it).orElse("")),
+                failures.stream().map(Failure::number).toList(),
+                mode.replayCommand(Step.format(shortest))),
         failure.cause());
   }
 
-  /** Runs the steps until the first failure. */
-  private Optional<Failure> execute(List<Step> steps) {
-    try (Deployment deployment = new Deployment(cluster);
+  private List<Failure> execute(Mode<O> mode, List<Step<O>> steps) {
+    try (mode;
         PrintStream file = new PrintStream(journal().toFile(), StandardCharsets.UTF_8)) {
       Consumer<String> journal =
           line -> file.println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + line);
-      deployment.start(release);
-      Operator first = new Operator(deployment, steps.getFirst(), journal);
-      if (release.isEmpty()) {
-        Backups.awaitFirstBackup(first);
+      try {
+        mode.start(journal);
+      } catch (AssertionError | RuntimeException e) {
+        mode.keepEvidence(Output.file("operations", name + "-0.log"), file);
+        throw e;
       }
-      new Outcomes(first).checks().values().forEach(Runnable::run);
-      for (int done = 1; done <= steps.size(); done++) {
-        Optional<Failure> failure = executeLast(steps.subList(0, done), deployment, journal);
+      List<Failure> failures = new ArrayList<>();
+      for (int number = 1; number <= steps.size(); number++) {
+        Optional<Failure> failure = executeStep(mode, number, steps.get(number - 1), journal);
         if (failure.isPresent()) {
-          failure.get().cause().printStackTrace(file);
-          keepEvidence(deployment, file);
-          return failure;
+          boolean isRepeated = !failures.isEmpty() && failures.getLast().number() == number - 1;
+          failures.add(failure.get());
+          print(failure.get().cause(), file);
+          mode.keepEvidence(Output.file("operations", "%s-%d.log".formatted(name, number)), file);
+          if (!CONTINUES || isRepeated) {
+            break;
+          }
         }
       }
-      return Optional.empty();
+      return failures;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static Optional<Failure> executeLast(
-      List<Step> steps, Deployment deployment, Consumer<String> journal) {
-    Step step = steps.getLast();
-    journal.accept("step %d: %s".formatted(steps.size(), step));
-    Operator operator = new Operator(deployment, step, journal);
-    Map<String, Runnable> parts = new LinkedHashMap<>();
-    parts.put("procedure", () -> step.operation().run(operator));
-    parts.putAll(new Outcomes(operator).checks());
+  private Optional<Failure> executeStep(
+      Mode<O> mode, int number, Step<O> step, Consumer<String> journal) {
+    journal.accept("step %d: %s".formatted(number, step));
     Map<String, Long> millis = new LinkedHashMap<>();
-    for (Map.Entry<String, Runnable> part : parts.entrySet()) {
+    for (Map.Entry<String, Runnable> part : mode.parts(step, journal).entrySet()) {
       long begin = System.nanoTime();
       try {
         part.getValue().run();
       } catch (AssertionError | RuntimeException e) {
         journal.accept("FAILED: " + part.getKey());
-        return Optional.of(new Failure(steps, part.getKey(), e));
+        return Optional.of(new Failure(number, part.getKey(), e));
       }
       millis.put(part.getKey(), (System.nanoTime() - begin) / 1_000_000);
     }
-    operator.note("passed, in ms: " + millis);
+    journal.accept("  passed, in ms: " + millis);
     return Optional.empty();
   }
 
-  private void keepEvidence(Deployment deployment, PrintStream file) {
-    cluster.keepLogs(Output.file("operations", name + ".log"));
-    for (String command : List.of("status", "doctor")) {
-      file.println(cluster.tryExec(ARBITER, "regent", command).output());
-    }
-    for (Member member : deployment.dataMembers()) {
-      String script =
-          "hostname; find . -type d -name global; psql -h /run/postgresql -XAU postgres -c 'table pg_replication_slots'";
-      file.println(cluster.tryExec(member, "sh", "-c", script).output());
-    }
+  private static void print(Throwable failure, PrintStream journal) {
+    journal.println(failure);
+    Stream.of(failure.getStackTrace())
+        .filter(frame -> frame.getClassName().startsWith("dev.regent."))
+        .forEach(frame -> journal.println("\tat " + frame));
   }
 
   private Path journal() {

@@ -23,14 +23,14 @@ final class SequenceTest {
           Map.entry("proxy", "runs throughout"),
           Map.entry("doctor", "runs after every step"),
           Map.entry("certificates", "CERTIFICATES runs it through the Compose service"),
-          Map.entry("failover", "needs failover = manual, but the other steps expect failovers"),
+          Map.entry("failover", "MachineOperation runs it"),
           Map.entry("help", "does not use the cluster"),
           Map.entry("generate-completion", "does not use the cluster"),
           Map.entry("watch", "repeats the status on a terminal"),
-          Map.entry("setup", "needs systemd; see SetupCases"),
-          Map.entry("readdress", "needs machines whose addresses change; see RoutineCases"),
+          Map.entry("setup", "MachineOperation runs it"),
+          Map.entry("readdress", "MachineOperation uses host names instead; see RoutineCases"),
           Map.entry("adopt", "needs a database that Regent did not create; see AdoptIT"),
-          Map.entry("arbiter", "serves several clusters; see FleetIT"));
+          Map.entry("arbiter", "MachineOperation runs it"));
 
   @Test
   void everyCommandIsUsedOrExempt() throws IOException {
@@ -46,12 +46,12 @@ final class SequenceTest {
 
   @Test
   void aSeedAndThePrintedTextEachDetermineTheSequence() {
-    List<Step> steps = Step.sequence(7, 100, ALL);
+    List<Step<Operation>> steps = Step.sequence(7, 100, ALL);
     assertThat(steps)
         .isEqualTo(Step.sequence(7, 100, ALL))
         .isNotEqualTo(Step.sequence(8, 100, ALL));
     assertThat(steps).anyMatch(Step::isInterrupted).extracting(Step::operation).containsAll(ALL);
-    assertThat(Step.parse(Step.format(steps))).isEqualTo(steps);
+    assertThat(Step.parse(Step.format(steps), Operation::valueOf)).isEqualTo(steps);
   }
 
   @Test

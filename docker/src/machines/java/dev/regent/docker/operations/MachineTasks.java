@@ -1,0 +1,155 @@
+package dev.regent.docker.operations;
+
+import static dev.regent.docker.MachineCluster.ARBITER;
+import static dev.regent.docker.MachineCluster.FIRST;
+import static dev.regent.docker.MachineCluster.WEB;
+import static dev.regent.docker.MachineCluster.sql;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.docker.Machine;
+import dev.regent.docker.MachineCluster;
+import dev.regent.protocol.status.ProblemCode;
+import java.util.List;
+
+/** The manual's procedures on machines. */
+final class MachineTasks {
+  private static final String CONFIGURATION = "/etc/regent/application.conf";
+
+  private static final String MOVE =
+      """
+      ip -4 address flush dev eth0
+      ip address add %s/24 dev eth0
+      ip route add default via %s""";
+
+  private MachineTasks() {}
+
+  static void switchOver(MachineOperator operator) {
+    Machine successor = operator.standby();
+    operator.explainPromotion();
+    operator.type(operator.anyMember(), "regent switchover");
+    assertThat(operator.primary()).isEqualTo(successor);
+  }
+
+  static void changeParameterAndRestart(MachineOperator operator) {
+    String parameter = "show max_files_per_process";
+    int value = Integer.parseInt(sql(FIRST, parameter)) + 1;
+    operator.type(operator.anyMember(), "regent config set max_files_per_process " + value);
+    operator.awaitFirstProblem(Servers.MEMBERS, List.of(), ProblemCode.RESTART_PENDING);
+    operator.explainPromotion();
+    operator.type(operator.anyMember(), "regent restart --pending");
+    operator.awaitRedundancy();
+    assertThat(Servers.DATA).map(each -> sql(each, parameter)).containsOnly("" + value);
+  }
+
+  static void backUp(MachineOperator operator) {
+    operator.type(operator.anyDataMember(), "regent backup --type incr");
+    operator.type(operator.anyDataMember(), "regent backup verify");
+  }
+
+  static void rebuildStandby(MachineOperator operator) {
+    operator.type(operator.anyMember(), "regent reinit --yes " + operator.standby().name());
+  }
+
+  static void failOverManually(MachineOperator operator) {
+    Machine primary = operator.primary();
+    operator.type(ARBITER, "regent config set failover manual");
+    operator.during(
+        () -> {
+          operator.withoutPrimary(
+              () -> {
+                primary.kill();
+                operator.awaitFirstProblem(
+                    Servers.membersExcept(primary),
+                    List.of(primary),
+                    ProblemCode.MEMBER_UNREACHABLE);
+                MachineOperator.eventually(
+                    () ->
+                        assertThat(operator.problems(ARBITER))
+                            .map(MachineOperator.Problem::code)
+                            .contains("FAILOVER_AWAITS_COMMAND"));
+              });
+          operator.type(ARBITER, "regent failover");
+          assertThat(operator.primary()).isNotEqualTo(primary);
+        },
+        () -> {
+          primary.start();
+          operator.type(ARBITER, "regent config set failover automatic");
+        });
+  }
+
+  /** A switchover loses no commit at any commit level. */
+  static void switchOverWithAsynchronousCommits(MachineOperator operator) {
+    operator.type(ARBITER, "regent config set replication.synchronous-commit local");
+    operator.during(
+        () -> {
+          operator.awaitFirstProblem(Servers.MEMBERS, List.of(), ProblemCode.ASYNCHRONOUS_COMMIT);
+          switchOver(operator);
+        },
+        () -> operator.type(ARBITER, "regent config unset replication.synchronous-commit"));
+  }
+
+  /** The ledger lives in the tablespace until the next such step. */
+  static void createOrDropTablespace(MachineOperator operator) {
+    Machine primary = operator.primary();
+    if (sql(primary, "select spcname from pg_tablespace").contains("fast")) {
+      Servers.query(primary, "alter table ledger set tablespace pg_default; drop tablespace fast");
+      return;
+    }
+    List<String> commands =
+        MachineCluster.page("administration/tablespaces.md").blocks("Create a tablespace");
+    Servers.DATA.forEach(each -> operator.type(each, commands.getFirst()));
+    operator.type(
+        primary, commands.getLast().replace("sudo -u postgres", "runuser -u postgres --"));
+    Servers.query(primary, "alter table ledger set tablespace fast");
+  }
+
+  static boolean hasVirtualAddress() {
+    return ARBITER
+        .tryToType("grep -q '^regent.fence.virtual-address' " + CONFIGURATION)
+        .succeeded();
+  }
+
+  static void addOrRemoveVirtualAddress(MachineOperator operator) {
+    String edit =
+        hasVirtualAddress()
+            ? "sed -i '/^regent.fence.virtual-address/d' " + CONFIGURATION
+            : "echo 'regent.fence.virtual-address = \"%s\"' >>%s"
+                .formatted(Servers.VIRTUAL_ADDRESS, CONFIGURATION);
+    Servers.MEMBERS.forEach(each -> operator.type(each, edit));
+    operator.explainPromotion();
+    for (Machine each : List.of(operator.standby(), ARBITER, operator.primary())) {
+      operator.type(each, "systemctl restart regent");
+      operator.awaitRedundancy();
+    }
+  }
+
+  /** The standby returns under its name at another address, and then at its former one. */
+  static void moveStandby(MachineOperator operator) {
+    Machine standby = operator.standby();
+    for (String address : List.of("10.0.7.2" + standby.number(), standby.address())) {
+      operator.type(standby, "systemctl stop regent");
+      operator.type(standby, MOVE.formatted(address, Machine.GATEWAY));
+      Servers.publish(standby, address);
+      operator.type(standby, "systemctl start regent");
+      operator.awaitRedundancy();
+      assertThat(sql(operator.primary(), "select client_addr from pg_stat_replication"))
+          .isEqualTo(address);
+    }
+  }
+
+  /** Adds a second arbiter, switches over, and removes that arbiter again. */
+  static void addAndRemoveSharedArbiter(MachineOperator operator) {
+    WEB.type("command -v regent || apt-get install --no-install-recommends ./regent.deb");
+    operator.type(WEB, "systemctl start regent-arbiter");
+    operator.type(FIRST, "regent setup --add arbiter-2=%s --role arbiter".formatted(WEB.address()));
+    operator.type(FIRST, "scp regent/arbiter-2.bundle web:");
+    operator.type(WEB, "regent arbiter add arbiter-2.bundle");
+    MachineOperator.eventually(() -> WEB.type("regent status --all | grep ' pg-.*safe'"));
+    operator.awaitRedundancy();
+    switchOver(operator);
+    operator.awaitRedundancy();
+    operator.type(FIRST, "regent remove arbiter-2");
+    operator.type(WEB, "regent arbiter remove $(basename /var/lib/regent/clusters/*.conf .conf)");
+    operator.type(WEB, "systemctl stop regent-arbiter");
+  }
+}

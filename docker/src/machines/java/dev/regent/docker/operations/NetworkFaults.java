@@ -1,0 +1,119 @@
+package dev.regent.docker.operations;
+
+import static dev.regent.docker.MachineCluster.WEB;
+
+import dev.regent.docker.Await;
+import dev.regent.docker.Machine;
+import dev.regent.protocol.status.ProblemCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Faults of the network between the members. The clients still reach every member. */
+final class NetworkFaults {
+  /** After this time, the kernel waits about a minute before it retransmits. */
+  private static final Duration LONG_OUTAGE = Duration.ofSeconds(60);
+
+  /** The time for the members to replace their silent connections, which is a few leases. */
+  private static final Duration RECONNECTION = Duration.ofSeconds(10);
+
+  /** This acts like a restarted firewall, which silently drops the connections that it forgot. */
+  private static final String FORGET =
+      """
+      nft --file - <<END
+      table inet chaos {
+        set known { type ipv4_addr . inet_service . inet_service; flags dynamic; size 65535; }
+        chain arriving {
+          type filter hook input priority -300;
+          ip saddr { %1$s } tcp flags & syn == syn add @known { ip saddr . tcp sport . tcp dport } accept
+          ip saddr . tcp sport . tcp dport @known accept
+          ip saddr { %1$s } meta l4proto tcp drop
+        }
+      }
+      END""";
+
+  private static final String CUT =
+      """
+      nft --file - <<END
+      table inet chaos {
+        chain arriving { type filter hook prerouting priority -400; ip saddr { %1$s } drop; }
+        chain leaving { type filter hook postrouting priority 400; ip daddr { %1$s } drop; }
+      }
+      END""";
+
+  private NetworkFaults() {}
+
+  /** The cluster must recover although the old connections stay dead. */
+  static void forgetConnections(MachineOperator operator) {
+    operator.explainPromotion();
+    operator.explainOutage(RECONNECTION);
+    withRules(
+        operator,
+        FORGET,
+        Servers.DATA,
+        () -> {
+          Await.elapse(RECONNECTION);
+          operator.awaitRedundancy();
+        });
+  }
+
+  static void isolate(MachineOperator operator) {
+    Machine victim = operator.anyDataMember();
+    operator.explainLossOf(victim);
+    withRules(
+        operator,
+        CUT,
+        List.of(victim),
+        () -> {
+          Await.elapse(LONG_OUTAGE);
+          operator.awaitFirstProblem(
+              Servers.membersExcept(victim), List.of(victim), ProblemCode.MEMBER_UNREACHABLE);
+        });
+  }
+
+  static void cutAllLinks(MachineOperator operator) {
+    operator.withoutPrimary(
+        () ->
+            withRules(
+                operator,
+                CUT,
+                Servers.DATA,
+                () -> {
+                  CompletableFuture<?> outage =
+                      CompletableFuture.runAsync(() -> Await.elapse(LONG_OUTAGE));
+                  for (Machine each : Servers.MEMBERS) {
+                    operator.awaitFirstProblem(
+                        List.of(each), Servers.membersExcept(each), ProblemCode.MEMBER_UNREACHABLE);
+                  }
+                  outage.join();
+                }));
+  }
+
+  /** The name server hangs, so each lookup waits for its timeout. */
+  static void failOverWithoutNameServer(MachineOperator operator) {
+    operator.type(WEB, "systemctl kill --signal=STOP dnsmasq");
+    operator.during(
+        () -> {
+          operator.awaitFirstProblem(Servers.MEMBERS, List.of(), ProblemCode.HOST_NOT_RESOLVED);
+          Machine primary = operator.primary();
+          operator.explainLossOf(primary);
+          primary.kill();
+          operator.during(operator.writers::awaitWrite, primary::start);
+          operator.awaitRedundancy();
+        },
+        () -> operator.type(WEB, "systemctl kill --signal=CONT dnsmasq"));
+  }
+
+  /** Runs an action while these members apply the rules to the packets of all other members. */
+  private static void withRules(
+      MachineOperator operator, String rules, List<Machine> members, Runnable action) {
+    members.parallelStream().forEach(each -> each.type(rules.formatted(peersOf(each))));
+    operator.note("the network fault has begun");
+    operator.during(
+        action, () -> members.forEach(each -> operator.type(each, "nft delete table inet chaos")));
+  }
+
+  private static String peersOf(Machine member) {
+    return String.join(", ", Servers.membersExcept(member).stream().map(Machine::address).toList());
+  }
+}

@@ -1,0 +1,135 @@
+package dev.regent.docker.operations;
+
+import dev.regent.docker.Await;
+import dev.regent.docker.Client;
+import dev.regent.docker.Machine;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+
+/**
+ * Clients that write on every data member that lets them. Some keep their sessions, which would
+ * show two primaries. The others log in for each write, and measure the availability.
+ */
+final class Writers implements AutoCloseable {
+  private static final Await PACE = new Await(Duration.ofMillis(200));
+  private static final Duration UNLIMITED = Duration.ofDays(7);
+
+  private static final String INSERT =
+      """
+      with added as (insert into ledger values (%d))
+      select system_identifier || ' ' || left(pg_walfile_name(pg_current_wal_lsn()), 8)
+      from pg_control_system()""";
+
+  /** A write that a new session had acknowledged. */
+  record Write(int id, Machine member, Ledger.Server server) {}
+
+  final Ledger ledger = new Ledger();
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final ReadWriteLock gate = new ReentrantReadWriteLock(true);
+  private volatile String password = "";
+  private volatile boolean isClosed;
+  private Optional<Write> last = Optional.empty();
+  private long lastNanos = System.nanoTime();
+  private long longestGapNanos;
+
+  void start(String appPassword) {
+    password = appPassword;
+    for (Machine member : Servers.DATA) {
+      threads.execute(() -> run(member, false));
+      threads.execute(() -> run(member, true));
+    }
+  }
+
+  Client connect(String address) {
+    return new Client(address + ":5432", () -> password, Duration.ofSeconds(20));
+  }
+
+  private void run(Machine member, boolean logsInEachTime) {
+    try (Client client = connect(member.address())) {
+      Runnable logOut = client::close;
+      PACE.until(
+          "the writers are closed",
+          UNLIMITED,
+          () -> {
+            Optional<Write> write = write(member, client);
+            if (logsInEachTime && write.isPresent()) {
+              record(write.get());
+              logOut.run();
+            }
+            return isClosed;
+          });
+    }
+  }
+
+  private Optional<Write> write(Machine member, Client client) {
+    if (!client.answer("select pg_is_in_recovery()").equals(Optional.of("f"))) {
+      return Optional.empty();
+    }
+    gate.readLock().lock();
+    try {
+      int id = ledger.begin();
+      Optional<Ledger.Server> server =
+          client
+              .answer(INSERT.formatted(id))
+              .map(answer -> answer.split(" "))
+              .map(it -> new Ledger.Server(Long.parseLong(it[0]), Long.parseLong(it[1], 16)));
+      server.ifPresent(it -> ledger.acknowledge(id, it));
+      return server.map(it -> new Write(id, member, it));
+    } finally {
+      gate.readLock().unlock();
+    }
+  }
+
+  private synchronized void record(Write write) {
+    long now = System.nanoTime();
+    longestGapNanos = Math.max(longestGapNanos, now - lastNanos);
+    lastNanos = now;
+    last = Optional.of(write);
+  }
+
+  /** Begins a new measurement of the longest time without a write. */
+  synchronized void resetOutage() {
+    lastNanos = System.nanoTime();
+    longestGapNanos = 0;
+  }
+
+  synchronized Duration longestOutage() {
+    return Duration.ofNanos(Math.max(longestGapNanos, System.nanoTime() - lastNanos));
+  }
+
+  private synchronized Optional<Write> last() {
+    return last;
+  }
+
+  /** Waits until a new session has committed a write that began after this call. */
+  Write awaitWrite() {
+    int begun = ledger.lastId();
+    return new Await()
+        .present(
+            "a new session commits",
+            Deployment.PATIENCE,
+            () -> last().filter(write -> write.id() > begun));
+  }
+
+  /** Runs a query while no write is in progress. */
+  <T> T betweenWrites(Supplier<T> query) {
+    gate.writeLock().lock();
+    try {
+      return query.get();
+    } finally {
+      gate.writeLock().unlock();
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    threads.close();
+  }
+}
