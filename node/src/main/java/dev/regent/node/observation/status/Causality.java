@@ -16,6 +16,7 @@ import static dev.regent.protocol.status.ProblemCode.ELECTION_IN_PROGRESS;
 import static dev.regent.protocol.status.ProblemCode.FAILOVER_AWAITS_COMMAND;
 import static dev.regent.protocol.status.ProblemCode.FAILOVER_PAUSED;
 import static dev.regent.protocol.status.ProblemCode.FAILOVER_SLOW;
+import static dev.regent.protocol.status.ProblemCode.HOST_NOT_RESOLVED;
 import static dev.regent.protocol.status.ProblemCode.INITDB_FAILED;
 import static dev.regent.protocol.status.ProblemCode.LARGE_PACKETS_LOST;
 import static dev.regent.protocol.status.ProblemCode.LINK_BROKEN;
@@ -77,6 +78,8 @@ record Causality(ClusterStatus status) {
     POSTGRES_PORT,
     /** The cause could not connect to the running member that has the consequence. */
     RUNNING_TARGET,
+    /** The member that has the consequence has no address for another one. */
+    WITHOUT_ADDRESS,
     PRIMARY,
     /** The primary, unless it serves clients normally. */
     FAILED_PRIMARY,
@@ -128,6 +131,7 @@ record Causality(ClusterStatus status) {
           new Row(Set.of(LINK_BROKEN), Scope.SAME_MEMBER, SILENT),
           new Row(NETWORK, Scope.LINK_TO_PRIMARY, CANNOT_REPLICATE),
           new Row(NETWORK, Scope.RUNNING_TARGET, SILENT),
+          new Row(Set.of(HOST_NOT_RESOLVED), Scope.WITHOUT_ADDRESS, SILENT),
           new Row(SILENT, Scope.STOPPED_TARGET, Set.of(PORT_UNREACHABLE)),
           new Row(SERVER_FAULTS, Scope.POSTGRES_PORT, Set.of(PORT_UNREACHABLE)),
           new Row(
@@ -197,6 +201,8 @@ record Causality(ClusterStatus status) {
     String primary = status.recordedPrimary();
     return switch (scope) {
       case SAME_MEMBER -> !Collections.disjoint(cause.members(), effect.members());
+      case WITHOUT_ADDRESS ->
+          target(cause).findAny().isPresent() && applies(Scope.SAME_MEMBER, cause, effect);
       case SAME_LINK -> ends.containsAll(effect.members());
       case LINK_TO_PRIMARY -> ends.contains(primary) && ends.containsAll(effect.members());
       case TARGET -> target(effect).anyMatch(cause.members()::contains);

@@ -428,6 +428,19 @@ class FaultsTest {
         .isEqualTo(ProblemCode.MEMBER_UNREACHABLE);
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, HOST_NOT_RESOLVED", "true, MEMBER_UNREACHABLE"})
+  void aHostNameExplainsASilentMemberOnlyIfNoAddressIsKnown(boolean hasAddress, ProblemCode first) {
+    ClusterStatus view = withoutStandby().down(S, Port.OPEN).seenBy(A);
+    List<Finding> findings = new ArrayList<>(view.findings());
+    findings.add(
+        Finding.warning(ProblemCode.HOST_NOT_RESOLVED, "cannot resolve p", "check DNS")
+            .withDetails(hasAddress ? Map.of() : Map.of("member", "p"))
+            .on(List.of("s")));
+
+    assertThat(RootCauses.first(findings, view).getFirst().code()).isEqualTo(first);
+  }
+
   /** Returns the only root cause that the doctor reports if p cannot connect to s. */
   private static ProblemCode withBlockedPort(Incident incident) {
     ClusterStatus view = incident.seenBy(A);

@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -19,7 +20,8 @@ public record HostNames(CurrentMembers members, Hooks hooks) implements Check {
   @Override
   public List<Finding> findings() {
     Stream<Finding> ofMembers =
-        members.others().stream().flatMap(other -> ofMember(other.host()).stream());
+        members.others().stream()
+            .flatMap(other -> ofMember(other.name().name(), other.host()).stream());
     Stream<Finding> ofHooks =
         hooks.hooks().values().stream()
             .filter(hook -> hook.matches("https?://.*"))
@@ -29,13 +31,17 @@ public record HostNames(CurrentMembers members, Hooks hooks) implements Check {
     return Stream.concat(ofMembers, ofHooks).distinct().toList();
   }
 
-  private static Optional<Finding> ofMember(String host) {
+  /** The details name the member only if this one has no address for it, and cannot reach it. */
+  private static Optional<Finding> ofMember(String member, String host) {
     AddressBook.Entry known = AddressBook.ofProcess().of(host);
-    String fallback =
+    if (!known.failing()) {
+      return Optional.empty();
+    }
+    return Optional.of(
         known.addresses().isEmpty()
-            ? ""
-            : ", so Regent uses its last address, " + String.join(", ", known.texts());
-    return known.failing() ? Optional.of(finding(host, fallback)) : Optional.empty();
+            ? finding(host, "").withDetails(Map.of("member", member))
+            : finding(
+                host, ", so Regent uses its last address, " + String.join(", ", known.texts())));
   }
 
   private static Finding finding(String host, String consequence) {
