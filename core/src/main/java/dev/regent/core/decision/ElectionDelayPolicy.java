@@ -63,8 +63,10 @@ public final class ElectionDelayPolicy {
     Moment now = context.now();
     MemberId primary = state.primary();
     List<Delay> all = new ArrayList<>();
-    // A named successor expects no heartbeat, because the primary has handed over to it.
-    if (!CandidatePriorityPolicy.isSuccessor(state, context)) {
+    // A named successor expects no heartbeat, until its own request has failed: another member may
+    // have been elected since.
+    if (!CandidatePriorityPolicy.isSuccessor(state, context)
+        || facts.elections().requested().isAfter(state.epoch())) {
       String subject = "the heartbeat of a primary before it requests votes";
       all.add(
           Delay.of(WaitReason.HEARTBEAT, primary, subject, phase.since())

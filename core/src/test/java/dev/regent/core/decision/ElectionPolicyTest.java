@@ -194,6 +194,19 @@ class ElectionPolicyTest {
         .isInstanceOf(Candidate.class);
   }
 
+  @Test
+  void aSuccessorWhoseRequestHasFailedPausesAfterADetachment() {
+    TestNode node = slave();
+    Standby standby = node.phase(Standby.class);
+    node.on(TestNode.resigned(PAIR, HANDED_OVER));
+    node.in(standby.withCandidateAt(node.now().plus(Duration.ofSeconds(3))));
+
+    assertThat(node.passes(Duration.ofSeconds(2)).asked())
+        .noneMatch(it -> it.request() instanceof Request.RequestVote);
+    assertThat(node.passes(Duration.ofSeconds(2)).asked())
+        .anyMatch(it -> it.request() instanceof Request.RequestVote);
+  }
+
   // S2
 
   @Test

@@ -186,8 +186,7 @@ public record Standbys(
         continue;
       }
       // A standby in another site may delay its replay, so its progress is measured by the WAL that
-      // it
-      // has flushed.
+      // it has flushed.
       ReplicationView.Standby seen =
           rules.isRemote(copy.member()) ? session.confirmingReceipt() : session;
       StandbyProgress before = standbys.getOrDefault(copy, StandbyProgress.unseen(now, at, now));
