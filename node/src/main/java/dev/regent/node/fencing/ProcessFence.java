@@ -308,12 +308,12 @@ public final class ProcessFence implements Fence {
 
   /**
    * A late alarm means that this node was paused, so its heartbeat is only now being sent. Blocking
-   * ends all sessions, and therefore waits briefly for that renewal. The guard still enforces the
-   * lease meanwhile.
+   * ends all sessions, and therefore waits briefly for that renewal, if enough of the lease is left
+   * to block afterwards. The guard still enforces the lease meanwhile.
    */
   private void onRenewalOverdue(long due, long until) {
     long grace = margin.toNanos() / 8;
-    if (time.nanos() - due > grace) {
+    if (time.nanos() - due > grace && until - time.nanos() > 3 * grace) {
       time.at(time.nanos() + grace, () -> blockBeforeEnd(until));
     } else {
       var unused = blockBeforeEnd(until);

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * The file that lists the relations whose files have lost pages. Recovery recreates such a file
- * with only the pages that the WAL changes, and PostgreSQL then omits rows without an error.
+ * with only the pages that the WAL changes, and PostgreSQL then omits rows without an error. A
+ * clone and a rewind copy the loss, so both keep this file.
  */
 public final class LossMark {
   private final Path file;
@@ -34,9 +35,5 @@ public final class LossMark {
   public void remove(String relation) throws IOException {
     Durable.write(
         file, String.join("\n", files().stream().filter(it -> !it.equals(relation)).toList()));
-  }
-
-  public void remove() throws IOException {
-    Durable.delete(file);
   }
 }

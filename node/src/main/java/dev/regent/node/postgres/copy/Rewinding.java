@@ -114,7 +114,6 @@ public final class Rewinding {
       session.timeout(TIMEOUT);
       Path side = moveAside();
       rewind(session, primary, side, name);
-      new LossMark(side).remove(); // Unlike a clone, this copy does not have the primary's damage.
       adaptation.adapt(side, copy);
     } finally {
       open.forget();

@@ -23,6 +23,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Examines the files of the tables and indexes that the server's log calls damaged. A client can
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * because planning a query may run its owner's functions.
  */
 final class DamagedRelations {
+  private static final Logger LOG = LoggerFactory.getLogger(DamagedRelations.class);
   private static final int PAGE = 8192;
   private static final long PAGES_IN_A_FILE = (1L << 30) / PAGE;
   private static final int MAX_SUSPECTS = 16;
@@ -158,10 +161,12 @@ final class DamagedRelations {
     return Optional.empty();
   }
 
+  /** Whether the file belongs to no database other than the session's, which would know it. */
   private static boolean isHere(Suspect suspect, Session session) throws SQLException {
-    String database =
-        session.text("select oid from pg_database where datname = current_database()");
-    return suspect.file().startsWith("global") || suspect.file().contains("/" + database + "/");
+    return session
+        .column("select oid from pg_database where datname <> current_database()")
+        .stream()
+        .noneMatch(database -> suspect.file().contains("/" + database + "/"));
   }
 
   private static List<List<String>> find(Suspect suspect, Session session) throws SQLException {
@@ -183,7 +188,11 @@ final class DamagedRelations {
       if (!inRecovery && Files.notExists(data.resolve(file))) {
         missingOnPrimary.add(file);
       }
-      lost.add(file);
+      try {
+        lost.add(file);
+      } catch (IOException e) { // The next check tries again, and must not miss the damage.
+        LOG.debug("the loss of {} was not recorded: {}", file, e.getMessage());
+      }
       return loss;
     }
     if (missingOnPrimary.remove(file)) {

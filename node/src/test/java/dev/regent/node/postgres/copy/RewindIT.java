@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.database.directory.LossMark;
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.DataDirectory;
@@ -101,6 +102,21 @@ class RewindIT {
       assertSame(one, two);
       Position end = one.ask("stop", one.postgres.server().stop()).orElseThrow();
       assertThat(end.timeline()).isEqualTo(3);
+    }
+  }
+
+  /** pg_rewind removes the files that its source lacks, so the copy has the same loss. */
+  @Test
+  void aRewoundCopyInheritsTheListOfLostFiles() throws Exception {
+    try (TestMember one = rewindable("one");
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      diverge(one, two);
+      String table = two.appText("select pg_relation_filepath('t')");
+      new LossMark(two.settings.dataDirectory()).add(table);
+
+      one.rewindTo(two);
+
+      assertThat(new LossMark(one.settings.dataDirectory()).files()).containsExactly(table);
     }
   }
 

@@ -174,6 +174,23 @@ class DamageIT {
   }
 
   @Test
+  void theLostFilesOfADroppedDatabaseAreForgotten() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      LossMark lost = new LossMark(one.settings.dataDirectory());
+      lost.add("base/99999/99998");
+      lost.add("base/1/99998");
+      DamagedRelations relations = new DamagedRelations(one.settings.dataDirectory());
+      relations.beginRound();
+
+      try (Session session = one.sessions().open("app", TIMEOUT)) {
+        assertThat(relations.check(session)).isEmpty();
+      }
+
+      assertThat(lost.files()).containsExactly("base/1/99998");
+    }
+  }
+
+  @Test
   void aZeroedOrTruncatedIndexIsAFault() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       one.app("create table t (id int primary key); insert into t select generate_series(1, 3000)");
