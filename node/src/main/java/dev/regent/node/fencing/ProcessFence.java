@@ -313,7 +313,7 @@ public final class ProcessFence implements Fence {
    */
   private void onRenewalOverdue(long due, long until) {
     long grace = margin.toNanos() / 8;
-    if (time.nanos() - due > grace && until - time.nanos() > 3 * grace) {
+    if (time.nanos() - due > grace && until - time.nanos() > margin.toNanos() / 2) {
       time.at(time.nanos() + grace, () -> blockBeforeEnd(until));
     } else {
       var unused = blockBeforeEnd(until);

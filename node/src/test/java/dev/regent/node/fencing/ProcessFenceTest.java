@@ -110,6 +110,17 @@ class ProcessFenceTest {
   }
 
   @Test
+  void aNodeThatResumesShortlyBeforeTheGuardActsBlocksClientsAtOnce() {
+    done(fence.open(SECOND));
+    time.now = 17 * SECOND / 20;
+
+    time.lastAlarm.run();
+
+    done(fence.verify());
+    assertThat(deeds).containsSequence("shut", "release");
+  }
+
+  @Test
   void aPunctualAlarmBlocksClientsAtOnce() {
     done(fence.open(SECOND));
     time.now = time.alarms.getLast();
