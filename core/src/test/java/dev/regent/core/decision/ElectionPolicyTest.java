@@ -202,9 +202,9 @@ class ElectionPolicyTest {
     node.in(standby.withCandidateAt(node.now().plus(Duration.ofSeconds(3))));
 
     assertThat(node.passes(Duration.ofSeconds(2)).asked())
-        .noneMatch(it -> it.request() instanceof Request.RequestVote);
+        .noneMatch(it -> it.request() instanceof Request.PreVote);
     assertThat(node.passes(Duration.ofSeconds(2)).asked())
-        .anyMatch(it -> it.request() instanceof Request.RequestVote);
+        .anyMatch(it -> it.request() instanceof Request.PreVote);
   }
 
   // S2

@@ -1,9 +1,13 @@
 package dev.regent.core.simulation;
 
+import static dev.regent.core.simulation.SimulationSettings.calm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.simulation.Interruption.Sequence;
+import dev.regent.testing.Area;
 import dev.regent.testing.Exhaustive;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,28 +25,37 @@ class InterruptedSequencesTest {
   @ParameterizedTest
   @EnumSource
   void everySequenceSurvivesAnInterruptionAtEveryStep(Sequence sequence) {
-    int cuts =
-        switch (sequence) {
-          case ADDITION ->
-              cuts(sequence, SimulationSettings.calm(1, 3, 1, 1))
-                  + cuts(sequence, SimulationSettings.calm(5, 4, 0, 2));
-          case REMOVAL ->
-              cuts(sequence, SimulationSettings.calm(2, 3, 1, 1))
-                  + cuts(sequence, SimulationSettings.calm(3, 4, 0, 2));
-          case BOOTSTRAP,
-              ADOPTION,
-              ELECTION,
-              HANDOVER,
-              SWITCHOVER,
-              UPGRADE,
-              RESTORE,
-              SHRINK_AND_GROW,
-              DEPARTURE,
-              REJOIN ->
-              cuts(sequence, SimulationSettings.calm(1, 2, 1, 1))
-                  + cuts(sequence, SimulationSettings.calm(2, 3, 0, 1))
-                  + cuts(sequence, SimulationSettings.calm(3, 3, 1, 2));
-        };
+    interrupt(sequence, clusters(sequence).stream().limit(1));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Area("simulation")
+  void everySequenceSurvivesAnInterruptionInLargerClusters(Sequence sequence) {
+    interrupt(sequence, clusters(sequence).stream().skip(1));
+  }
+
+  /** Returns the clusters in which a sequence is interrupted, the smallest first. */
+  private static List<SimulationSettings> clusters(Sequence sequence) {
+    return switch (sequence) {
+      case ADDITION -> List.of(calm(1, 3, 1, 1), calm(5, 4, 0, 2));
+      case REMOVAL -> List.of(calm(2, 3, 1, 1), calm(3, 4, 0, 2));
+      case BOOTSTRAP,
+          ADOPTION,
+          ELECTION,
+          HANDOVER,
+          SWITCHOVER,
+          UPGRADE,
+          RESTORE,
+          SHRINK_AND_GROW,
+          DEPARTURE,
+          REJOIN ->
+          List.of(calm(1, 2, 1, 1), calm(2, 3, 0, 1), calm(3, 3, 1, 2));
+    };
+  }
+
+  private static void interrupt(Sequence sequence, Stream<SimulationSettings> clusters) {
+    int cuts = clusters.mapToInt(each -> cuts(sequence, each)).sum();
     LOG.info("interrupted sequences: {} cut at {} places", sequence, cuts);
     assertThat(cuts).isGreaterThan(10);
   }
