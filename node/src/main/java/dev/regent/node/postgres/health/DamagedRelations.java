@@ -6,6 +6,7 @@ import dev.regent.node.database.programs.LogLine;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.catalog.DamagedFiles;
 import dev.regent.node.postgres.copy.PageChecksums;
+import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,7 +41,7 @@ final class DamagedRelations {
   private static final int BTREE_MAGIC = 0x053162;
   private static final int MAGIC_POSITION = 24;
   private static final int ROOT_POSITION = 32;
-  private static final int NEXT_POSITION = PAGE - 12;
+  private static final List<Integer> SIBLING_POSITIONS = List.of(PAGE - 16, PAGE - 12);
 
   /** The files of {@code pg_authid} and {@code pg_database}, unless they have been rewritten. */
   private static final List<String> LOGIN_CATALOGS = List.of("global/1260", "global/1262");
@@ -55,15 +55,15 @@ final class DamagedRelations {
 
   private static final Pattern OF_INDEX =
       Pattern.compile(
-          "index \"(.{1,63})\" (?:contains (?:unexpected zero|corrupted) page|is not a )");
+          "index \"(.{1,63})\" (?:contains (?:unexpected zero|corrupted) page(?: at block (\\d{1,10}))?|is not a )");
 
-  /** The last column tells whether a checkpoint has written the file since its creation. */
+  /** The last column is the last checkpoint's redo position, or 0 if the relation is newer. */
   private static final String RELATIONS =
       """
       select pg_relation_filepath(oid), relkind, relname, current_setting('data_checksums'),
-          ((relfilenode <> 0 or pg_relation_filenode(oid) = oid) and age(xmin) > (
-            select age(coalesce(nullif(oldest_active_xid, '0'), split_part(next_xid, ':', 2)::xid))
-              from pg_control_checkpoint()))::text
+          (select case when (relfilenode <> 0 or pg_relation_filenode(oid) = oid) and age(xmin)
+              > age(coalesce(nullif(oldest_active_xid, '0'), split_part(next_xid, ':', 2)::xid))
+            then redo_lsn else '0/0' end from pg_control_checkpoint())
         from pg_class where oid not in (select indexrelid from pg_index where not indisvalid)
          and relpersistence = 'p' and pg_relation_filepath(oid) is not null and\s""";
 
@@ -103,7 +103,7 @@ final class DamagedRelations {
   private static Optional<Suspect> suspect(String message) {
     Matcher index = OF_INDEX.matcher(message);
     if (index.lookingAt()) {
-      return Optional.of(new Suspect("", 0, 0, 0, index.group(1)));
+      return Optional.of(new Suspect("", 0, 0, number(index.group(2)), index.group(1)));
     }
     Matcher found = OF_FILE.matcher(message);
     if (!found.lookingAt()) {
@@ -183,7 +183,7 @@ final class DamagedRelations {
   private Optional<String> damage(List<String> row, long block, boolean inRecovery)
       throws IOException {
     String file = row.getFirst();
-    Optional<String> loss = loss(row);
+    Optional<String> loss = loss(row, block);
     if (loss.isPresent()) {
       if (!inRecovery && Files.notExists(data.resolve(file))) {
         missingOnPrimary.add(file);
@@ -209,42 +209,47 @@ final class DamagedRelations {
         : Optional.of("has an invalid page in block " + block);
   }
 
-  private Optional<String> loss(List<String> row) throws IOException {
+  private Optional<String> loss(List<String> row, long block) throws IOException {
     String file = row.getFirst();
     if (Files.notExists(data.resolve(file))) {
       return Optional.of("is missing");
     } else if (!Set.of("i", "S").contains(row.get(1))) {
       return Optional.empty();
     }
+    Lsn redo = Lsn.parse(row.get(4));
     Optional<ByteBuffer> first = page(file, 0);
     if (first.isEmpty()) {
       return Optional.of("is empty");
     } else if (first.get().equals(ByteBuffer.allocate(PAGE))) {
       // A new index or sequence may have zeros until the next checkpoint.
-      return Optional.of("begins with zeros").filter(it -> row.get(4).equals("true"));
+      return Optional.of("begins with zeros").filter(it -> redo.isAfter(Lsn.ZERO));
     }
-    return isTruncatedBtree(file, first.get()) ? Optional.of("is truncated") : Optional.empty();
+    return first.get().getInt(MAGIC_POSITION) == BTREE_MAGIC
+        ? brokenLink(file, block, redo)
+        : Optional.empty();
   }
 
   /**
-   * Whether the root, or the right sibling of one of the last pages, is beyond the end of the file.
-   * PostgreSQL extends a B-tree's file before it links a page, and never shortens it.
+   * Follows some links of a B-tree: to the root, and from the pages near the suspect block and near
+   * the end. PostgreSQL extends the file before it links a page, and never shortens it. If the link
+   * is older than the last checkpoint, that checkpoint has also written the linked page.
    */
-  private boolean isTruncatedBtree(String file, ByteBuffer first) throws IOException {
-    if (first.getInt(MAGIC_POSITION) != BTREE_MAGIC) {
-      return false;
-    }
-    List<Integer> links = new ArrayList<>(List.of(first.getInt(ROOT_POSITION)));
-    long pages = Files.size(data.resolve(file)) / PAGE;
-    for (long block = Math.max(1, pages - 2); block < pages; block++) {
-      page(file, block).ifPresent(it -> links.add(it.getInt(NEXT_POSITION)));
-    }
-    for (int link : links) {
-      if (page(file, Integer.toUnsignedLong(link)).isEmpty()) {
-        return true;
+  private Optional<String> brokenLink(String file, long block, Lsn redo) throws IOException {
+    long end = Files.size(data.resolve(file)) / PAGE;
+    for (long from : List.of(0L, end - 2, end - 1, block - 2, block - 1, block + 1)) {
+      ByteBuffer page = page(file, Math.max(0, from)).orElse(ByteBuffer.allocate(PAGE));
+      Lsn written = new Lsn((long) page.getInt(0) << 32 | Integer.toUnsignedLong(page.getInt(4)));
+      for (int position : from > 0 ? SIBLING_POSITIONS : List.of(ROOT_POSITION)) {
+        long link = Integer.toUnsignedLong(page.getInt(position));
+        Optional<ByteBuffer> target = page(file, link);
+        if (target.isEmpty()) {
+          return Optional.of("is truncated");
+        } else if (redo.isAfter(written) && target.get().equals(ByteBuffer.allocate(PAGE))) {
+          return Optional.of("has zeros in block " + link);
+        }
       }
     }
-    return false;
+    return Optional.empty();
   }
 
   /**

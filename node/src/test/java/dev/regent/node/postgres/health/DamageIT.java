@@ -208,6 +208,18 @@ class DamageIT {
           Files.write(index, Arrays.copyOf(intact, length));
           assertThat(relations.check(session).orElseThrow().reason()).endsWith("is truncated");
         }
+        for (int block = 1; block < intact.length / 8192; block++) {
+          byte[] zeroed = intact.clone();
+          Arrays.fill(zeroed, block * 8192, (block + 1) * 8192, (byte) 0);
+          Files.write(index, zeroed);
+          DamagedRelations next = new DamagedRelations(one.settings.dataDirectory());
+          new LossMark(one.settings.dataDirectory()).remove();
+          String error = "index \"t_pkey\" contains unexpected zero page at block " + block;
+          next.note(new LogLine("", "ERROR", error));
+          next.beginRound();
+          assertThat(next.check(session).orElseThrow().reason())
+              .endsWith("zeros in block " + block);
+        }
         Files.write(index, new byte[intact.length]);
         assertThat(relations.check(session).orElseThrow().reason()).endsWith("begins with zeros");
         Files.write(index, intact);
