@@ -235,7 +235,7 @@ record NoPrimary(ClusterStatus status) {
         bad(
             ProblemCode.NO_ELIGIBLE_CANDIDATE,
             "no reachable member is known to have every commit",
-            "no other standby is promoted, because acknowledged commits could be lost",
+            "no standby is promoted, because acknowledged commits could be lost",
             remedyForSilence()));
   }
 
