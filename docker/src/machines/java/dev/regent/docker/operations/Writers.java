@@ -19,12 +19,6 @@ final class Writers implements AutoCloseable {
   private static final Await PACE = new Await(Duration.ofMillis(200));
   private static final Duration UNLIMITED = Duration.ofDays(7);
 
-  private static final String INSERT =
-      """
-      with added as (insert into ledger values (%d))
-      select system_identifier || ' ' || left(pg_walfile_name(pg_current_wal_lsn()), 8)
-      from pg_control_system()""";
-
   /** A write that a new session had acknowledged. */
   record Write(int id, Machine member, Ledger.Server server) {}
 
@@ -76,7 +70,7 @@ final class Writers implements AutoCloseable {
       int id = ledger.begin();
       Optional<Ledger.Server> server =
           client
-              .answer(INSERT.formatted(id))
+              .answer(insert(id))
               .map(answer -> answer.split(" "))
               .map(it -> new Ledger.Server(Long.parseLong(it[0]), Long.parseLong(it[1], 16)));
       server.ifPresent(it -> ledger.acknowledge(id, it));
@@ -84,6 +78,14 @@ final class Writers implements AutoCloseable {
     } finally {
       gate.readLock().unlock();
     }
+  }
+
+  private static String insert(int id) {
+    return """
+      with added as (insert into ledger values (%d))
+      select system_identifier || ' ' || left(pg_walfile_name(pg_current_wal_lsn()), 8)
+      from pg_control_system()"""
+        .formatted(id);
   }
 
   private synchronized void record(Write write) {

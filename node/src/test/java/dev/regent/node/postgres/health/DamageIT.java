@@ -213,7 +213,7 @@ class DamageIT {
           Arrays.fill(zeroed, block * 8192, (block + 1) * 8192, (byte) 0);
           Files.write(index, zeroed);
           DamagedRelations next = new DamagedRelations(one.settings.dataDirectory());
-          new LossMark(one.settings.dataDirectory()).remove();
+          Files.delete(file(one, "regent.lost"));
           String error = "index \"t_pkey\" contains unexpected zero page at block " + block;
           next.note(new LogLine("", "ERROR", error));
           next.beginRound();
