@@ -10,6 +10,7 @@ import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
@@ -147,7 +148,10 @@ public class DoctorCommand extends ConfiguredCommand {
               ? "No problems found on " + examined
               : "Found %d problem%s. Run regent explain CODE for details."
                   .formatted(findings.size(), findings.size() == 1 ? "" : "s"));
-      hints.forEach(hint -> out.print("%nHint for %s".formatted(FindingText.of(hint))));
+      // During an outage, the last lines on the screen must not advise tuning or a restart.
+      if (findings.stream().noneMatch(finding -> finding.tone() == Tone.BAD)) {
+        hints.forEach(hint -> out.print("%nHint for %s".formatted(FindingText.of(hint))));
+      }
     }
     out.flush();
     return findings.isEmpty() ? ExitStatus.OK : ExitStatus.FINDINGS;

@@ -7,6 +7,7 @@ import dev.regent.node.cli.FakeMember;
 import dev.regent.node.cli.TypedCommand;
 import dev.regent.node.observation.doctor.Report;
 import dev.regent.node.observation.status.Statuses;
+import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
@@ -135,6 +136,15 @@ class DoctorCommandTest {
         Hint for p, s: shared_buffers is low [SHARED_BUFFERS_LOW]
             -> raise it
         """);
+  }
+
+  @Test
+  void noHintIsPrintedDuringAnOutage() {
+    answers(
+        Finding.hint(ProblemCode.SHARED_BUFFERS_LOW, "shared_buffers is low", "raise it"),
+        Finding.of(ProblemCode.NO_QUORUM, Tone.BAD, "no majority", "", "start a member"));
+
+    assertThat(doctor(other.port()).out()).contains("[NO_QUORUM]").doesNotContain("Hint for");
   }
 
   private void answers(Finding... findings) {
