@@ -5,6 +5,7 @@ import dev.regent.testing.Area;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -28,6 +29,18 @@ final class MachineOperationsIT {
     int length = Integer.getInteger("operations.steps", possible.size());
     new Run<>(() -> new MachineMode(origin, RELEASE), "servers-seed-" + seed)
         .verify(Step.sequence(seed, length, possible));
+  }
+
+  @Test
+  @Area("servers-2")
+  void everyOutcomeHoldsInANewCluster() {
+    random(2);
+  }
+
+  @Test
+  @Area("servers-3")
+  void everyOutcomeHoldsAfterAMigrationFromPatroni() {
+    random(3);
   }
 
   static Stream<String> sequences() {
