@@ -71,6 +71,7 @@ public final class LoginProbe {
     this.relations = new DamagedRelations(folder.data);
     this.postmaster = postmaster;
     postmaster.onLogLine(this::note);
+    postmaster.onLogLine(new LostCommitLog(folder.data)::note);
     postmaster.onExit(
         () -> {
           isConfirmed = false;

@@ -174,6 +174,19 @@ class DamageIT {
   }
 
   @Test
+  void aCommitLogSegmentThatRecoveryReplacesWithZerosIsAFault() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.app("create table t as select 1");
+      one.ask("kill", one.postgres.server().kill());
+      Files.delete(file(one, "pg_xact/0000"));
+
+      one.ask("start", one.postgres.server().start());
+
+      assertThat(awaitFault(one).reason()).contains("pg_xact/0000 is missing or damaged");
+    }
+  }
+
+  @Test
   void theLostFilesOfADroppedDatabaseAreForgotten() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       LossMark lost = new LossMark(one.settings.dataDirectory());
