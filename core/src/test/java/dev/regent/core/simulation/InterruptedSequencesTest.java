@@ -39,7 +39,7 @@ class InterruptedSequencesTest {
   private static List<SimulationSettings> clusters(Sequence sequence) {
     return switch (sequence) {
       case ADDITION -> List.of(calm(1, 3, 1, 1), calm(5, 4, 0, 2));
-      case REMOVAL -> List.of(calm(2, 3, 1, 1), calm(3, 4, 0, 2));
+      case REMOVAL -> List.of(calm(2, 3, 1, 1), calm(2, 4, 0, 2));
       case BOOTSTRAP,
           ADOPTION,
           ELECTION,

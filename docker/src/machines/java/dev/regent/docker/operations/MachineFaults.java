@@ -21,12 +21,6 @@ final class MachineFaults {
   /** The time to replay what a standby has received of the bulk write. */
   private static final Duration REPLAY = Duration.ofSeconds(20);
 
-  /** The clients leave some of PostgreSQL's 100 connections to the writers. */
-  private static final String LOAD =
-      """
-      echo 'select count(*) from generate_series(1, 300000)' >busy.sql
-      PGPASSWORD=$(cat /etc/regent/secrets/app) pgbench -n -f busy.sql -c 80 -T 30 -h %s -U app app""";
-
   private static final String BULK =
       "create table bulk as select n, repeat('x', 200) from generate_series(1, 1500000) n";
 
@@ -72,9 +66,17 @@ final class MachineFaults {
     operator.explainOutage(START);
   }
 
-  /** The load explains nothing, and pgbench fails if it loses a session. */
+  /**
+   * The load explains nothing, and pgbench fails if it loses a session. It leaves 20 connections
+   * free.
+   */
   static void saturateProcessors(MachineOperator operator) {
-    operator.type(operator.standby(), LOAD.formatted(operator.primary().address()));
+    operator.type(
+        operator.standby(),
+        """
+      echo 'select count(*) from generate_series(1, 300000)' >busy.sql
+      PGPASSWORD=$(cat /etc/regent/secrets/app) pgbench -n -f busy.sql -c 80 -T 30 -h %s -U app app"""
+            .formatted(operator.primary().address()));
   }
 
   static void cutPowerDuringBulkWrite(MachineOperator operator) {

@@ -39,7 +39,7 @@ final class MachineOperator {
   final SplittableRandom random;
 
   private final Consumer<String> journal;
-  private final long timeline;
+  private final int earlierPromotions;
   private Duration explainedOutage = Duration.ZERO;
   private int explainedPromotions;
 
@@ -47,7 +47,8 @@ final class MachineOperator {
     this.writers = writers;
     this.random = new SplittableRandom(seed);
     this.journal = journal;
-    this.timeline = writers.awaitWrite().server().timeline();
+    writers.awaitWrite();
+    this.earlierPromotions = writers.promotions();
     writers.resetOutage();
   }
 
@@ -124,7 +125,7 @@ final class MachineOperator {
   }
 
   void verifyPromotions() {
-    assertThat(writers.awaitWrite().server().timeline() - timeline)
+    assertThat(writers.promotions() - earlierPromotions)
         .as("the promotions, each of which needs a cause")
         .isLessThanOrEqualTo(explainedPromotions);
   }

@@ -15,12 +15,6 @@ import java.util.List;
 final class MachineTasks {
   private static final String CONFIGURATION = "/etc/regent/application.conf";
 
-  private static final String MOVE =
-      """
-      ip -4 address flush dev eth0
-      ip address add %s/24 dev eth0
-      ip route add default via %s""";
-
   private MachineTasks() {}
 
   static void switchOver(MachineOperator operator) {
@@ -47,7 +41,7 @@ final class MachineTasks {
   }
 
   static void rebuildStandby(MachineOperator operator) {
-    operator.type(operator.anyMember(), "regent reinit --yes " + operator.standby().name());
+    operator.type(operator.anyMember(), "regent reinit --force --yes " + operator.standby().name());
   }
 
   static void failOverManually(MachineOperator operator) {
@@ -128,7 +122,13 @@ final class MachineTasks {
     Machine standby = operator.standby();
     for (String address : List.of("10.0.7.2" + standby.number(), standby.address())) {
       operator.type(standby, "systemctl stop regent");
-      operator.type(standby, MOVE.formatted(address, Machine.GATEWAY));
+      operator.type(
+          standby,
+          """
+      ip -4 address flush dev eth0
+      ip address add %s/24 dev eth0
+      ip route add default via %s"""
+              .formatted(address, Machine.GATEWAY));
       Servers.publish(standby, address);
       operator.type(standby, "systemctl start regent");
       operator.awaitRedundancy();

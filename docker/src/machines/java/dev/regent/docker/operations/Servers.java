@@ -4,6 +4,8 @@ import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.WEB;
+import static dev.regent.docker.MachineCluster.sql;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.docker.Debian;
 import dev.regent.docker.Machine;
@@ -40,7 +42,8 @@ final class Servers {
       pg_createcluster 17 main --port 5432
       echo 'host all all 10.0.7.0/24 scram-sha-256' >>/etc/postgresql/17/main/pg_hba.conf
       echo "listen_addresses = '*'" >/etc/postgresql/17/main/conf.d/clients.conf
-      systemctl start postgresql@17-main""";
+      systemctl start postgresql@17-main
+      cd /; runuser -u postgres -- psql -c 'create table kept as select 1'""";
 
   /** How the cluster comes into being. */
   enum Origin {
@@ -98,6 +101,10 @@ final class Servers {
                             .replace(
                                 "setup --data",
                                 "setup --backup arbiter:%s --data".formatted(REPOSITORY))));
+    if (origin == Origin.ADOPTION) {
+      MachineOperator.eventually(
+          () -> assertThat(sql(FIRST, "table kept")).as("the adopted table").isEqualTo("1"));
+    }
   }
 
   private static void migrate() throws IOException {

@@ -4,7 +4,9 @@ import dev.regent.docker.Await;
 import dev.regent.docker.Client;
 import dev.regent.docker.Machine;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -26,6 +28,7 @@ final class Writers implements AutoCloseable {
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final ReadWriteLock gate = new ReentrantReadWriteLock(true);
+  private final Set<Long> timelines = new HashSet<>();
   private volatile String password = "";
   private volatile boolean isClosed;
   private Optional<Write> last = Optional.empty();
@@ -92,6 +95,7 @@ final class Writers implements AutoCloseable {
     long now = System.nanoTime();
     longestGapNanos = Math.max(longestGapNanos, now - lastNanos);
     lastNanos = now;
+    timelines.add(write.server().timeline());
     last = Optional.of(write);
   }
 
@@ -103,6 +107,11 @@ final class Writers implements AutoCloseable {
 
   synchronized Duration longestOutage() {
     return Duration.ofNanos(Math.max(longestGapNanos, System.nanoTime() - lastNanos));
+  }
+
+  /** Counts the timelines with writes. Their numbers have gaps, so a difference would be wrong. */
+  synchronized int promotions() {
+    return timelines.size();
   }
 
   private synchronized Optional<Write> last() {

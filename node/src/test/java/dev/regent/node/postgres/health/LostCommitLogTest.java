@@ -30,9 +30,11 @@ class LostCommitLogTest {
     for (String name : Stream.of(present.split(" ")).filter(it -> !it.isEmpty()).toList()) {
       Files.createFile(segments.resolve(name));
     }
-    String line = "[7] %s LOG:  file \"pg_xact/%s\" doesn't exist, reading as zeroes";
+    String line =
+        "[7] %s LOG:  file \"pg_xact/%s\" doesn't exist, reading as zeroes"
+            .formatted(writer, missing);
 
-    new LostCommitLog(data).note(LogLine.parse(line.formatted(writer, missing)).orElseThrow());
+    new LostCommitLog(data).note(LogLine.parse(line).orElseThrow());
 
     assertThat(new LossMark(data).files()).hasSize(isLost ? 1 : 0);
   }
