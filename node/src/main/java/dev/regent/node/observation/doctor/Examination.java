@@ -8,6 +8,7 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -57,9 +58,10 @@ public final class Examination {
 
     private static Finding unknown(Check check, String reason) {
       return Finding.warning(
-          ProblemCode.CHECK_FAILED,
-          "cannot check %s: %s".formatted(check.name(), reason),
-          "check that this member's PostgreSQL, disk and DNS server respond");
+              ProblemCode.CHECK_FAILED,
+              "cannot check %s: %s".formatted(check.name(), reason),
+              "check that this member's PostgreSQL, disk and DNS server respond")
+          .withDetails(Map.of("check", check.name()));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.regent.node.observation.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.observation.doctor.check.NextStart;
 import dev.regent.node.observation.doctor.check.WithLogin;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
@@ -10,6 +11,7 @@ import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -54,6 +56,20 @@ class ExaminationTest {
     assertThat(findings).hasSize(3).contains(FOUND);
     assertThat(findings.get(0).problem()).endsWith("no result within 5 s");
     assertThat(findings.get(1).problem()).endsWith("no such table");
+  }
+
+  @Test
+  void aFailedTestOfTheNextStartIsToldFromOtherFailedChecks() {
+    Check nextStart =
+        new NextStart(() -> CompletableFuture.failedFuture(new IllegalStateException("busy")));
+    Check other =
+        () -> {
+          throw new IllegalStateException("busy");
+        };
+
+    assertThat(new Examination(List.of(nextStart, other)).findings().join())
+        .map(NextStart::isMissingResult)
+        .containsExactly(true, false);
   }
 
   @Test

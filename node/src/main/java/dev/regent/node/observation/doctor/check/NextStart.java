@@ -13,10 +13,17 @@ import java.util.function.Supplier;
  * rolling restart does not stop such a server.
  */
 public record NextStart(Supplier<CompletionStage<Optional<String>>> obstacle) implements Check {
+  private static final String NAME = "next start";
+
   /** Whether the finding says that this check has failed or has not ended yet. */
   public static boolean isMissingResult(Finding finding) {
     return finding.code() == ProblemCode.CHECK_FAILED
-        && finding.problem().startsWith("cannot check next start:");
+        && NAME.equals(finding.details().get("check"));
+  }
+
+  @Override
+  public String name() {
+    return NAME;
   }
 
   @Override
