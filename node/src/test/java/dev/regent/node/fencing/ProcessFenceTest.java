@@ -3,6 +3,7 @@ package dev.regent.node.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ class ProcessFenceTest {
   }
 
   @Test
-  void aPausedNodeWaitsOnceForARenewalBeforeItEndsSessions() {
+  void aPausedNodeWaitsOnceForARenewalBeforeItEndsSessions() throws Exception {
     done(fence.open(SECOND));
     deeds.clear();
     time.now = 3 * SECOND / 4;
@@ -105,30 +106,38 @@ class ProcessFenceTest {
     assertThat(time.alarms).endsWith(4 * SECOND / 5);
 
     time.lastAlarm.run();
-    done(fence.verify());
+    awaitRelease();
     assertThat(deeds).containsSequence("shut", "release");
   }
 
   @Test
-  void aNodeThatResumesShortlyBeforeTheGuardActsBlocksClientsAtOnce() {
+  void aNodeThatResumesShortlyBeforeTheGuardActsBlocksClientsAtOnce() throws Exception {
     done(fence.open(SECOND));
     time.now = 17 * SECOND / 20;
 
     time.lastAlarm.run();
 
-    done(fence.verify());
+    awaitRelease();
     assertThat(deeds).containsSequence("shut", "release");
   }
 
   @Test
-  void aPunctualAlarmBlocksClientsAtOnce() {
+  void aPunctualAlarmBlocksClientsAtOnce() throws Exception {
     done(fence.open(SECOND));
     time.now = time.alarms.getLast();
 
     time.lastAlarm.run();
 
-    done(fence.verify());
+    awaitRelease();
     assertThat(deeds).containsSequence("shut", "release");
+  }
+
+  /** An alarm only submits the block. No later alarm runs, so a postponed block fails here. */
+  private void awaitRelease() throws Exception {
+    assertThat(
+            Deadline.after(Duration.ofMinutes(1))
+                .await(Duration.ofMillis(1), () -> deeds.contains("release")))
+        .isTrue();
   }
 
   @Test
