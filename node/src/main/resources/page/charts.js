@@ -1,4 +1,4 @@
-import {bytes, make, say} from './dom.js';
+import {bytes, lag, make, say} from './dom.js';
 
 const SHOWN = 3600;
 const LEAST = 300;
@@ -13,7 +13,7 @@ const milliseconds = number => `${number < 10 ? number.toFixed(1) : Math.round(n
 const charts = [
   {title: 'WAL written', least: 1000, unit: number => `${bytes(number)}/s`, of: rate},
   {title: 'Replication delay per commit', least: 1, unit: milliseconds, of: status => standbys(status, member => member.delayMicros / 1000)},
-  {title: 'Replication lag', least: 1000, unit: bytes, of: status => standbys(status, member => member.lagBytes)},
+  {title: 'Replication lag', least: 1000, unit: bytes, of: status => standbys(status, lag)},
 ];
 
 let before = null;

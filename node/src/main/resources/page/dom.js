@@ -10,6 +10,9 @@ export function say(element, text) {
   if (element.textContent !== text) element.textContent = text;
 }
 
+/** The WAL that a standby has not confirmed, or has not replayed if that is more. */
+export const lag = member => Math.max(member.lagBytes, member.replay?.bytes ?? 0);
+
 export function bytes(number) {
   const units = ['B', 'kB', 'MB', 'GB', 'TB'];
   let unit = 0;

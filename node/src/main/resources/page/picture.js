@@ -1,4 +1,4 @@
-import {bytes, make, say} from './dom.js';
+import {bytes, lag, make, say} from './dom.js';
 
 const still = matchMedia('(prefers-reduced-motion: reduce)');
 const list = document.getElementById('members');
@@ -76,9 +76,6 @@ function run(bar, member, whole) {
         {duration: member.leaseLeftMillis, fill: 'forwards'});
   }
 }
-
-/** The WAL that a standby has not confirmed, or has not replayed if that is more. */
-const lag = member => Math.max(member.lagBytes, member.replay?.bytes ?? 0);
 
 function cache({role, cache: state}) {
   if (role !== 'standby' || !state?.hotBytes) return '';

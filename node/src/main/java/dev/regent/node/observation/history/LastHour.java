@@ -2,6 +2,7 @@ package dev.regent.node.observation.history;
 
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ReplayStatus;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,9 +30,11 @@ public final class LastHour {
       String role,
       Optional<String> lsn,
       Optional<Long> lagBytes,
-      Optional<Long> delayMicros) {
+      Optional<Long> delayMicros,
+      Optional<ReplayStatus> replay) {
     private static Row of(MemberRow row) {
-      return new Row(row.member(), row.role(), row.lsn(), row.lagBytes(), row.delayMicros());
+      return new Row(
+          row.member(), row.role(), row.lsn(), row.lagBytes(), row.delayMicros(), row.replay());
     }
   }
 
