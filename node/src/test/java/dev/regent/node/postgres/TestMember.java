@@ -348,6 +348,17 @@ public final class TestMember implements AutoCloseable {
     return sessions().open(TIMEOUT);
   }
 
+  /** Runs the statements with which this advice ends, after a colon. All must succeed. */
+  public void pasteIntoPsql(String remedy) throws IOException, InterruptedException {
+    Path script = Files.createTempFile(settings.dataDirectory().getParent(), "advice", ".sql");
+    Files.writeString(script, remedy.replaceFirst(".*?: (?=\\\\connect|[A-Z]{4})", ""));
+    Path socket = new ServerSocketFolder(settings.dataDirectory(), settings.port()).socket;
+    String server = "host=%s port=%d user=postgres".formatted(socket.getParent(), settings.port());
+    List<String> command =
+        List.of("psql", "-Xv", "ON_ERROR_STOP=1", "-f", script.toString(), server);
+    var unused = postgres.context().versions().commands().run(TIMEOUT, command);
+  }
+
   public Sessions sessions() {
     return new Sessions(
         settings,

@@ -3,7 +3,9 @@ package dev.regent.node.database.sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Runs a query in every database of the local server that accepts connections. */
 public record AllDatabases(Sessions sessions) {
@@ -34,5 +36,22 @@ public record AllDatabases(Sessions sessions) {
       }
     }
     return values;
+  }
+
+  /**
+   * Runs a query whose columns are the name of an object and the statement that repairs it.
+   *
+   * @return the statements by name, in the order of the rows
+   */
+  public Map<String, PsqlLine.Statement> repairs(String query) throws SQLException {
+    Map<String, PsqlLine.Statement> repairs = new LinkedHashMap<>();
+    for (String database : names()) {
+      try (Session session = sessions.open(database, TIMEOUT)) {
+        session
+            .rows(query)
+            .forEach(row -> repairs.put(row.get(0), new PsqlLine.Statement(database, row.get(1))));
+      }
+    }
+    return repairs;
   }
 }

@@ -55,9 +55,9 @@ record LoginProblem(Deadline report, Optional<Finding> caveat, boolean isOfAllCl
   private static String remedy(String state) {
     return switch (state) {
       case "53300" -> "end unused sessions, or raise max_connections";
-      case "3D000", "55000" ->
-          "run ALTER DATABASE … ALLOW_CONNECTIONS true for at least one database";
-      case "28000", "42501" -> "ALTER ROLE regent SUPERUSER LOGIN";
+      case "3D000", "55000" -> "no database accepts connections: run regent explain LOGIN_FAILED";
+      case "28000", "42501" ->
+          "run as another superuser on the primary: ALTER ROLE regent SUPERUSER LOGIN";
       case "57P03" ->
           "wait until this standby has replayed its WAL. If a transaction with more"
               + " than 64 subtransactions is open on the primary, it must end first";

@@ -5,6 +5,7 @@ import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Runs the doctor's queries on the member's PostgreSQL server. */
 @FunctionalInterface
@@ -24,7 +25,16 @@ public interface Queries {
 
   /** Returns one warning if the query finds any names. They are appended to the problem. */
   default List<Finding> warnIfAny(String query, ProblemCode code, String problem, String remedy) {
-    Names names = Names.of(column(query));
-    return names.isEmpty() ? List.of() : List.of(Finding.warning(code, problem + names, remedy));
+    return warnIfAny(query, code, problem, rows -> remedy);
+  }
+
+  /** Like the other method, with a remedy that depends on the rows. */
+  default List<Finding> warnIfAny(
+      String query, ProblemCode code, String problem, Function<List<List<String>>, String> remedy) {
+    List<List<String>> rows = rows(query);
+    Names names = Names.of(rows.stream().map(List::getFirst).toList());
+    return names.isEmpty()
+        ? List.of()
+        : List.of(Finding.warning(code, problem + names, remedy.apply(rows)));
   }
 }

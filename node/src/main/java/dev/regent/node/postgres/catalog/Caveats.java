@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.catalog;
 
 import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.sql.PsqlLine;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.protocol.status.Finding;
@@ -22,15 +23,19 @@ public record Caveats(Path data, Supplier<String> synchronousCommit, PersistentS
 
   private static final String CLOSED_DATABASES =
       """
-      select concat(string_agg(quote_ident(datname), ', ' order by place) filter (where place <= 10),
-          case when count(*) > 10 then ' and ' || count(*) - 10 || ' more' end)
-        from (select datname, row_number() over (order by datname) as place from pg_database
-          where not datistemplate and (not datallowconn or datconnlimit in (0, -2))) closed\
+      select quote_ident(datname), format(case
+          when datconnlimit = -2 then 'DROP DATABASE %I'
+          when datconnlimit = 0 then 'ALTER DATABASE %I ALLOW_CONNECTIONS true CONNECTION LIMIT -1'
+          else 'ALTER DATABASE %I ALLOW_CONNECTIONS true' end, datname)
+        from pg_database where not datistemplate and (not datallowconn or datconnlimit in (0, -2))
+        order by datname\
       """;
 
   /** The results of the catalog queries on a running primary. */
   private record Catalog(
-      List<CommitLevels.Setting> levels, String unreadableLines, String closedDatabases) {}
+      List<CommitLevels.Setting> levels,
+      String unreadableLines,
+      List<List<String>> closedDatabases) {}
 
   /**
    * Checks the running server. Returns an empty list on a standby, because the primary reports the
@@ -46,12 +51,12 @@ public record Caveats(Path data, Supplier<String> synchronousCommit, PersistentS
                         new Catalog(
                             CommitLevels.of(open),
                             unreadableLines(open),
-                            open.text(CLOSED_DATABASES))));
+                            open.rows(CLOSED_DATABASES))));
     if (catalog.isEmpty()) {
       return List.of();
     }
     List<Finding> all =
-        of(catalog.get().levels(), UnloggedTables.in(data), synchronousCommit.get());
+        of(catalog.get().levels(), new UnloggedTables(data), synchronousCommit.get());
     String unreadable = catalog.get().unreadableLines();
     if (!unreadable.isEmpty()) {
       all.add(
@@ -61,14 +66,18 @@ public record Caveats(Path data, Supplier<String> synchronousCommit, PersistentS
                   + unreadable,
               "correct postgres.hba in application.conf, then run regent reload"));
     }
-    String closed = catalog.get().closedDatabases();
+    List<List<String>> closed = catalog.get().closedDatabases();
     if (!closed.isEmpty()) {
       all.add(
           Finding.warning(
               ProblemCode.DATABASE_REJECTS_CONNECTIONS,
-              "databases that refuse all clients: " + closed,
-              "if this is not intended, run ALTER DATABASE … ALLOW_CONNECTIONS true (or"
-                  + " CONNECTION LIMIT -1); if DROP DATABASE was interrupted, run it again"));
+              "databases that refuse all clients: "
+                  + Names.of(closed.stream().map(List::getFirst).toList()),
+              (closed.stream().anyMatch(it -> it.getLast().startsWith("DROP"))
+                      ? "an interrupted DROP DATABASE can only be repeated. Unless"
+                      : "unless")
+                  + " this is intended, run on the primary: "
+                  + PsqlLine.inAnyDatabase(closed.stream().map(List::getLast).toList())));
     }
     return all;
   }
@@ -84,7 +93,8 @@ public record Caveats(Path data, Supplier<String> synchronousCommit, PersistentS
   }
 
   private static List<Finding> of(
-      List<CommitLevels.Setting> levels, Names unlogged, String synchronousCommit) {
+      List<CommitLevels.Setting> levels, UnloggedTables unlogged, String synchronousCommit)
+      throws IOException {
     List<Finding> all = new ArrayList<>();
     CommitLevels.warning(levels, synchronousCommit)
         .map(
@@ -95,12 +105,14 @@ public record Caveats(Path data, Supplier<String> synchronousCommit, PersistentS
                     "unless these commits may be lost, run on the primary: "
                         + CommitLevels.resets(levels, synchronousCommit)))
         .ifPresent(all::add);
-    if (!unlogged.isEmpty()) {
+    if (!unlogged.names().isEmpty()) {
       all.add(
           Finding.warning(
               ProblemCode.UNLOGGED_TABLES,
-              "UNLOGGED tables are empty after each start and each failover: " + unlogged,
-              "ALTER TABLE … SET LOGGED, unless these rows may be lost"));
+              "UNLOGGED tables are empty after each start and each failover: " + unlogged.names(),
+              // The check reads the catalog's files, which show a change only after a checkpoint.
+              "unless these rows may be lost, rewrite the tables, which locks them. Run in psql on the primary: %s CHECKPOINT;"
+                  .formatted(PsqlLine.of(unlogged.statements()))));
     }
     return all;
   }

@@ -74,8 +74,8 @@ public final class DamagedFiles {
                 ProblemCode.DATA_CORRUPTED,
                 "%s has damaged pages, both here and on the member that this one was cloned from"
                     .formatted(table),
-                "for an index, run REINDEX; for a table, restore it from a backup, or"
-                    + " salvage the readable rows with zero_damaged_pages"));
+                "rebuild an index with REINDEX, or restore a table from a backup. To find all damage"
+                    + " and to salvage rows, run regent explain DATA_CORRUPTED"));
       }
     }
     if (caveats.isEmpty()) {

@@ -201,6 +201,6 @@ public final class SavedWal {
                 "has saved WAL with commits that the primary lacks in "
                     + String.join(", ", folders),
                 "these commits may have been acknowledged to clients before a failover",
-                "recover the rows that you need, then delete the saved WAL with rm -r"));
+                "recover the rows that you need as the README there describes, then delete the saved WAL with rm -r"));
   }
 }

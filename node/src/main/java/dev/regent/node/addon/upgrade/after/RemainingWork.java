@@ -4,6 +4,7 @@ import dev.regent.node.api.ServerContext;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.sql.AllDatabases;
+import dev.regent.node.database.sql.PsqlLine;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.disk.Durable;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,7 +45,7 @@ public final class RemainingWork {
 
   private static final String WITHOUT_STATISTICS =
       """
-      select format('%I.%s', current_database(), oid::regclass) from pg_class
+      select format('%I.%s', current_database(), oid::regclass), 'ANALYZE ' || oid::regclass from pg_class
         where relkind in ('r', 'm') and relpersistence = 'p' and relispopulated and reltuples <> 0
           and relfilenode >= 16384
           and not exists(select from pg_statistic where starelid = pg_class.oid)
@@ -52,7 +54,7 @@ public final class RemainingWork {
 
   private static final String OUTDATED_EXTENSIONS =
       """
-      select format('%I in the database %I', name, current_database())
+      select format('%I in the database %I', name, current_database()), format('ALTER EXTENSION %I UPDATE', name)
         from pg_available_extensions where installed_version <> default_version""";
 
   /**
@@ -61,13 +63,16 @@ public final class RemainingWork {
    */
   private static final String OUTDATED_POSTGIS =
       """
-      select distinct quote_ident(current_database()) from pg_proc
+      select quote_ident(current_database()),
+          format('SELECT %spostgis_extensions_upgrade()',
+            (select extnamespace::regnamespace || '.' from pg_extension where extname = 'postgis'))
+        from pg_proc
         where proname = '_postgis_scripts_pgsql_version'
           and substring(prosrc from '[0-9]{3}')::int / 10 <> current_setting('server_version_num')::int / 10000""";
 
   private static final String SEARCH_INDEXES =
       """
-      select format('%I.%s', current_database(), oid::regclass)
+      select format('%I.%s', current_database(), oid::regclass), 'REINDEX INDEX CONCURRENTLY ' || oid::regclass
         from pg_index join pg_class on oid = indexrelid
         where relfilenode >= 16384
           and (select datlocprovider <> 'c' from pg_database where datname = current_database())
@@ -138,28 +143,28 @@ public final class RemainingWork {
           findings,
           ProblemCode.UPGRADE_NEEDS_ANALYZE,
           "these tables have had no planner statistics since the upgrade: ",
-          databases.ask(WITHOUT_STATISTICS + isOld).stream().filter(hasFailed).toList(),
-          "run ANALYZE on them");
+          databases.repairs(WITHOUT_STATISTICS + isOld),
+          hasFailed);
       add(
           findings,
           ProblemCode.UPGRADE_NEEDS_EXTENSION_UPDATE,
           "these extensions were not updated after the upgrade: ",
-          databases.ask(OUTDATED_EXTENSIONS).stream().filter(hasFailed).toList(),
-          "run ALTER EXTENSION name UPDATE in those databases");
+          databases.repairs(OUTDATED_EXTENSIONS),
+          hasFailed);
       add(
           findings,
           ProblemCode.UPGRADE_NEEDS_EXTENSION_UPDATE,
           "the functions of PostGIS are still those for the old version in these databases: ",
-          databases.ask(OUTDATED_POSTGIS),
-          "run SELECT postgis_extensions_upgrade() in each of them");
+          databases.repairs(OUTDATED_POSTGIS),
+          name -> true);
     }
     if (changesSearch(Integer.parseInt(lines.get(0)), Integer.parseInt(lines.get(1)))) {
       add(
           findings,
           ProblemCode.UPGRADE_NEEDS_REINDEX,
           "these text search indexes may miss rows since the upgrade: ",
-          databases.ask(SEARCH_INDEXES + isOld),
-          "run REINDEX INDEX CONCURRENTLY on them");
+          databases.repairs(SEARCH_INDEXES + isOld),
+          name -> true);
     }
     if (lacksBackupSince(Instant.parse(lines.get(3)))) {
       findings.add(
@@ -197,9 +202,18 @@ public final class RemainingWork {
   }
 
   private static void add(
-      List<Finding> findings, ProblemCode code, String problem, List<String> names, String remedy) {
-    if (!names.isEmpty()) {
-      findings.add(Finding.warning(code, problem + Names.of(names), remedy));
+      List<Finding> findings,
+      ProblemCode code,
+      String problem,
+      Map<String, PsqlLine.Statement> repairs,
+      Predicate<String> isReported) {
+    repairs.keySet().removeIf(isReported.negate());
+    if (!repairs.isEmpty()) {
+      findings.add(
+          Finding.warning(
+              code,
+              problem + Names.of(repairs.keySet()),
+              "run in psql on the primary: " + PsqlLine.of(List.copyOf(repairs.values()))));
     }
   }
 }

@@ -158,8 +158,7 @@ record NewPrograms(int major, Commands commands, Path data) {
                 ("PostgreSQL %d has a different collation version here than these databases"
                         + " were created with: %s")
                     .formatted(major, Names.of(databases)),
-                "after the upgrade, run in each of these databases: REINDEX DATABASE name;"
-                    + " ALTER DATABASE name REFRESH COLLATION VERSION"));
+                "after the upgrade, rebuild their indexes as regent explain COLLATION_MISMATCH describes"));
   }
 
   private static Finding missingPackage(String problem, String remedy) {

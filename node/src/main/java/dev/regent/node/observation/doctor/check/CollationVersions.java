@@ -1,7 +1,9 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.database.sql.PsqlLine;
 import dev.regent.node.observation.doctor.Queries;
+import dev.regent.node.settings.syntax.Quoted;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;
@@ -12,6 +14,11 @@ import java.util.List;
  * their text indexes may miss rows.
  */
 public record CollationVersions(Queries postgres) implements Check {
+  /**
+   * The statements for this many databases always fit into a line, so both steps cover the same.
+   */
+  private static final int MAX_REBUILT = 3;
+
   private static final String MISMATCH_QUERY =
       """
       select datname, exists(select from pg_db_role_setting, unnest(setconfig) each
@@ -37,8 +44,25 @@ public record CollationVersions(Queries postgres) implements Check {
             underWay
                 ? "the primary is rebuilding the indexes online: check its log for completion,"
                     + " and for indexes that you must fix yourself"
-                : "install the same operating system release on all members, then run in each"
-                    + " database on the primary: REINDEX DATABASE name; ALTER DATABASE name"
-                    + " REFRESH COLLATION VERSION"));
+                : rebuild(databases.stream().map(List::getFirst).toList())));
+  }
+
+  /** The steps are separate, because the second would hide a failure of the first. */
+  private static String rebuild(List<String> databases) {
+    List<String> first = databases.stream().limit(MAX_REBUILT).toList();
+    return ("install the same operating system release on all members, then run in psql on the primary: %s"
+            + " Only if that succeeds, run: %s")
+        .formatted(
+            PsqlLine.of(
+                first.stream()
+                    .map(
+                        it ->
+                            new PsqlLine.Statement(it, "REINDEX DATABASE " + Quoted.identifier(it)))
+                    .toList()),
+            PsqlLine.inAnyDatabase(
+                first.stream()
+                    .map(Quoted::identifier)
+                    .map("ALTER DATABASE %s REFRESH COLLATION VERSION"::formatted)
+                    .toList()));
   }
 }

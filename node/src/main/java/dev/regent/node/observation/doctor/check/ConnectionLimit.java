@@ -23,6 +23,7 @@ public record ConnectionLimit(Queries postgres) implements Check {
         FULL,
         ProblemCode.CONNECTION_LIMIT_REACHED,
         "almost all connections are in use, so logins may fail: max_connections is ",
-        "end unused sessions, use a connection pooler, or raise max_connections");
+        "end unused sessions, use a connection pooler, or raise max_connections. To see who uses them, run on this member:"
+            + " SELECT usename, client_addr, state, count(*) FROM pg_stat_activity GROUP BY 1, 2, 3;");
   }
 }

@@ -24,6 +24,7 @@ public record ExpiringPasswords(Queries postgres) implements Check {
     return Finding.warning(
         ProblemCode.PASSWORD_EXPIRING,
         "the password of role %s is valid only until %s".formatted(role, end),
-        "run ALTER ROLE %s VALID UNTIL 'infinity', or set a later date".formatted(role));
+        "set a later date, or run on the primary: ALTER ROLE %s VALID UNTIL 'infinity';"
+            .formatted(role));
   }
 }

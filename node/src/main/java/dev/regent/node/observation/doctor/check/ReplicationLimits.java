@@ -37,8 +37,9 @@ public record ReplicationLimits(Queries postgres) implements Check {
         ProblemCode.REPLICATION_LIMIT_REACHED,
         "%s is %s, and %s are in use: a standby may be unable to rejoin"
             .formatted(setting, whole, taken),
-        ("stop replication clients that you no longer need, or raise postgres.settings.%s in"
-                + " application.conf")
-            .formatted(setting));
+        "remove the clients in %s that you no longer need, or raise postgres.settings.%s in application.conf"
+            .formatted(
+                setting.equals("max_wal_senders") ? "pg_stat_replication" : "pg_replication_slots",
+                setting));
   }
 }

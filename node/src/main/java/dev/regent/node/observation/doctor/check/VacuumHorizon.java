@@ -1,9 +1,11 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.database.sql.PsqlLine;
 import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.text.PlainText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,21 +32,29 @@ public record VacuumHorizon(Queries postgres) implements Check {
    */
   private static final String HOLDERS =
       """
-      select holder from (
-          select format('session %s of role %s', pid, usename), xact_start,
+      select holder, remedy from (
+          select format('session %s of role %s', pid, usename),
+              format('if it is not needed, run on this member: SELECT pg_terminate_backend(%s);', pid), xact_start,
               greatest(age(backend_xmin), age(backend_xid))
             from pg_stat_activity where leader_pid is null and backend_type <> 'autovacuum worker'
               and pid not in (select pid from pg_stat_progress_vacuum)
               and coalesce(xact_start, backend_start) < now() - interval '1 minute'
           union all
-          select format('prepared transaction %L', gid), prepared, age(transaction)
+          select format('prepared transaction %L', gid),
+              format('find out from the application how it should end, then run COMMIT PREPARED %L'
+                ' or ROLLBACK PREPARED %1$L in the database %I on this member', gid, database),
+              prepared, age(transaction)
             from pg_prepared_xacts where not pg_is_in_recovery()
           union all
           select format('replication slot %s%s', slot_name,
                 case when pg_is_in_recovery() then ' (it holds back the primary through hot_standby_feedback)' end),
+              case when starts_with(slot_name, 'regent_')
+                then 'start the member that the slot is named after, or end its oldest session'
+                else format('start its consumer; or, if it has none, run on this member:'
+                  ' SELECT pg_drop_replication_slot(%L);', slot_name) end,
               (to_jsonb(slot)->>'inactive_since')::timestamptz, greatest(age(xmin), age(catalog_xmin))
             from pg_replication_slots slot where to_jsonb(slot)->>'synced' is distinct from 'true'
-        ) holders (holder, since, transactions)
+        ) holders (holder, remedy, since, transactions)
         where (transactions > 1000000 or transactions > 1000 and since < now() - interval '1 hour')
           and (not pg_is_in_recovery() or current_setting('hot_standby_feedback')::bool)
         order by transactions desc, holder""";
@@ -55,7 +65,7 @@ public record VacuumHorizon(Queries postgres) implements Check {
    */
   private static final String OLD_DATABASES =
       """
-      select datname from pg_database
+      select datname, datallowconn from pg_database
         where not pg_is_in_recovery()
           and greatest(age(datfrozenxid), mxid_age(datminmxid)) > 1000000000
         order by datname""";
@@ -68,15 +78,24 @@ public record VacuumHorizon(Queries postgres) implements Check {
             HOLDERS,
             ProblemCode.VACUUM_HELD_BACK,
             "vacuum cannot remove dead rows, so tables grow. The xmin horizon is held back by: ",
-            "end the session with pg_terminate_backend(), commit or roll back the prepared"
-                + " transaction, or start the slot's consumer or drop the slot"));
+            rows ->
+                "%s is the oldest: %s"
+                    .formatted(
+                        PlainText.of(rows.getFirst().getFirst()), rows.getFirst().getLast())));
     findings.addAll(
         postgres.warnIfAny(
             OLD_DATABASES,
             ProblemCode.WRAPAROUND_APPROACHING,
             "these databases are over halfway to transaction ID wraparound, at which PostgreSQL"
                 + " stops accepting writes: ",
-            "remove whatever holds back the xmin horizon, then run VACUUM in each database"));
+            rows ->
+                "fix VACUUM_HELD_BACK if it is reported, then run in psql on the primary: "
+                    + PsqlLine.of(
+                        rows.stream()
+                            .filter(
+                                row -> row.getLast().equals("t")) // Autovacuum freezes the others.
+                            .map(row -> new PsqlLine.Statement(row.getFirst(), "VACUUM"))
+                            .toList())));
     return findings;
   }
 }

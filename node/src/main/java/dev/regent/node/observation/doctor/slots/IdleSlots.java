@@ -1,6 +1,7 @@
 package dev.regent.node.observation.doctor.slots;
 
 import dev.regent.node.api.Check;
+import dev.regent.node.database.sql.PsqlLine;
 import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.database.values.WalUsage.Slot;
 import dev.regent.protocol.status.Finding;
@@ -30,7 +31,13 @@ public record IdleSlots(Supplier<CompletionStage<WalUsage>> wal) implements Chec
         ProblemCode.SLOT_RETAINS_WAL,
         "the replication slot %s retains %d MB of WAL, and no consumer is connected"
             .formatted(slot.name(), slot.retainedBytes() >> 20),
-        "start its consumer, or drop the slot: select pg_drop_replication_slot('%s')"
-            .formatted(slot.name()));
+        "start its consumer. " + dropping(List.of(slot.name())));
+  }
+
+  /** Returns the advice to drop these slots. */
+  static String dropping(List<String> slots) {
+    return "To drop a slot that no consumer will use again, run on this member: "
+        + PsqlLine.inAnyDatabase(
+            slots.stream().map("SELECT pg_drop_replication_slot('%s')"::formatted).toList());
   }
 }

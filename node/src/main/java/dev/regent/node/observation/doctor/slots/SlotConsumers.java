@@ -26,20 +26,22 @@ public record SlotConsumers(Supplier<CompletionStage<WalUsage>> wal) implements 
       List<String> names =
           slots.stream().filter(slot -> slot.state() == state).map(Slot::name).toList();
       if (!names.isEmpty()) {
-        finding(state, Names.of(names).toString()).ifPresent(findings::add);
+        finding(state, names).ifPresent(findings::add);
       }
     }
     return findings;
   }
 
-  private static Optional<Finding> finding(SlotState state, String names) {
+  private static Optional<Finding> finding(SlotState state, List<String> slots) {
+    Names names = Names.of(slots);
     return switch (state) {
       case LOST ->
           found(
               ProblemCode.SLOT_INVALIDATED,
               "these replication slots need WAL that has been removed: " + names,
-              "drop the slots and resynchronize their consumers; raise max_slot_wal_keep_size"
-                  + " to tolerate longer outages");
+              "resynchronize their consumers with new slots, and raise max_slot_wal_keep_size"
+                  + " to tolerate longer outages. "
+                  + IdleSlots.dropping(slots));
       case LOCAL ->
           found(
               ProblemCode.SLOT_LOST_ON_FAILOVER,
@@ -55,9 +57,9 @@ public record SlotConsumers(Supplier<CompletionStage<WalUsage>> wal) implements 
           found(
               ProblemCode.SLOT_ORPHANED,
               "these replication slots remain from when this member was the primary: " + names,
-              "wait until this member streams from a primary. If they remain then,"
-                  + " drop them here if their consumers have been resynchronized; otherwise switch"
-                  + " over to this member to use them again");
+              "wait until this member streams from a primary. If they remain then, switch over to"
+                  + " this member to use them again, or resynchronize their consumers. "
+                  + IdleSlots.dropping(slots));
       case FAILOVER, COPY -> Optional.empty();
     };
   }

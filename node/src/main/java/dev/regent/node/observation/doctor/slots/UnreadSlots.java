@@ -31,6 +31,8 @@ public record UnreadSlots(Queries postgres) implements Check {
         ProblemCode.SLOT_INACTIVE,
         "these logical replication slots have no consumer, and retain WAL and dead"
             + " rows in the system catalogs: ",
-        "start their consumers, or drop the slots: select pg_drop_replication_slot(…)");
+        rows ->
+            "start their consumers. "
+                + IdleSlots.dropping(rows.stream().map(List::getFirst).toList()));
   }
 }

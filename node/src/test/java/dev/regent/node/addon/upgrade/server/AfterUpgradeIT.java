@@ -82,7 +82,8 @@ class AfterUpgradeIT {
           .extracting(Finding::problem)
           .containsExactly(
               "these tables have had no planner statistics since the upgrade: app.public.broken");
-      one.app("drop index broken_f_idx; analyze broken");
+      one.app("drop index broken_f_idx");
+      one.pasteIntoPsql(remaining.recheck().getFirst().remedy());
       assertThat(remaining.recheck()).isEmpty();
     }
   }
@@ -104,7 +105,8 @@ class AfterUpgradeIT {
           .satisfies(
               finding -> {
                 assertThat(finding.problem()).contains("PostGIS").endsWith(": app");
-                assertThat(finding.remedy()).contains("postgis_extensions_upgrade()");
+                assertThat(finding.remedy())
+                    .endsWith("\\connect app \\\\ SELECT postgis_extensions_upgrade();");
               });
       one.app(function.formatted(17));
       assertThat(remaining.recheck()).isEmpty();

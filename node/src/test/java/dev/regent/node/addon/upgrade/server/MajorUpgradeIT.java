@@ -139,7 +139,7 @@ class MajorUpgradeIT {
       }
       RemainingWork remaining = new RemainingWork(one.postgres.context());
       assertThat(remaining.recheck()).singleElement().asString().contains("app.public.words");
-      one.app("reindex index words");
+      one.pasteIntoPsql(remaining.recheck().getFirst().remedy());
       assertThat(remaining.recheck()).isEmpty();
     }
   }

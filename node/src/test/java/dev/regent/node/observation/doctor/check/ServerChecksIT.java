@@ -7,11 +7,14 @@ import dev.regent.node.observation.doctor.Queries;
 import dev.regent.node.observation.doctor.slots.UnreadSlots;
 import dev.regent.node.postgres.Binaries;
 import dev.regent.node.postgres.TestMember;
+import dev.regent.node.settings.syntax.Quoted;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -58,6 +61,11 @@ class ServerChecksIT {
           .extracting(Finding::problem)
           .containsExactly(
               "the collation version differs from the one that these databases were created with, so text indexes may miss rows: words");
+
+      String[] steps = check.findings().getFirst().remedy().split(" Only if that succeeds", -1);
+      one.pasteIntoPsql(steps[0]);
+      one.pasteIntoPsql(steps[1]);
+      assertThat(check.findings()).isEmpty();
     }
   }
 
@@ -118,6 +126,42 @@ class ServerChecksIT {
           .singleElement()
           .asString()
           .endsWith("system catalogs: forgotten");
+
+      one.pasteIntoPsql(check.findings().getFirst().remedy());
+      assertThat(session.column("select slot_name from pg_replication_slots"))
+          .doesNotContain("forgotten");
+    }
+  }
+
+  @Test
+  void theAdviceForUnloggedTablesAndClosedDatabasesWorksAsPasted() throws Exception {
+    String odd = "host=it's \"odd\" \\ `x` :y";
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = one.superuser()) {
+      one.app("create unlogged table cart (id int primary key)");
+      one.app("create unlogged table item (cart int references cart)");
+      session.run("create database " + Quoted.identifier(odd));
+      try (Session other = one.sessions().open(odd, Duration.ofMinutes(1))) {
+        other.run("create schema \"My Shop\"; create unlogged table \"My Shop\".\"a\"\"; b\" ()");
+      }
+      session.run("create database \"Closed\" allow_connections false");
+      session.run("create database limited connection limit 0");
+      session.run("create database half");
+      session.run("update pg_database set datconnlimit = -2 where datname = 'half'");
+      one.checkpoint();
+
+      List<Finding> found = one.ask("caveats", one.postgres.diagnostics().caveats());
+      assertThat(found)
+          .extracting(Finding::code)
+          .containsExactly(ProblemCode.UNLOGGED_TABLES, ProblemCode.DATABASE_REJECTS_CONNECTIONS);
+      for (Finding each : found) {
+        one.pasteIntoPsql(each.remedy());
+      }
+
+      assertThat(one.ask("caveats", one.postgres.diagnostics().caveats())).isEmpty();
+      assertThat(session.column("select datname from pg_database"))
+          .contains("Closed", "limited")
+          .doesNotContain("half");
     }
   }
 

@@ -37,16 +37,13 @@ class VacuumHorizonIT {
           .as("all are recent")
           .isEmpty();
 
-      List<Finding> later =
+      VacuumHorizon check =
           new VacuumHorizon(
-                  query ->
-                      one.postgres
-                          .diagnostics()
-                          .ask(
-                              query
-                                  .replaceAll("> 1000000(000)?", "> 5")
-                                  .replace("1 minute", "0 s")))
-              .findings();
+              query ->
+                  one.postgres
+                      .diagnostics()
+                      .ask(query.replaceAll("> 1000000(000)?", "> 5").replace("1 minute", "0 s")));
+      List<Finding> later = check.findings();
 
       assertThat(later)
           .extracting(Finding::code)
@@ -62,6 +59,12 @@ class VacuumHorizonIT {
           .contains("session app", "prepared_transaction regent", "slot forgotten");
       assertThat(usage.databases())
           .anyMatch(it -> it.name().equals("app") && it.transactions() >= 10);
+
+      one.pasteIntoPsql(later.getLast().remedy());
+      admin.run("rollback prepared 'order 7'");
+      report.execute("rollback");
+      one.pasteIntoPsql(check.findings().getFirst().remedy());
+      assertThat(check.findings()).noneMatch(it -> it.problem().contains("forgotten"));
     }
   }
 }
