@@ -1,6 +1,7 @@
 package dev.regent.core.report;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
  * <p>No remedy suggests that the primary is down. If it is, the status reports that as the root
  * cause, so an operator reads these remedies while the primary's node answers.
  */
-final class Remedies {
+public final class Remedies {
   private record Row(Pattern error, String remedy) {}
 
   /** The kernel's errors, which may come from the primary if they are about replication. */
@@ -115,7 +116,46 @@ final class Remedies {
               "could not locate .*checkpoint record|WAL is missing|WAL ends before|invalid page|relation mapping file|incorrect checksum in control file",
               "this member's files are damaged: check its disk. Regent clones a standby again while another member is the primary"));
 
+  /** The errors of pgBackRest. */
+  private static final List<Row> REPOSITORY =
+      List.of(
+          row(
+              "unable to get address",
+              "the host name in the error does not resolve: correct this machine's DNS or /etc/hosts"),
+          row(
+              "Connection refused",
+              "the host in the error refuses the connection: start its node or service, or open that port in its firewall"),
+          row(
+              "timeout connecting|Connection timed out|No route to host|Network is unreachable",
+              "the host in the error does not reply: start it if it is off, and otherwise check the routes and the firewalls"),
+          row(
+              "unable to verify certificate|unable to find hostname",
+              "the repository's certificate is not trusted for that host: check its expiry date, its names and its authority"),
+          row(
+              "request failed with 40[13]",
+              "the store rejects this member: correct the files s3-key and s3-secret or the bucket's policy, then run regent reload"),
+          row(
+              "NoSuchBucket",
+              "the bucket does not exist: create it, or correct regent.backup.repository"),
+          row(
+              "CryptoError",
+              "the repository has another passphrase: restore the original file backup-passphrase, then run regent reload"),
+          row(
+              "was not archived before",
+              "the primary does not archive its WAL in time: read the errors of archive_command in its log"),
+          row(
+              "No space left on device|quota exceeded",
+              "the disk with that path is full: enlarge it. Never delete files from the repository by hand"));
+
   private Remedies() {}
+
+  /** Returns the advice for a failed backup, restore test or access to the repository. */
+  public static String forRepository(String error) {
+    // Regent's own errors name their cause.
+    return find(error, REPOSITORY, List.of())
+        .orElse(
+            "if the error does not show the cause, read the lines before it in this member's log");
+  }
 
   static String forStream(String error) {
     return find(error, "PostgreSQL's log on this member and on the primary", STREAM, CONNECTION);
@@ -135,12 +175,16 @@ final class Remedies {
   }
 
   private static String find(String error, String logs, List<Row> first, List<Row> second) {
+    return find(error, first, second)
+        .orElse("the error does not show the cause: read the lines before it in " + logs);
+  }
+
+  private static Optional<String> find(String error, List<Row> first, List<Row> second) {
     return Stream.of(first, second, MACHINE)
         .flatMap(List::stream)
         .filter(row -> row.error().matcher(error).find())
         .map(Row::remedy)
-        .findFirst()
-        .orElse("the error does not show the cause: read the lines before it in " + logs);
+        .findFirst();
   }
 
   private static Row row(String error, String remedy) {

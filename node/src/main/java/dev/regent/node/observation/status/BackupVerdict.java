@@ -25,7 +25,7 @@ final class BackupVerdict {
       String text =
           stored
               .filter(it -> problem.get().code() != ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE)
-              .map(it -> it.contains(headline) ? it : headline + "; " + it)
+              .map(it -> it.startsWith(headline) ? it : headline + "; " + it)
               .orElse(headline);
       return Optional.of(line(text, problem.get().tone(), problem));
     }

@@ -97,10 +97,11 @@ record BackupReport(RepositoryWatch watch, Problems problems) {
     List<Catalog.Range> ranges = catalog.ranges();
     Optional<Backup.Verification> passed = catalog.stanza().lastPassedVerification();
     int gaps = Math.max(0, ranges.size() - 1);
+    boolean hasFailed = catalog.stanza().unresolvedFailure().isPresent();
     String reach =
         ranges.isEmpty()
             ? "nothing can be restored yet"
-            : "restorable back to "
+            : (hasFailed ? "the repository reaches back to " : "restorable back to ")
                 + Formats.time(
                     ranges.getFirst().from().plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS))
                 + (gaps == 0 ? "" : gaps == 1 ? ", with 1 gap" : ", with %d gaps".formatted(gaps));
@@ -111,9 +112,8 @@ record BackupReport(RepositoryWatch watch, Problems problems) {
                     "last verified %s, restored in %s"
                         .formatted(Formats.time(test.time()), Formats.duration(test.took())))
             .orElse("no restore has been verified");
-    boolean hasFailed = catalog.stanza().unresolvedFailure().isPresent();
     return new BackupStatus(
-        reach + "; " + (hasFailed ? "the last restore test failed" : tested),
+        hasFailed ? "the last restore test failed; " + reach : reach + "; " + tested,
         ranges.stream().findFirst().map(range -> range.from().toString()),
         ranges.reversed().stream().findFirst().map(range -> range.until().toString()),
         gaps,

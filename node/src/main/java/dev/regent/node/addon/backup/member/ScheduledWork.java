@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.member;
 
+import dev.regent.core.report.Remedies;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Catalog;
@@ -163,8 +164,13 @@ final class ScheduledWork {
               ProblemCode.BACKUP_FAILED,
               "backup %s is complete, but older backups cannot be deleted: %s"
                   .formatted(backup.label(), Failures.describe(e)),
-              "fix the cause before the repository is full, then run regent backup"));
+              remedy(e, "regent backup")));
     }
+  }
+
+  private static String remedy(Throwable failure, String command) {
+    return "%s. Then run %s on this member"
+        .formatted(Remedies.forRepository(Failures.describe(failure)), command);
   }
 
   private Duration dueFor() {
@@ -200,7 +206,7 @@ final class ScheduledWork {
             "the scheduled backup failed: " + Failures.describe(failure),
             needsRestart
                 ? "run regent restart --pending to turn on archive_mode, and then regent backup"
-                : "fix the cause, then wait for the retry or run regent backup on this member"));
+                : remedy(failure, "regent backup")));
   }
 
   private void verifyIfChosen(Repository repository)
@@ -236,7 +242,7 @@ final class ScheduledWork {
           Finding.warning(
               ProblemCode.BACKUP_NOT_VERIFIED,
               "the scheduled restore test cannot run: " + Failures.describe(e),
-              "fix the cause, and run regent backup verify"));
+              remedy(e, "regent backup verify")));
     }
   }
 

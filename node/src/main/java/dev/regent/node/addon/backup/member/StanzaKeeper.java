@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.member;
 
+import dev.regent.core.report.Remedies;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
@@ -14,6 +15,7 @@ import dev.regent.node.disk.VersionFile;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.ClusterState;
@@ -159,7 +161,9 @@ final class StanzaKeeper {
       if (!stanza.exists() && absenceGrace.hasPassed()) {
         problems.report(
             Activity.STANZA,
-            unavailable("this member finds no stanza in the backup repository " + repository));
+            unavailable(
+                "this member finds no stanza in the backup repository " + repository,
+                "make sure that every data member uses the same repository, such as one shared mount"));
       } else {
         problems.clear(Activity.STANZA);
       }
@@ -198,19 +202,25 @@ final class StanzaKeeper {
     return repository.settings().node().postgres().dataDirectory();
   }
 
-  static Finding unavailable(String problem) {
-    return Finding.warning(
+  /** Reports a failed access to the repository, with the advice that follows from the error. */
+  static Finding unavailable(String error) {
+    return unavailable(error, Remedies.forRepository(error));
+  }
+
+  private static Finding unavailable(String problem, String remedy) {
+    return Finding.of(
         ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE,
+        Tone.WARNING,
         problem,
-        "make sure that every data member can reach, read and write the same repository; until"
-            + " then, this member cannot archive WAL or restore");
+        "this member cannot archive WAL or restore",
+        remedy);
   }
 
   private static Finding substitute(Repository repository, String problem) {
-    return unavailable("the backup repository %s %s".formatted(repository, problem))
-        .withRemedy(
-            "mount or reconnect the repository on this member; if it is permanently lost, run regent"
-                + " backup init to start again with the repository that is there now");
+    return unavailable(
+        "the backup repository %s %s".formatted(repository, problem),
+        "mount or reconnect the repository on this member; if it is permanently lost, run regent"
+            + " backup init to start again with the repository that is there now");
   }
 
   private static Finding foreign(Repository repository) {

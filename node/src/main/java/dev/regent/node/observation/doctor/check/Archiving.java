@@ -98,7 +98,7 @@ public record Archiving(
                 ProblemCode.ARCHIVING_BEHIND,
                 "archiving falls behind: %d or more WAL segments are waiting"
                     .formatted(MAX_WAITING_SEGMENTS),
-                "use a faster archive_command, or one that archives several segments in parallel"));
+                "if this lasts, archive in parallel: set archive-async = y and process-max = 4 in regent.backup.options, or use a faster archive_command of your own"));
   }
 
   private static Optional<Finding> gaps(Archive archive) {

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Backup.Verification;
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.SegmentSummary;
 import dev.regent.node.addon.backup.catalog.Stanza;
+import dev.regent.node.addon.backup.catalog.WalArchive;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
+import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
@@ -74,6 +78,29 @@ class ScheduleTest {
             DAILY.isVerificationDue(
                 stanza(SYSTEM, bad, backup("full", "02T01:05", "")), at("02T01:06")))
         .isTrue();
+  }
+
+  @Test
+  void theStatusBeginsWithAFailedTestAndOmitsAnEarlierOneThatPassed() throws Exception {
+    Stanza stanza =
+        stanza(SYSTEM, backup("full", "01T01:05", "ok"), backup("full", "02T01:05", "damaged"));
+    WalArchive unused =
+        new WalArchive() {
+          @Override
+          public String history(DatabaseSystem system, int timeline) {
+            throw new AssertionError();
+          }
+
+          @Override
+          public SegmentSummary summary(
+              DatabaseSystem system, WalSegment segment, Lsn before, Instant target) {
+            throw new AssertionError();
+          }
+        };
+
+    assertThat(BackupReport.status(new Catalog(stanza, Map.of(), unused)).text())
+        .startsWith("the last restore test failed; ")
+        .doesNotContain("verified");
   }
 
   @Test
