@@ -21,8 +21,9 @@ function headline(finding) {
 /** The remedy of the root cause applies to a consequence, unless that has a command of its own. */
 function item(finding) {
   const element = make('li', {className: finding.tone}, headline(finding));
-  if (finding.remedy && (!finding.causedBy || finding.command)) {
-    element.append(make('p', {className: 'remedy', textContent: finding.remedy}));
+  const remedy = finding.remedy || (finding.code === 'UNCLASSIFIED' ? '' : 'this usually resolves automatically');
+  if (remedy && (!finding.causedBy || finding.command)) {
+    element.append(make('p', {className: 'remedy', textContent: remedy}));
   }
   if (finding.command) element.append(make('p', {className: 'command'}, make('code', {textContent: finding.command})));
   return element;

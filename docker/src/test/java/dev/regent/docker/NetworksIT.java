@@ -344,7 +344,7 @@ final class NetworksIT {
           () ->
               assertThat(host.tryToType("docker compose exec member regent doctor").output())
                   .as(host.name())
-                  .containsPattern("\\A\\s*%s[,:] .*\\[%s]".formatted(member, code)));
+                  .containsPattern("\\A.*\\n\\n%s[,:] .*\\[%s]".formatted(member, code)));
     }
   }
 

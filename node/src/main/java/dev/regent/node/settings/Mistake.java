@@ -22,7 +22,7 @@ public record Mistake(String text, String withoutQuotation, Optional<ConfigOrigi
   }
 
   /** Puts the same prefix before both texts. */
-  Mistake after(String prefix) {
+  public Mistake after(String prefix) {
     return new Mistake(prefix + text, prefix + withoutQuotation, origin);
   }
 }

@@ -14,6 +14,11 @@ public final class ErrorOutput extends PrintWriter {
   /** Prints a configuration error to the standard error of any command. */
   public static void printConfigurationError(PrintWriter err, String mistake) {
     err.println("regent: configuration: " + mistake);
+    noteConfigurationError(err);
+  }
+
+  /** Notes that the command's output may quote the configuration file. */
+  public static void noteConfigurationError(PrintWriter err) {
     if (err instanceof ErrorOutput output) {
       output.hasConfigurationError = true;
     }

@@ -14,6 +14,10 @@ import java.util.Set;
  * command has a line to itself, so that it can be copied.
  */
 public final class FindingText {
+  /** The advice for a problem that has no remedy, because Regent is working on it. */
+  public static final String AUTOMATIC =
+      "this usually resolves automatically; follow the progress with regent watch";
+
   private FindingText() {}
 
   /** Merges identical findings of several members into one. */
@@ -47,6 +51,8 @@ public final class FindingText {
     // The remedy of the root cause applies, unless the consequence has a command of its own.
     if (!finding.remedy().isEmpty() && (!isConsequence || finding.command().isPresent())) {
       text.append("\n%s    -> %s".formatted(indent, finding.remedy()));
+    } else if (!isConsequence && finding.code() != ProblemCode.UNCLASSIFIED) {
+      text.append("\n    -> " + AUTOMATIC);
     }
     finding.command().ifPresent(command -> text.append("\n%s       %s".formatted(indent, command)));
     return text.append('\n').toString();

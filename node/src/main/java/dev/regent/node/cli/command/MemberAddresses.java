@@ -3,12 +3,14 @@ package dev.regent.node.cli.command;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
+import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.values.Member;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -21,7 +23,7 @@ public final class MemberAddresses {
    * node's status. If the two disagree about a member, the address in the status is used.
    */
   public static Map<String, String> known(NodeSettings settings) {
-    return with(reportedMembers(settings), settings);
+    return with(others(new NodeClient(settings).status(), settings), settings);
   }
 
   /**
@@ -29,7 +31,12 @@ public final class MemberAddresses {
    * cluster. If the local node does not answer, all configured members are returned.
    */
   public static Map<String, String> ofMembers(NodeSettings settings) {
-    List<MemberRow> told = reportedMembers(settings);
+    return ofMembers(settings, new NodeClient(settings).status());
+  }
+
+  /** Like {@link #ofMembers(NodeSettings)}, for a caller that has asked the local node itself. */
+  public static Map<String, String> ofMembers(NodeSettings settings, Optional<ClusterStatus> own) {
+    List<MemberRow> told = others(own, settings);
     Map<String, String> addresses = with(told, settings);
     if (!told.isEmpty()) {
       Set<String> members = told.stream().map(MemberRow::member).collect(Collectors.toSet());
@@ -46,12 +53,11 @@ public final class MemberAddresses {
     return addresses;
   }
 
-  private static List<MemberRow> reportedMembers(NodeSettings settings) {
-    return new NodeClient(settings)
-        .status().stream()
-            .flatMap(status -> status.members().stream())
-            .filter(row -> !row.member().equals(settings.me().name().name()))
-            .toList();
+  private static List<MemberRow> others(Optional<ClusterStatus> own, NodeSettings settings) {
+    return own.stream()
+        .flatMap(status -> status.members().stream())
+        .filter(row -> !row.member().equals(settings.me().name().name()))
+        .toList();
   }
 
   /** Returns the addresses of the configured members, by name, without contacting any node. */

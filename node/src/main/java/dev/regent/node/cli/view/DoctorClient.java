@@ -12,6 +12,7 @@ import dev.regent.node.observation.doctor.comparison.DifferentSettings;
 import dev.regent.node.observation.doctor.comparison.DifferentSoftware;
 import dev.regent.node.observation.doctor.comparison.PostgresVersions;
 import dev.regent.node.observation.status.RootCauses;
+import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatusBuilder;
@@ -31,7 +32,7 @@ final class DoctorClient {
    * The timeout of a request. A member answers within five seconds even if a check hangs, so this
    * timeout is longer than that.
    */
-  private static final Duration DEADLINE = Duration.ofSeconds(7);
+  static final Duration DEADLINE = Duration.ofSeconds(7);
 
   private static final List<Comparison> COMPARISONS =
       List.of(
@@ -47,10 +48,17 @@ final class DoctorClient {
   private final List<Finding> findings = new ArrayList<>();
   private final Map<String, String> silent = new LinkedHashMap<>();
   private final List<String> sites = new ArrayList<>();
+  private final List<ClusterStatus> views = new ArrayList<>();
 
-  DoctorClient(MemberHttp members) {
-    this.statusClient = members.status(DEADLINE);
-    this.client = members.client("doctor", DEADLINE, Report.class);
+  DoctorClient(MemberHttp members, Duration deadline) {
+    this.statusClient = members.status(deadline);
+    this.client = members.client("doctor", deadline, Report.class);
+  }
+
+  /** Returns the addresses of the members, as the local node knows them if it answers. */
+  Map<String, String> members(NodeSettings settings) {
+    return MemberAddresses.ofMembers(
+        settings, statusClient.ask(MemberHttp.ownAddress(settings)).join().ifReceived());
   }
 
   private record Response(
@@ -62,10 +70,9 @@ final class DoctorClient {
         .map(each -> ask(each.getKey(), each.getValue()))
         .toList() // Send all requests before waiting for any.
         .forEach(heard -> addResponse(heard.join()));
+    askForStatus(addresses);
     ClusterStatus status =
-        MemberAddresses.first(statusClient, addresses)
-            .ifReceived()
-            .orElseGet(() -> ClusterStatusBuilder.builder().build());
+        views.stream().findFirst().orElseGet(() -> ClusterStatusBuilder.builder().build());
     sites.addAll(new Sites(status).lags());
     addClusterFindings(status);
     answers.forEach(answer -> findings.addAll(answer.report().findings()));
@@ -73,6 +80,31 @@ final class DoctorClient {
     return RootCauses.first(FindingText.merged(findings), status).stream()
         .map(DoctorClient::withRemedy)
         .toList();
+  }
+
+  /** Asks further members only while the answers do not show whether a primary accepts clients. */
+  private void askForStatus(Map<String, String> addresses) {
+    for (Map.Entry<String, String> member : addresses.entrySet()) {
+      if (!silent.containsKey(member.getKey()) && views.stream().noneMatch(WriteAccess::isKnown)) {
+        statusClient.ask(member.getValue()).join().ifReceived().ifPresent(views::add);
+      }
+    }
+    if (views.isEmpty()) {
+      MemberAddresses.first(statusClient, addresses).ifReceived().ifPresent(views::add);
+    }
+    if (views.isEmpty() && !answers.isEmpty()) {
+      findings.add(
+          Finding.warning(
+                  ProblemCode.CHECK_FAILED,
+                  "cannot check the primary and its standbys: no member has sent its status",
+                  "run regent status, which shows the error")
+              .withDetails(Map.of("check", "status")));
+    }
+  }
+
+  /** Says whether clients could write during the last call of {@link #examine}. */
+  String writeAccess() {
+    return new WriteAccess(views, findings).sentence();
   }
 
   /** Returns a line with each remote site's replication lag at the time of the checks. */
@@ -150,8 +182,7 @@ final class DoctorClient {
             finding
                 .causedBy()
                 .map("fix the root cause, %s"::formatted)
-                .orElse(
-                    "this usually resolves automatically; follow the progress with regent watch"))
+                .orElse(FindingText.AUTOMATIC))
         : finding;
   }
 

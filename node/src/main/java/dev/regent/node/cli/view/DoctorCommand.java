@@ -3,10 +3,11 @@ package dev.regent.node.cli.view;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ConfiguredCommand;
+import dev.regent.node.cli.command.ErrorOutput;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.FindingText;
-import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
+import dev.regent.node.observation.doctor.check.ConfigurationFile;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
@@ -21,6 +22,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -58,10 +60,18 @@ public class DoctorCommand extends ConfiguredCommand {
               + " - is standard output. Default: a new file in the temporary directory")
   protected @Nullable String report;
 
+  private final Duration deadline;
+
   record Output(List<Finding> findings, List<Finding> hints) {}
 
   public DoctorCommand(Supplier<Config> configuration) {
+    this(configuration, DoctorClient.DEADLINE);
+  }
+
+  /** Creates a command that waits this long for each answer. */
+  DoctorCommand(Supplier<Config> configuration, Duration deadline) {
     super(configuration);
+    this.deadline = deadline;
   }
 
   @Override
@@ -70,8 +80,8 @@ public class DoctorCommand extends ConfiguredCommand {
       throw usageError("--report and --json are mutually exclusive");
     }
     NodeSettings settings = settingsIgnoringErrors();
-    Map<String, String> members = MemberAddresses.ofMembers(settings);
-    DoctorClient doctor = new DoctorClient(MemberHttp.of(settings));
+    DoctorClient doctor = new DoctorClient(MemberHttp.of(settings), deadline);
+    Map<String, String> members = doctor.members(settings);
     List<Finding> findings = new ArrayList<>(doctor.examine(members));
     findings.addAll(ofStoppedNode(settings, findings));
     if (report != null) {
@@ -80,10 +90,29 @@ public class DoctorCommand extends ConfiguredCommand {
       archive.collect(members);
       return write(archive, report, settings.cluster());
     }
-    if (!json) {
-      doctor.sites().forEach(spec.commandLine().getOut()::println);
+    findings.replaceAll(it -> withQuotation(it, settings.me().name().name()));
+    if (!json && !findings.isEmpty()) {
+      print(doctor.writeAccess());
+      print("");
     }
-    return print(findings, doctor.hints(), String.join(", ", members.keySet()));
+    String examined = String.join(", ", members.keySet());
+    int status = print(findings, doctor.hints(), examined + ". " + doctor.writeAccess());
+    if (!json) {
+      doctor.sites().forEach(this::print);
+    }
+    return status;
+  }
+
+  /**
+   * Adds the key and the value to a mistake in this member's configuration. A member omits them,
+   * because its answer needs no credentials, but this command can read the file itself.
+   */
+  private Finding withQuotation(Finding finding, String me) {
+    if (finding.code() != ProblemCode.CONFIG_INVALID || !finding.members().contains(me)) {
+      return finding;
+    }
+    ErrorOutput.noteConfigurationError(spec.commandLine().getErr());
+    return ConfigurationFile.withQuotation(finding, configuration);
   }
 
   private int write(ReportArchive archive, String target, String cluster) {

@@ -95,7 +95,9 @@ public final class Diagnosis {
   }
 
   private static String sentence(Finding finding) {
-    String todo = finding.remedy().isEmpty() ? finding.meaning() : finding.remedy();
+    // The meaning of a wait is its timing, which the summary must not omit.
+    boolean isWait = finding.details().containsKey(NoPrimary.WAITING_FOR);
+    String todo = finding.remedy().isEmpty() || isWait ? finding.meaning() : finding.remedy();
     String command =
         finding.command().filter(it -> !todo.contains(it)).map(it -> ": " + it).orElse("");
     return finding.problem() + (todo.isEmpty() ? "" : "; " + todo) + command;
@@ -129,7 +131,7 @@ public final class Diagnosis {
           Tone.WARNING,
           Optional.of(ProblemCode.NO_SYNC_STANDBY));
     }
-    if (inSync.stream().filter(this::answers).count() < status.acks()) {
+    if (inSync.stream().filter(this::confirms).count() < status.acks()) {
       return new SummaryLine(
           "Commits",
           "may wait: %s must confirm them".formatted(String.join(", ", inSync)),
@@ -140,11 +142,7 @@ public final class Diagnosis {
         inSync.size() == 1
             ? inSync.getFirst()
             : "%d of %s".formatted(status.acks(), String.join(", ", inSync));
-    Optional<ProblemCode> exception =
-        primary.findings().stream()
-            .map(Finding::code)
-            .filter(ProblemCode.SYNCHRONOUS_COMMIT_OVERRIDDEN::equals)
-            .findFirst();
+    Optional<ProblemCode> exception = possibleLoss(primary);
     return exception.isEmpty()
         ? new SummaryLine("Commits", "safe, each waits for " + whom, Tone.GOOD, exception)
         : new SummaryLine(
@@ -154,11 +152,29 @@ public final class Diagnosis {
             exception);
   }
 
-  private boolean answers(String member) {
-    return status.member(member).filter(MemberRow::reachable).isPresent();
+  /** A standby that has just joined the in-sync set confirms commits before it is ready. */
+  private boolean confirms(String member) {
+    return status
+        .member(member)
+        .filter(MemberRow::isStandby)
+        .filter(
+            row -> row.ready() || row.findings().stream().noneMatch(Causality::endangersFailover))
+        .isPresent();
+  }
+
+  /** Returns the problem because of which a failover may lose acknowledged commits. */
+  private static Optional<ProblemCode> possibleLoss(MemberRow primary) {
+    return isAsynchronous(primary)
+        ? Optional.of(ProblemCode.ASYNCHRONOUS_COMMIT)
+        : primary.findings().stream()
+            .map(Finding::code)
+            .filter(ProblemCode.SYNCHRONOUS_COMMIT_OVERRIDDEN::equals)
+            .findFirst();
   }
 
   private SummaryLine successor(MemberRow serving) {
+    Optional<ProblemCode> loss = possibleLoss(serving);
+    Optional<ProblemCode> code = slowness.map(Finding::code).or(() -> loss);
     return obstacle
         .map(
             why ->
@@ -174,11 +190,11 @@ public final class Diagnosis {
                 new SummaryLine(
                     "If it fails",
                     new Successors(status, serving).sentence()
-                        + (isAsynchronous(serving)
+                        + (loss.isPresent()
                             ? "; the last commits may be lost"
                             : "; no commit is lost"),
-                    slowness.map(Finding::tone).orElse(Tone.GOOD),
-                    slowness.map(Finding::code)));
+                    code.isPresent() ? Tone.WARNING : Tone.GOOD,
+                    code));
   }
 
   /**

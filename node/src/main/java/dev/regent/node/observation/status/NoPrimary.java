@@ -18,6 +18,11 @@ import java.util.stream.Collectors;
  * cannot be sure that there is no primary: the primary may still be accepting connections.
  */
 record NoPrimary(ClusterStatus status) {
+  /** The detail of a finding that describes a wait. */
+  static final String WAITING_FOR = "waitingFor";
+
+  /** A wait without an estimate that lasts this long may need an operator. */
+  private static final long LONG_WAIT_MILLIS = 10_000;
 
   Finding explain() {
     return status
@@ -323,9 +328,13 @@ record NoPrimary(ClusterStatus status) {
     boolean isLong = former.filter(UnreachableTime::isLong).isPresent();
     ProblemCode code = isLong ? ProblemCode.NO_PRIMARY : ProblemCode.ELECTION_IN_PROGRESS;
     if (wait.isPresent()) {
-      return bad(code, wait.get().text(), wait.get().timing(), "")
+      String remedy =
+          wait.get().leftMillis().isEmpty() && wait.get().forMillis() >= LONG_WAIT_MILLIS
+              ? "if this lasts, read the log of " + wait.get().member()
+              : "";
+      return bad(code, wait.get().text(), wait.get().timing(), remedy)
           .withDetails(
-              Map.of("waitingFor", wait.get().reason().name(), "member", wait.get().member()));
+              Map.of(WAITING_FOR, wait.get().reason().name(), "member", wait.get().member()));
     }
     return isLong
         ? bad(

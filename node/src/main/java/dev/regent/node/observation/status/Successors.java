@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -126,7 +125,9 @@ record Successors(ClusterStatus status, MemberRow primary) {
       return found(
           ProblemCode.NO_SYNC_STANDBY,
           "no standby is in sync" + standbys(),
-          UnreachableTime.start(status));
+          othersInSite().anyMatch(it -> it.postgresPort().isPresent() && !it.nosync())
+              ? UnreachableTime.start(status)
+              : "add a standby with regent add, or remove nofailover from an existing one");
     }
     // Rule S4: enough in-sync standbys must be ready that one of them is certain to have the last
     // commit. For example, if each commit waits for one of three standbys, all three must be ready.
@@ -141,7 +142,7 @@ record Successors(ClusterStatus status, MemberRow primary) {
       return found(
           ProblemCode.QUORUM_AT_RISK,
           "only %s votes, because fewer than three members were left".formatted(primary.member()),
-          UnreachableTime.start(status));
+          remedyForVotes());
     }
     long votes = ready().mapToLong(standby -> votesFor(standby, voters)).max().orElse(0);
     int majority = voters.size() / 2 + 1;
@@ -150,12 +151,22 @@ record Successors(ClusterStatus status, MemberRow primary) {
           ProblemCode.QUORUM_AT_RISK,
           "only %d of %d voters would be left, and %d must agree"
               .formatted(votes, voters.size(), majority),
-          UnreachableTime.start(status));
+          remedyForVotes());
     }
     return eligible().isEmpty()
         ? found(
             ProblemCode.TOO_FEW_SYNC_STANDBYS, "no in-sync standby can record its own election", "")
         : Optional.empty();
+  }
+
+  private String remedyForVotes() {
+    return othersInSite().count() < 2
+        ? "add an arbiter or another standby to this site with regent add"
+        : UnreachableTime.start(status);
+  }
+
+  private Stream<MemberRow> othersInSite() {
+    return status.members().stream().filter(it -> !it.equals(primary) && !status.isRemote(it));
   }
 
   /** Counts the voters that could elect this standby without the primary. */
@@ -201,6 +212,8 @@ record Successors(ClusterStatus status, MemberRow primary) {
     return status.members().stream()
         .filter(member -> member.postgresPort().isPresent() && !member.equals(primary))
         .map(member -> "%s: %s".formatted(member.member(), member.phase()))
-        .collect(Collectors.joining("; ", " (", ")"));
+        .reduce((one, other) -> one + "; " + other)
+        .map(" (%s)"::formatted)
+        .orElse("");
   }
 }

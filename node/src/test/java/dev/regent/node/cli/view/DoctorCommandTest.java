@@ -3,31 +3,57 @@ package dev.regent.node.cli.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.regent.node.cli.FakeMember;
 import dev.regent.node.cli.TypedCommand;
+import dev.regent.node.cli.command.ErrorOutput;
 import dev.regent.node.observation.doctor.Report;
+import dev.regent.node.observation.doctor.check.ConfigurationFile;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import picocli.CommandLine;
 
 class DoctorCommandTest {
   private static final Finding FOUND =
       Finding.warning(ProblemCode.ARCHIVING_FAILED, "archiving fails", "see archive_command");
-  private static final int NOBODYS = 1;
+
+  /** The fake members share the test's JVM, so a busy machine can delay their answers. */
+  private static final Duration DEADLINE = Duration.ofMinutes(5);
+
+  private static final String CAN_WRITE = "Clients can write: p is the primary.\n";
+  private static final String PRIMARY =
+      "{\"member\": \"p\", \"role\": \"primary\", \"ready\": true}";
 
   private FakeMember own;
   private FakeMember other;
   private List<Finding> inStatus = List.of();
+  private IntSupplier httpStatus = () -> 200;
+  private String primaryRow = PRIMARY;
+  private Config changes = ConfigFactory.empty();
+  private final StringWriter err = new StringWriter();
+  private final ErrorOutput errors = new ErrorOutput(err);
 
   @BeforeEach
   void start() throws IOException {
@@ -42,10 +68,14 @@ class DoctorCommandTest {
   }
 
   @Test
-  void aSharedFindingIsPrintedOnceAndAnUnreachableMemberIsNamed() {
+  void aSharedFindingIsPrintedOnceAndAnUnreachableMemberIsNamed() throws IOException {
     answers(FOUND);
 
-    TypedCommand doctor = doctor(NOBODYS);
+    TypedCommand doctor;
+    try (Socket notListening = new Socket()) {
+      notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      doctor = doctor(notListening.getLocalPort());
+    }
 
     assertThat(doctor.status()).isEqualTo(1);
     assertThat(doctor.out())
@@ -62,7 +92,7 @@ class DoctorCommandTest {
     TypedCommand doctor = doctor(other.port());
 
     assertThat(doctor.status()).isZero();
-    assertThat(doctor.out()).isEqualTo("No problems found on p, s, a\n");
+    assertThat(doctor.out()).isEqualTo("No problems found on p, s, a. " + CAN_WRITE);
   }
 
   /** The status gives no remedy for these problems while all members answer. */
@@ -84,7 +114,7 @@ class DoctorCommandTest {
 
     assertThat(doctor.status()).isEqualTo(1);
     assertThat(doctor.out())
-        .startsWith("not ready [%s]\n    -> this usually resolves automatically".formatted(code));
+        .contains("\nnot ready [%s]\n    -> this usually resolves automatically".formatted(code));
   }
 
   /**
@@ -102,10 +132,7 @@ class DoctorCommandTest {
             """
                 .formatted(other.port()));
 
-    TypedCommand doctor =
-        TypedCommand.command((settings, written) -> 0, Statuses.config(own.port()), "doctor");
-
-    assertThat(doctor.out()).isEqualTo("No problems found on p, s\n");
+    assertThat(run().out()).startsWith("No problems found on p, s. ");
   }
 
   @Test
@@ -131,7 +158,7 @@ class DoctorCommandTest {
     assertThat(doctor.out())
         .isEqualTo(
             """
-        No problems found on p, s, a
+        No problems found on p, s, a. Clients can write: p is the primary.
 
         Hint for p, s: shared_buffers is low [SHARED_BUFFERS_LOW]
             -> raise it
@@ -145,6 +172,42 @@ class DoctorCommandTest {
         Finding.of(ProblemCode.NO_QUORUM, Tone.BAD, "no majority", "", "start a member"));
 
     assertThat(doctor(other.port()).out()).contains("[NO_QUORUM]").doesNotContain("Hint for");
+  }
+
+  @Test
+  void anotherMemberIsAskedIfThisOneDoesNotReachThePrimary() {
+    answers(FOUND);
+    primaryRow = "{\"member\": \"p\", \"postgresPort\": 5432}";
+    other.answers("/regent/status", 200, question -> "{\"members\": [%s]}".formatted(PRIMARY));
+
+    assertThat(doctor(other.port()).out()).startsWith(CAN_WRITE + "\n");
+  }
+
+  @Test
+  void aMissingStatusIsAProblem() {
+    answers();
+    AtomicInteger requests = new AtomicInteger();
+    httpStatus = () -> requests.getAndIncrement() == 0 ? 200 : 503;
+
+    TypedCommand doctor = doctor(other.port());
+
+    assertThat(doctor.status()).isOne();
+    assertThat(doctor.out())
+        .startsWith("It is unknown whether clients can write")
+        .contains("[CHECK_FAILED]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"regent.timing.leese = 1s, regent.timing.leese", "lease = 1s, ': lease '"})
+  void aMistakeInTheLocalConfigurationIsQuotedOnlyToTheCaller(String line, String key) {
+    changes = ConfigFactory.parseString(line);
+    List<Finding> found = new ConfigurationFile(this::config, Optional::empty).findings();
+    answers(found.getFirst());
+
+    assertThat(found).singleElement().asString().doesNotContain(key);
+    assertThat(doctor(other.port()).out())
+        .contains(key, "-> correct application.conf, then run regent reload\n");
+    assertThat(errors.hasConfigurationError()).as("a node withholds this output").isTrue();
   }
 
   private void answers(Finding... findings) {
@@ -163,17 +226,30 @@ class DoctorCommandTest {
   }
 
   private TypedCommand doctor(int portOfArbiter) {
-    own.answers(
-        "/regent/status",
-        200,
-        question ->
-            """
-            {"members": [
-              {"member": "s", "host": "127.0.0.1", "managementPort": %d},
-              {"member": "a", "host": "127.0.0.1", "managementPort": %d}],
-             "findings": %s}
-            """
-                .formatted(other.port(), portOfArbiter, PlainJson.mapper().valueToTree(inStatus)));
-    return TypedCommand.command((settings, written) -> 0, Statuses.config(own.port()), "doctor");
+    String status =
+        """
+        {"members": [%s,
+          {"member": "s", "host": "127.0.0.1", "managementPort": %d},
+          {"member": "a", "host": "127.0.0.1", "managementPort": %d}],
+         "findings": %s}
+        """
+            .formatted(
+                primaryRow, other.port(), portOfArbiter, PlainJson.mapper().valueToTree(inStatus));
+    own.answers("/regent/status", httpStatus, question -> status);
+    return run();
+  }
+
+  private Config config() {
+    return changes.withFallback(Statuses.config(own.port()));
+  }
+
+  private TypedCommand run() {
+    StringWriter out = new StringWriter();
+    int status =
+        new CommandLine(new DoctorCommand(this::config, DEADLINE))
+            .setOut(new PrintWriter(out))
+            .setErr(errors)
+            .execute();
+    return new TypedCommand(status, out.toString(), err.toString());
   }
 }

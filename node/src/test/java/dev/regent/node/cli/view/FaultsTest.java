@@ -11,10 +11,13 @@ import static dev.regent.node.observation.status.Statuses.A;
 import static dev.regent.node.observation.status.Statuses.P;
 import static dev.regent.node.observation.status.Statuses.S;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.regent.core.report.Remedies;
 import dev.regent.node.addresses.PathProbe.Port;
 import dev.regent.node.observation.status.Incident;
 import dev.regent.node.observation.status.RootCauses;
+import dev.regent.protocol.status.BackupStatus;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
 import dev.regent.protocol.status.ClusterStatus.Tone;
@@ -29,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -479,5 +483,112 @@ class FaultsTest {
                 Optional.of(code)));
     assertThat(new StatusTable(view, false).render())
         .contains("Backups:      " + headline, "Problems:     " + code);
+  }
+
+  @Test
+  void theVerdictOnBackupsBeginsWithTheFailedTest() {
+    String failed = "the last restore test failed";
+    BackupStatus backups =
+        new BackupStatus(
+            "restorable back to noon; " + failed,
+            Optional.empty(),
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            Optional.empty());
+    Incident incident =
+        new Incident()
+            .change(P, it -> it.backups(Optional.of(backups)))
+            .reports(P, Finding.warning(ProblemCode.BACKUP_VERIFICATION_FAILED, failed, "fix it"));
+
+    assertThat(incident.seenBy(A).backupSummary().orElseThrow().text()).startsWith(failed);
+  }
+
+  static List<Arguments> writeAccess() {
+    Finding full = Finding.warning(ProblemCode.CONNECTION_LIMIT_REACHED, "is full", "end sessions");
+    return List.of(
+        arguments(withoutStandby().down(S, REFUSED), "Clients can write: p is"),
+        arguments(withoutStandby().cut(P, S, UNREACHABLE), "Clients can write: p is"),
+        arguments(new Incident().reports(S, full), "Clients can write: p is"),
+        arguments(
+            new Incident().reports(P, full),
+            "Clients may be unable to write: p is the primary, but see CONNECTION_LIMIT"),
+        arguments(
+            new Incident().down(S, REFUSED),
+            "Clients may be unable to write: p is the primary, but its commits wait"),
+        arguments(withoutStandby().down(P, UNREACHABLE), "Clients CANNOT write"),
+        arguments(
+            blocked()
+                .cut(P, S, OPEN)
+                .down(A, UNREACHABLE)
+                .in(S, "standby", PhaseCode.FOLLOWING, "following p"),
+            "Clients CANNOT write"),
+        arguments(blocked().down(S, REFUSED).down(A, REFUSED), "Clients probably CANNOT write"),
+        arguments(blocked().down(S, UNREACHABLE).down(A, REFUSED), "It is unknown whether"));
+  }
+
+  private static Incident blocked() {
+    return new Incident().in(P, "primary", PhaseCode.BLOCKING_CLIENTS, "blocks clients");
+  }
+
+  @ParameterizedTest
+  @MethodSource("writeAccess")
+  void theDoctorSaysWhetherClientsCanWrite(Incident incident, String sentence) {
+    List<ClusterStatus> views = incident.views().reversed();
+
+    assertThat(new WriteAccess(views, views.getFirst().findings()).sentence()).startsWith(sentence);
+  }
+
+  /** In strict mode, the last standby stays in the in-sync set. */
+  @Test
+  void commitsAreNotCalledSafeWhileTheirStandbyCannotConfirmThem() {
+    Incident stopped = new Incident().in(S, "none", PhaseCode.POSTGRES_DOWN, "PostgreSQL is down");
+    Incident joining = new Incident().change(S, it -> it.ready(false));
+    assertThat(joining.seenBy(A).summary().get(1).text()).startsWith("safe");
+
+    assertThat(List.of(stopped, joining.reports(S, notStreaming("Connection timed out"))))
+        .extracting(it -> it.seenBy(A).summary().get(1).text())
+        .containsOnly("may wait: s must confirm them");
+  }
+
+  @Test
+  void noLosslessFailoverIsPromisedWhileARoleCommitsAsynchronously() {
+    ProblemCode code = ProblemCode.SYNCHRONOUS_COMMIT_OVERRIDDEN;
+    SummaryLine line =
+        new Incident()
+            .reports(P, Finding.warning(code, "is off", "reset it"))
+            .seenBy(A)
+            .summary()
+            .getLast();
+
+    assertThat(line.text()).endsWith("the last commits may be lost");
+    assertThat(line.tone()).isEqualTo(Tone.WARNING);
+    assertThat(line.code()).contains(code);
+  }
+
+  @Test
+  void theStatusSaysThatAProblemWithoutARemedyResolvesAutomatically() {
+    ClusterStatus view = new Incident().in(P, "none", PhaseCode.DEMOTING, "demoting").seenBy(A);
+
+    assertThat(new StatusTable(view, false).render()).contains("]\n    -> this usually resolves");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          unable to connect to 'fd00:7::13:7627': [111] Connection refused                   | refuses the connection
+          unable to get address for 'arbiter': [-2] Name or service not known                | does not resolve
+          timeout connecting to 'arbiter:7627'                                               | does not reply
+          HTTP request failed with 403 (Forbidden)                                           | s3-secret
+          CryptoError: cipher header invalid                                                 | another passphrase
+          unable to create path '/var/lib/pgbackrest/archive': [30] Read-only file system    | mount it for writing
+          unable to write '/var/lib/pgbackrest/backup/x': [28] No space left on device       | Never delete
+          pgbackrest info failed: exit status 29                                             | in this member's log
+          """)
+  void theAdviceForARepositoryFollowsFromItsError(String error, String advice) {
+    assertThat(Remedies.forRepository(error)).contains(advice);
   }
 }

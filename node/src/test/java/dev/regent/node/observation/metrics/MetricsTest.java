@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.report.Change;
+import dev.regent.node.addresses.PathProbe.Port;
 import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.http.MetricsRoutes;
 import dev.regent.node.http.Observations;
 import dev.regent.node.http.Pages;
+import dev.regent.node.observation.status.Incident;
+import dev.regent.node.observation.status.Statuses;
+import dev.regent.protocol.status.ReplayStatus;
 import dev.regent.protocol.values.Epoch;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -135,6 +139,36 @@ class MetricsTest {
             page ->
                 assertThat(page.content())
                     .contains("regent_certificate_expiration_timestamp_seconds 2.0E9"));
+  }
+
+  @Test
+  void theFailoverEstimateIsInfiniteWithoutASuccessorAndAbsentWithoutAPrimary() {
+    assertThat(failoverEstimate(replaying(Optional.of(30_000L)))).containsExactly("30.2");
+    assertThat(failoverEstimate(replaying(Optional.empty()))).containsExactly("+Inf");
+    assertThat(failoverEstimate(new Incident().withoutStandby())).containsExactly("+Inf");
+    assertThat(failoverEstimate(new Incident().down(Statuses.P, Port.REFUSED))).isEmpty();
+  }
+
+  private static Incident replaying(Optional<Long> millis) {
+    return new Incident()
+        .change(Statuses.S, it -> it.replay(Optional.of(new ReplayStatus(1 << 25, millis))));
+  }
+
+  private static List<String> failoverEstimate(Incident incident) {
+    String name = "regent_failover_estimate_seconds ";
+    Metrics metrics =
+        new Metrics(
+                Observations::arbiter, () -> CompletableFuture.completedFuture(USAGE), new Tally())
+            .withFailoverTime(() -> Optional.of(incident.seenBy(Statuses.A)));
+    return metrics
+        .scrape("")
+        .toCompletableFuture()
+        .join()
+        .content()
+        .lines()
+        .filter(line -> line.startsWith(name))
+        .map(line -> line.substring(name.length()))
+        .toList();
   }
 
   @Test

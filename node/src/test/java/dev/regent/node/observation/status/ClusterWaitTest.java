@@ -48,6 +48,17 @@ class ClusterWaitTest {
         .contains("s waits; 12 s so far, about 30 s left");
   }
 
+  @ParameterizedTest
+  @CsvSource({"9000, ''", "60000, 'if this lasts, read the log of a'"})
+  void aLongWaitWithoutAnEstimateNamesTheLogToRead(long millis, String remedy) {
+    Wait wait = new Wait(WaitReason.RECORDING, "a", "s waits", millis, Optional.empty());
+    MemberRow standby = MemberRowBuilder.from(S).ready(false).waitingFor(Optional.of(wait)).build();
+    ClusterStatus status = status(List.of("s"), Situation.silent(P, 70), standby);
+
+    assertThat(new NoPrimary(status).explain().remedy()).isEqualTo(remedy);
+    assertThat(lastLine(status).text()).isEqualTo(wait.sentence());
+  }
+
   @Test
   void aStandbyExplainsWhyThePrimaryWaitsForIt() {
     ClusterStatus status =

@@ -275,4 +275,17 @@ class DiagnosisTest {
   private static List<String> words(String text) {
     return text.isEmpty() ? List.of() : List.of(text.split(" "));
   }
+
+  @Test
+  void aClusterThatLacksAMemberIsToldToAddOne() {
+    MemberRow never = MemberRowBuilder.from(standby("s")).nosync(true).build();
+    List<String> all = words("p s a");
+
+    assertThat(effect(status("p", List.of(), 0, all, primary("p"), never, arbiter("a"))).remedy())
+        .contains("remove nofailover");
+    assertThat(lines(status("p", List.of(), 0, words("p"), primary("p"), arbiter("a"))).getLast())
+        .contains("no standby is in sync; add a standby");
+    assertThat(effect(status("p", words("s"), 1, words("p"), primary("p"), standby("s"))).remedy())
+        .startsWith("add an arbiter");
+  }
 }

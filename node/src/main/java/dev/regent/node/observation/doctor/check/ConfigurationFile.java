@@ -7,6 +7,7 @@ import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.text.PlainText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,29 +22,42 @@ import java.util.function.Supplier;
  */
 public record ConfigurationFile(Supplier<Config> file, Supplier<Optional<Finding>> trouble)
     implements Check {
+  private static final String REMEDY = "correct application.conf, then run regent reload";
+
   @Override
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
-    try {
-      Config config = file.get();
-      SettingsReader.read(config);
-      for (Mistake warning : SettingsReader.mistakes(config)) {
-        findings.add(
-            Finding.warning(
-                ProblemCode.CONFIG_INVALID,
-                "regent reload would reject the configuration file: " + warning.withoutQuotation(),
-                "correct application.conf, then run regent reload"));
-      }
-    } catch (SettingsException e) {
+    for (Mistake mistake : mistakes(file)) {
       findings.add(
           Finding.warning(
               ProblemCode.CONFIG_INVALID,
-              "this node would not start again with its configuration file: "
-                  + e.withoutQuotation(),
-              "correct application.conf, then run regent reload"));
+              mistake.withoutQuotation(),
+              REMEDY + "; until then, that command shows the wrong key and value on this member"));
     }
     trouble.get().ifPresent(findings::add);
-
     return findings;
+  }
+
+  /** Adds the key and the value to a finding of this check, if this file has the same mistake. */
+  public static Finding withQuotation(Finding finding, Supplier<Config> file) {
+    return mistakes(file).stream()
+        .filter(it -> it.withoutQuotation().startsWith(finding.problem()))
+        .findFirst()
+        .map(it -> finding.withProblem(PlainText.of(it.text())).withRemedy(REMEDY))
+        .orElse(finding);
+  }
+
+  private static List<Mistake> mistakes(Supplier<Config> file) {
+    try {
+      Config config = file.get();
+      SettingsReader.read(config);
+      return SettingsReader.mistakes(config).stream()
+          .map(it -> it.after("regent reload would reject the configuration file: "))
+          .toList();
+    } catch (SettingsException e) {
+      return List.of(
+          new Mistake(String.valueOf(e.getMessage()), e.withoutQuotation(), Optional.empty())
+              .after("this node would not start again with its configuration file: "));
+    }
   }
 }

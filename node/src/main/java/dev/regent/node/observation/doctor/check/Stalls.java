@@ -128,7 +128,7 @@ public record Stalls(
               failovers.days() >= DAYS_FOR_A_WARNING ? Tone.WARNING : Tone.GOOD,
               String.join("; ", parts),
               "",
-              ("check for snapshots, live migrations, network changes and load peaks at these"
+              ("check for snapshots, live migrations, network changes, load peaks and CPU limits at these"
                       + " times, or run regent config set timing.lease %s")
                   .formatted(suggested))
           .withDetails(Map.of("lease", suggested));
