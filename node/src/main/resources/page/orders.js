@@ -21,11 +21,17 @@ let waiting = null;
 const primary = () => status.clusterState?.primary;
 const inSync = () => status.clusterState?.inSync.map(copy => copy.member) ?? [];
 
+/** The estimate is null while replay makes no progress. */
+const hasBacklog = ({inSync, replay}) => inSync && replay && (replay.millis ?? Infinity) > 1000;
+
 const ORDERS = {
   'switch-over': {
     title: 'Switch over',
     effect: () => `${inSync().join(' or ') || 'A standby'} becomes the primary, and ${primary()} its standby. `
-        + 'Clients cannot write for about a second, and must reconnect. No commit is lost.',
+        + (status.members.some(hasBacklog)
+          ? 'A standby has a backlog of WAL to replay, so clients may be unable to write for a long time. They must reconnect. '
+          : 'Clients cannot write for about a second, and must reconnect. ')
+        + 'No commit is lost.',
     document: () => ({order: 'switch-over', during: status.clusterState.epoch, to: successors.value}),
     done: before => status.clusterState.epoch > before.epoch && status.summary[0].tone === 'good'
         && (primary() === before.primary ? `Not done: ${primary()} is the primary again` : `${primary()} is the primary now`),

@@ -12,7 +12,7 @@ const key = finding => `${finding.members} ${finding.problem}`;
 function headline(finding) {
   const where = finding.members.length ? `${finding.members.join(', ')}: ` : '';
   const since = begun.has(key(finding)) ? `, since ${begun.get(key(finding))}` : '';
-  const [title] = finding.problem.split(': '); // A quoted error can be many lines long.
+  const [title] = finding.problem.split(/: | \((?=[^)]*: )/); // A quoted error can be many lines long.
   return make('p', {},
       make('strong', {textContent: `${where}${title}`}),
       `${finding.problem.slice(title.length)}${since}${finding.meaning ? `; ${finding.meaning}` : ''}${finding.code ? ` [${finding.code}]` : ''}`);
