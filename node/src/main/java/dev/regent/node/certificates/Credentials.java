@@ -1,5 +1,6 @@
 package dev.regent.node.certificates;
 
+import java.util.Map;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -38,6 +39,8 @@ public record Credentials(
   /** The name of the member's private key file. */
   public static final String KEY = "member.key";
 
+  public static final List<String> FILES = List.of(AUTHORITY, CERTIFICATE, KEY);
+
   public Credentials {
     chain = List.copyOf(chain);
   }
@@ -48,10 +51,17 @@ public record Credentials(
    */
   public static List<Object> versions(Path folder) throws IOException {
     List<Object> versions = new ArrayList<>();
-    for (String file : List.of(AUTHORITY, CERTIFICATE, KEY)) {
-      versions.add(Files.readAttributes(folder.resolve(file), "unix:ino,ctime"));
+    for (String file : FILES) {
+      versions.add(Files.readAttributes(folder.resolve(file), "unix:ino,ctime,size"));
     }
     return versions;
+  }
+
+  /** Whether PostgreSQL accepts the key's mode: at most 600, or 640 if root owns the file. */
+  public static boolean isKeyPrivate(Path folder) throws IOException {
+    Map<String, Object> key = Files.readAttributes(folder.resolve(KEY), "unix:mode,uid");
+    int forbidden = Integer.valueOf(0).equals(key.get("uid")) ? 0b011_111 : 0b111_111;
+    return key.get("mode") instanceof Integer mode && (mode & forbidden) == 0;
   }
 
   /**

@@ -99,7 +99,7 @@ final class SettingsDraft {
     firewall = regent.section("fence");
     Fence fence = fence(firewall);
     Section managed = regent.section("management");
-    Tls tls = tls(regent.section("tls"));
+    Tls tls = tls(regent.section("tls"), witness);
     Hooks hooks = hooks(regent.section("hooks"));
     Member me = members.me();
     Management management = management(managed, members);
@@ -394,8 +394,8 @@ final class SettingsDraft {
     return management;
   }
 
-  private static Tls tls(Section section) {
-    Tls tls = new Tls(section.flag("enabled"), section.path("folder"));
+  private static Tls tls(Section section, Path witness) {
+    Tls tls = new Tls(section.flag("enabled"), section.path("folder"), witness.resolve("spare-certificates"));
     section.rejectUnknownKeys();
     return tls;
   }

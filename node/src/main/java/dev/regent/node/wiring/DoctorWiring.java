@@ -172,7 +172,7 @@ record DoctorWiring(
             () -> node.settingsWithCurrentTiming().timing().heartbeatInterval(),
             data.filter(side -> side.fence() instanceof ProcessFence).isPresent()));
     if (settings.tls().enabled()) {
-      checks.add(new ExpiringCertificate(settings.tls().folder()));
+      checks.add(new ExpiringCertificate(settings.tls()));
     }
     data.ifPresent(
         side -> {

@@ -131,7 +131,7 @@ public final class StoredParsers {
             new PostgresSettings.Clients(List.of("10.0.0.0/8"), List.of("host all all all reject")),
             PostgresSettings.Remote.NONE,
             Map.of("work_mem", "8MB", "wal_level", "logical"),
-            new Tls(false, data),
+            new Tls(false, data, Path.of("/spare")),
             ConnectionTimeouts.DEFAULT);
     LastStart last = new LastStart(data);
     last.remember(settings);

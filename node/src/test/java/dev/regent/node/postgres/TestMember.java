@@ -98,7 +98,7 @@ public final class TestMember implements AutoCloseable {
             new PostgresSettings.Clients(List.of("0.0.0.0/0", "::/0"), List.of()),
             PostgresSettings.Remote.NONE,
             own,
-            new Tls(true, certificates.folder(me)),
+            new Tls(true, certificates.folder(me), home.resolve("spare-certificates")),
             ConnectionTimeouts.DEFAULT);
     postgres = reborn();
   }

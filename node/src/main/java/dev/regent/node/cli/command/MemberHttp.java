@@ -1,5 +1,6 @@
 package dev.regent.node.cli.command;
 
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.http.OperatorToken;
 import dev.regent.node.network.tls.CredentialsFolder;
 import dev.regent.node.network.tls.HttpTls;
@@ -79,7 +80,7 @@ public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSL
 
   private static Optional<SSLContext> tls(NodeSettings settings) {
     try {
-      return Optional.of(new HttpTls(CredentialsFolder.open(settings.tls().folder())).context());
+      return Optional.of(new HttpTls(CredentialsFolder.open(SpareCredentials.folderInUse(settings.tls()))).context());
     } catch (IOException | GeneralSecurityException e) {
       return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package dev.regent.node.database.config;
 
+import dev.regent.node.certificates.SpareCredentials;
 import static dev.regent.node.database.config.HostAuthentication.MEMBERS_DATABASE;
 import static dev.regent.node.settings.ConnectionTimeouts.OF_MEMBERS_SESSIONS;
 
@@ -58,7 +59,7 @@ public final class Conninfo {
     return hasOperatorCertificate.getAsBoolean()
         ? " sslmode=require channel_binding=require sslrootcert=/dev/null/none"
         : " sslmode=verify-full sslrootcert="
-            + Quoted.withBackslashes(tls.folder().resolve(Credentials.AUTHORITY).toString());
+            + Quoted.withBackslashes(SpareCredentials.folderInUse(tls).resolve(Credentials.AUTHORITY).toString());
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.regent.node.database.config;
 
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
@@ -265,7 +266,7 @@ final class ServerSettings {
     lines.put("tcp_keepalives_interval", Integer.toString(keepalive.interval()));
     lines.put("tcp_keepalives_count", Integer.toString(keepalive.count()));
     if (settings.tls().enabled()) {
-      Path folder = settings.tls().folder();
+      Path folder = SpareCredentials.folderInUse(settings.tls());
       lines.put("ssl", "on");
       lines.put("ssl_cert_file", folder.resolve(Credentials.CERTIFICATE).toString());
       lines.put("ssl_key_file", folder.resolve(Credentials.KEY).toString());

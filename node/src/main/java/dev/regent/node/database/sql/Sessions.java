@@ -1,5 +1,6 @@
 package dev.regent.node.database.sql;
 
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.config.Secrets;
@@ -494,7 +495,7 @@ public final class Sessions {
       properties.setProperty("sslmode", usesChannelBinding ? "require" : "verify-full");
       properties.setProperty("channelBinding", usesChannelBinding ? "require" : "prefer");
       properties.setProperty("sslfactory", EncryptedSocketFactory.class.getName());
-      properties.setProperty("sslrootcert", tls.folder().resolve(Credentials.AUTHORITY).toString());
+      properties.setProperty("sslrootcert", SpareCredentials.folderInUse(tls).resolve(Credentials.AUTHORITY).toString());
       properties.setProperty("sslcert", ""); // Otherwise the driver would search for a certificate.
       properties.setProperty("sslkey", "");
     }

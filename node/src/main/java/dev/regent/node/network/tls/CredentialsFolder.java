@@ -1,5 +1,7 @@
 package dev.regent.node.network.tls;
 
+import dev.regent.node.certificates.SpareCredentials;
+import dev.regent.node.settings.Tls;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
@@ -28,22 +30,25 @@ public final class CredentialsFolder {
   private static final Duration EXPIRY_WARNING = Duration.ofDays(30);
 
   private final Path folder;
+  private final Runnable onReload;
   private final OncePerMinute<Path> logLimit = new OncePerMinute<>();
   private final AtomicBoolean checking = new AtomicBoolean();
   private final Deadline nextCheck;
   private volatile List<Object> read;
   private volatile Credentials current;
 
-  private CredentialsFolder(Path folder) throws IOException, GeneralSecurityException {
+  private CredentialsFolder(Path folder, Path first, Runnable onReload)
+      throws IOException, GeneralSecurityException {
     this.folder = folder;
-    this.read = Credentials.versions(folder);
-    this.current = Credentials.read(folder);
+    this.onReload = onReload;
+    this.read = Credentials.versions(first);
+    this.current = Credentials.read(first);
     this.nextCheck = Deadline.after(CHECK_INTERVAL);
   }
 
   /** Reads the credentials. Blocks. Throws if they cannot be used. */
   public static CredentialsFolder open(Path folder) throws IOException, GeneralSecurityException {
-    return new CredentialsFolder(folder);
+    return new CredentialsFolder(folder, folder, () -> {});
   }
 
   /** Opens the credentials of a starting member, and checks them. Returns empty if TLS is off. */
@@ -58,7 +63,14 @@ public final class CredentialsFolder {
           settings.tls().folder());
       return Optional.empty();
     }
-    CredentialsFolder credentials = open(settings.tls().folder());
+    Tls tls = settings.tls();
+    SpareCredentials.refresh(tls);
+    Path inUse = SpareCredentials.folderInUse(tls);
+    if (!inUse.equals(tls.folder())) {
+      LOG.warn("the certificates in {} are damaged: using the copy in {}", tls.folder(), inUse);
+    }
+    CredentialsFolder credentials =
+        new CredentialsFolder(tls.folder(), inUse, () -> SpareCredentials.refresh(tls));
     String host = settings.me().host();
     if (settings.me().role() == Role.DATA && !credentials.current().isFor(host)) {
       throw new CertificateException(
@@ -103,6 +115,7 @@ public final class CredentialsFolder {
       if (!versions.equals(read)) {
         current = Credentials.read(folder);
         read = versions;
+        onReload.run();
         LOG.info("new certificates from {} are in use", folder);
       }
     } catch (IOException | GeneralSecurityException e) {

@@ -1,5 +1,7 @@
 package dev.regent.node.postgres.server;
 
+import dev.regent.node.certificates.SpareCredentials;
+import dev.regent.node.settings.Tls;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.settings.PostgresSettings;
@@ -38,6 +40,8 @@ public final class OwnCertificate {
 
   /** Reloads the server's configuration if the files have changed. */
   public void keep() throws IOException, InterruptedException {
+    // A server that was started with the spare copy loads the new files from there.
+    Optional.of(settings.get().tls()).filter(Tls::enabled).ifPresent(SpareCredentials::refresh);
     List<Object> now = version();
     if (!now.equals(loaded)) {
       postmaster.reload();
@@ -64,7 +68,10 @@ public final class OwnCertificate {
       if (own.isPresent()) {
         return List.of(version(own.get().file()), version(own.get().key()));
       }
-      return current.tls().enabled() ? Credentials.versions(current.tls().folder()) : List.of();
+      Tls tls = current.tls();
+      return tls.enabled() && SpareCredentials.folderInUse(tls).equals(tls.folder())
+          ? Credentials.versions(tls.folder())
+          : loaded;
     } catch (IOException e) {
       return loaded;
     }

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the configuration files that Regent generates for PostgreSQL. */
 class GeneratedFilesTest {
   private static final MemberId ME = new MemberId("pg-master");
-  private static final Tls TLS = new Tls(true, Path.of("/tls"));
-  private static final Tls PLAIN = new Tls(false, Path.of("/tls"));
+  private static final Tls TLS = new Tls(true, Path.of("/tls"), Path.of("/spare"));
+  private static final Tls PLAIN = new Tls(false, Path.of("/tls"), Path.of("/spare"));
 
   @Test
   void runtimeSettingsAreReadBackAsWritten() {

@@ -47,7 +47,7 @@ class AdoptedBackupIT {
       throws Exception {
     List<String> command = new ArrayList<>(List.of(ProgramBaseBackup.PROGRAM));
     Secrets secrets = new Secrets(source.settings.secrets(), source.settings.dataDirectory());
-    Tls asTheServerHasIt = new Tls(false, Path.of(""));
+    Tls asTheServerHasIt = new Tls(false, Path.of(""), Path.of("/spare"));
     command.add(
         "--dbname=%s user=%s"
             .formatted(

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.member;
 
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.addon.backup.member.Problems.Activity;
 import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.BackupSettings;
@@ -68,13 +69,13 @@ final class PgBackRestServer implements AutoCloseable {
       problems.clear(Activity.SERVER);
       return;
     }
-    Path tls = settings.node().tls().folder();
+    Path tls = SpareCredentials.folderInUse(settings.node().tls());
     List<Object> wanted =
         List.of(
             settings.program(),
             sessionOptions(settings),
             new PgBackRestOptions(settings).ofServer(settings.port(), clients),
-            Stream.of(Credentials.AUTHORITY, Credentials.CERTIFICATE, Credentials.KEY)
+            Credentials.FILES.stream()
                 .map(name -> tls.resolve(name).toFile().lastModified())
                 .toList());
     if (!wanted.equals(inputs) || (backoff.mayTry() && (process == null || !process.isRunning()))) {

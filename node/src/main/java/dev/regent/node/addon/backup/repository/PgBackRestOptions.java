@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.repository;
 
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.addon.backup.repository.BackupSettings.Location;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.database.config.ArchiveCommand;
@@ -161,7 +162,7 @@ public final class PgBackRestOptions {
   }
 
   private Map<String, String> certificates(String prefix) {
-    Path tls = settings.tls().folder();
+    Path tls = SpareCredentials.folderInUse(settings.tls());
     return new TreeMap<>(
         Map.of(
             prefix + "-ca-file", tls.resolve(Credentials.AUTHORITY).toString(),

@@ -36,8 +36,6 @@ public record Bundle(Map<String, byte[]> files) {
 
   private static final String TLS = "tls/";
 
-  static final List<String> CERTIFICATES =
-      List.of(Credentials.AUTHORITY, Credentials.CERTIFICATE, Credentials.KEY);
 
   private static final int BLOCK = 512;
   private static final int SIZE_AT = 124;
@@ -79,7 +77,7 @@ public record Bundle(Map<String, byte[]> files) {
   private static boolean isExpected(String path) {
     return path.equals(CONFIGURATION)
         || path.equals(MACHINE)
-        || CERTIFICATES.stream().anyMatch(file -> path.equals(TLS + file));
+        || Credentials.FILES.stream().anyMatch(file -> path.equals(TLS + file));
   }
 
   private static long size(byte[] header) throws IOException {
@@ -149,7 +147,7 @@ public record Bundle(Map<String, byte[]> files) {
   private void writeCertificates(Path home) throws IOException {
     OwnerOnly.makeFolder(home);
     OwnerOnly.makeFolder(home.resolve("tls"));
-    for (String file : CERTIFICATES) {
+    for (String file : Credentials.FILES) {
       byte[] content = files.get(TLS + file);
       // A bundle may have no certificates. The arbiter then runs without TLS, or fails to start if
       // TLS is required.

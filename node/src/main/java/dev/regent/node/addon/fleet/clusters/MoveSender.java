@@ -1,5 +1,7 @@
 package dev.regent.node.addon.fleet.clusters;
 
+import dev.regent.node.certificates.SpareCredentials;
+import dev.regent.node.certificates.Credentials;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
@@ -156,8 +158,9 @@ public record MoveSender(
       }
     }
     if (file.settings().tls().enabled()) {
-      for (String name : Bundle.CERTIFICATES) {
-        files.put("tls/" + name, Files.readAllBytes(file.settings().tls().folder().resolve(name)));
+      Path tls = SpareCredentials.folderInUse(file.settings().tls());
+      for (String name : Credentials.FILES) {
+        files.put("tls/" + name, Files.readAllBytes(tls.resolve(name)));
       }
     }
     return files;
@@ -175,6 +178,7 @@ public record MoveSender(
         Durable.delete(each);
       }
     }
+    Durable.deleteTree(file.settings().tls().spare());
     Durable.deleteTree(file.home());
     Durable.delete(folder.departed(file.name()));
     Durable.delete(folder.departure(file.name()));
