@@ -12,13 +12,16 @@ import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRow.Fence;
 import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -136,6 +139,10 @@ public final class SwitchoverCommand extends ResultCommand {
         return notDone(chosen.objection(status));
       }
     }
+    Optional<String> objection = avoidDamagedSuccessors(status);
+    if (objection.isPresent()) {
+      return notDone(objection.get());
+    }
     // The request names the epoch from before this wait, so a failover meanwhile cancels it.
     warmUp.await(node, status, Optional.ofNullable(to), this::say);
     Cancellation cancellation = new Cancellation(settings);
@@ -155,6 +162,31 @@ public final class SwitchoverCommand extends ResultCommand {
         yield await(node, before, cancellation);
       }
     };
+  }
+
+  /**
+   * Chooses a standby without damage, or returns why there is none. The primary cannot do that,
+   * because such a standby streams and stays in sync as the last resort for a failover.
+   */
+  private Optional<String> avoidDamagedSuccessors(ClusterStatus status) {
+    List<String> all = to == null ? status.inSync() : List.of(to);
+    List<String> sound = all.stream().filter(it -> damage(status, it).isEmpty()).toList();
+    if (sound.equals(all) || damage(status, status.recordedPrimary()).isPresent()) {
+      return Optional.empty();
+    }
+    if (sound.isEmpty()) {
+      return damage(status, all.getFirst()).map(it -> all.getFirst() + " is not ready: " + it);
+    }
+    to = sound.getFirst();
+    return Optional.empty();
+  }
+
+  private static Optional<String> damage(ClusterStatus status, String member) {
+    return status.member(member).stream()
+        .flatMap(row -> row.findings().stream())
+        .filter(finding -> finding.code() == ProblemCode.POSTGRES_DAMAGED)
+        .map(Finding::problem)
+        .findFirst();
   }
 
   private boolean isSuccessorSilent(ClusterStatus status) {

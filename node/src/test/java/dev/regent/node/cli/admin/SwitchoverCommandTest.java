@@ -94,6 +94,25 @@ class SwitchoverCommandTest {
   }
 
   @Test
+  void aDamagedStandbyIsRejectedOrPassedOver() throws Exception {
+    status =
+        """
+        {"clusterState": {"primary": "p", "epoch": 2, "inSync": [{"member": "s"}, {"member": "t"}]},
+         "members": [
+          {"member": "p", "reachable": true, "role": "primary"},
+          {"member": "s", "reachable": true, "role": "standby", "inSync": true, "findings": [
+            {"code": "POSTGRES_DAMAGED", "members": [], "problem": "its locale is missing"}]},
+          {"member": "t", "reachable": true, "role": "standby", "inSync": true}]}
+        """;
+    assertThat(rejected(PAUSED, "--to", "s").err())
+        .contains("s is not ready: its locale is missing");
+    assertThat(commands).isEmpty();
+
+    rejectedCommand(PAUSED, "switchover");
+    assertThat(commands).singleElement().asString().contains("\"t\"");
+  }
+
+  @Test
   void aSiteWhoseStandbysAnswerLateOnceIsNotRejected() throws Exception {
     firstStatuses.add(STATUS.replace("true, \"role\": \"standby\"", "false"));
     assertThat(rejected(PAUSED, "--site", "b").err()).contains(PAUSED);
