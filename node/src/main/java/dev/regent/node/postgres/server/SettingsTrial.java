@@ -9,6 +9,7 @@ import dev.regent.node.database.programs.ProgramFailedException;
 import dev.regent.node.database.programs.ScratchServer;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.process.SharedMemory;
 import dev.regent.node.settings.PostgresSettings;
@@ -98,6 +99,7 @@ public final class SettingsTrial {
           configured, settings, VersionFile.major(scratch), ControlFile.of(data).limits(), scratch);
       OfflineSettings prepared = new OfflineSettings(commands, scratch);
       Optional<String> objection = start(scratch, prepared, settings);
+      objection = objection.isPresent() ? objection : tooFewSlots(prepared);
       objection = objection.isPresent() || !logsIn ? objection : logIn(prepared);
       accepted = objection.isEmpty() ? settings.own() : accepted;
       return objection;
@@ -109,6 +111,16 @@ public final class SettingsTrial {
     } finally {
       Durable.deleteTree(scratch);
     }
+  }
+
+  /** PostgreSQL counts the existing slots only during recovery, which the trial does not reach. */
+  private Optional<String> tooFewSlots(OfflineSettings prepared)
+      throws IOException, InterruptedException {
+    long slots = Folders.names(data.resolve("pg_replslot")).count();
+    return slots > Configuration.OF_MEMBERS
+            && slots > Long.parseLong(prepared.value("max_replication_slots"))
+        ? Optional.of("max_replication_slots is too low for the %d existing slots".formatted(slots))
+        : Optional.empty();
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.regent.node.postgres.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.PendingSetting;
@@ -216,6 +217,13 @@ class ReconfigurationIT {
           Map.of("ssl_ca_file", "root.crt", "session_preload_libraries", "auto_explain, plpgsql");
       assertThat(one.ask("validate", one.postgres.settings().validate(with(one, "on", valid))))
           .isTrue();
+
+      one.superuserText(
+          "select count(pg_create_physical_replication_slot('s' || n)) from generate_series(1, %d) n"
+              .formatted(Configuration.OF_MEMBERS + 2));
+      PostgresSettings fewSlots = with(one, "on", Map.of("max_replication_slots", "1"));
+      assertThatThrownBy(() -> one.ask("validate", one.postgres.settings().validate(fewSlots)))
+          .hasMessageContaining("max_replication_slots is too low");
     }
   }
 
