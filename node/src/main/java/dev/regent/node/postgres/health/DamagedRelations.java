@@ -50,8 +50,11 @@ final class DamagedRelations {
       Pattern.compile(
           """
           (?:could not (?:open file|(?:read|write) blocks? (?<block>\\d{1,10})\\S* in file)\
-          |invalid page in block (?<invalid>\\d{1,10}) of relation) "?\
-          (?<file>(?:global|base/\\d+|pg_tblspc/(?<space>\\d{1,10})/\\w+/\\d+)/(?<node>\\d{1,10}))\\b""");
+          |invalid page in block (?<invalid>\\d{1,10}) of relation) "?""");
+
+  private static final Pattern PATH =
+      Pattern.compile(
+          "(?:global|base/\\d+|pg_tblspc/(?<space>\\d{1,10})/\\w+/\\d+)/(?<node>\\d{1,10})\\b");
 
   private static final Pattern OF_INDEX =
       Pattern.compile(
@@ -109,11 +112,18 @@ final class DamagedRelations {
     if (!found.lookingAt()) {
       return Optional.empty();
     }
-    String file = found.group("file");
-    long space = file.startsWith("global") ? 1664 : number(found.group("space"));
     long block = Math.max(number(found.group("block")), number(found.group("invalid")));
-    long node = number(found.group("node"));
-    return Optional.of(new Suspect(file, space, node, block, ""))
+    return ofPath(message.substring(found.end()), block);
+  }
+
+  private static Optional<Suspect> ofPath(String text, long block) {
+    Matcher path = PATH.matcher(text);
+    if (!path.lookingAt()) {
+      return Optional.empty();
+    }
+    long space = text.startsWith("global") ? 1664 : number(path.group("space"));
+    long node = number(path.group("node"));
+    return Optional.of(new Suspect(path.group(), space, node, block, ""))
         .filter(it -> (node | space) >> 32 == 0);
   }
 
@@ -127,7 +137,7 @@ final class DamagedRelations {
     noted.removeAll(taken);
     examined =
         Stream.concat(
-                lost.files().stream().flatMap(it -> suspect("could not open file " + it).stream()),
+                lost.files().stream().flatMap(it -> ofPath(it, 0).stream()),
                 Stream.concat(taken.stream(), examined.stream()))
             .distinct()
             .limit(MAX_SUSPECTS)
