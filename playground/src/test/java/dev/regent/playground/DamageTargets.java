@@ -54,6 +54,7 @@ record DamageTargets(Cluster cluster, Member member, String database) {
     Map<Group, List<Path>> files = files().sorted().collect(Collectors.groupingBy(this::group));
     List<Group> lots =
         Stream.of(Group.values())
+            .filter(group -> System.getProperty("damage.group", group.name()).equals(group.name()))
             .flatMap(group -> Collections.nCopies(group.weight, group).stream())
             .toList();
     while (true) {

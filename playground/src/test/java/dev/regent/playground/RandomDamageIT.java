@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * Damages one file of one member at a time. Whenever PostgreSQL notices the damage, the cluster
  * must become redundant again with every acknowledged row, or the doctor must name the file and a
  * command that works. {@code damage.seed} and a damage's number determine what is damaged, but not
- * the timing. {@code damage.also} lists further numbers, which run first.
+ * the timing. {@code damage.also} lists further numbers, which run first, and {@code damage.group}
+ * selects one group of files.
  */
 @OnPlayground(patient = true)
 @Area("damage")
