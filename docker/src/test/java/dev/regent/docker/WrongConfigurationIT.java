@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.util.List;
 import java.util.stream.Stream;
@@ -62,7 +63,7 @@ final class WrongConfigurationIT {
 
   /** S13: the directory is never started, rewound or deleted. */
   @Test
-  void aForeignDataDirectoryIsReportedInOneLineAndLeftUntouched(Cluster cluster) {
+  void aForeignDataDirectoryIsReportedAndLeftUntouched(Cluster cluster) {
     cluster
         .oneOff()
         .onVolumeOf(
@@ -70,14 +71,14 @@ final class WrongConfigurationIT {
     try {
       String foreign = fingerprint(cluster, "data");
 
-      Program.Result result = cluster.oneOff().nodeWith(standby, "");
+      cluster.start(standby);
 
-      assertThat(result.status()).as("%s", result).isPositive();
-      assertThat(complaints(result)).as("%s", result).hasSize(1);
-      assertThat(complaints(result).getFirst())
+      cluster.awaitFirstProblem(ProblemCode.POSTGRES_START_FAILED, standby);
+      assertThat(cluster.tryExec(standby, "regent", "doctor").toString())
           .contains("the data directory belongs to another cluster");
       assertThat(fingerprint(cluster, "data")).isEqualTo(foreign);
     } finally {
+      cluster.stop(standby);
       cluster.oneOff().onVolumeOf(standby, "rm -r data; mv own data");
     }
   }

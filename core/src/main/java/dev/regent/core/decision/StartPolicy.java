@@ -103,7 +103,7 @@ final class StartPolicy {
     Optional<ClusterState> clusterState = context.facts().clusterState();
     Optional<String> refusal = refusal(phase, directory, context);
     if (refusal.isPresent()) { // S13: never start or change the data directory of another cluster.
-      return context.emit(new Effect.Exit(EXIT_REFUSED, refusal.get())).to(phase);
+      return refuse(phase, refusal.get(), directory, context);
     }
     if (clusterState.isPresent()) {
       RejoinPolicy.dropUnlistedFormer(clusterState.get(), context);
@@ -122,6 +122,22 @@ final class StartPolicy {
           .to(Standby.begin(ServerState.STARTING, context.now(), candidateAt));
     }
     return isNew(phase, directory, context) ? PromotionPolicy.foundCluster(context) : phase;
+  }
+
+  /** Exits, unless an existing cluster may need this member's vote. */
+  private static Phase refuse(
+      Starting phase, String reason, Directory directory, DecisionContext context) {
+    ClusterState known = context.facts().clusterState().orElse(null);
+    if (known == null
+        || known.systemId().isEmpty()
+        || !known.voters().members().contains(context.me())
+        || directory.toAdopt().isPresent()) {
+      return context.emit(new Effect.Exit(EXIT_REFUSED, reason)).to(phase);
+    }
+    if (phase.refusal().isEmpty()) {
+      context.warn("PostgreSQL is not started, and this member only votes: %s", reason);
+    }
+    return phase.refusing(reason);
   }
 
   private static String nextStep(ClusterState clusterState, DecisionContext context) {

@@ -107,6 +107,14 @@ public final class MemberFindings {
         Remedies.forStart(reason));
   }
 
+  static Finding foreignDirectory(String reason) {
+    return warning(
+        ProblemCode.POSTGRES_START_FAILED,
+        "PostgreSQL is not started: " + reason,
+        "this member votes, but cannot become a standby or the primary",
+        "correct that, or move the data directory away to get a clone; then restart this member's node");
+  }
+
   static Finding damagedDirectory(String reason) {
     return warning(
         ProblemCode.POSTGRES_DAMAGED,

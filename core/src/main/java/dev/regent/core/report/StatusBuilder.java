@@ -124,6 +124,7 @@ public final class StatusBuilder {
         .data()
         .shortage()
         .map(MemberFindings::diskAlmostFull)
+        .or(() -> refusal(state).map(MemberFindings::foreignDirectory))
         .or(() -> facts.damage().map(MemberFindings::damagedDirectory))
         .or(() -> PrimaryCopy.problem(facts, me).map(MemberFindings::primaryDataMissing))
         .or(
@@ -158,6 +159,10 @@ public final class StatusBuilder {
         .or(() -> attempts.failure().map(reason -> withoutData(facts, reason)))
         .or(() -> notStreaming(state))
         .or(() -> unrecordedAddress(rules, facts));
+  }
+
+  private static Optional<String> refusal(State state) {
+    return state.phase() instanceof Phase.Starting phase ? phase.refusal() : Optional.empty();
   }
 
   private static Optional<Finding> restoredPrimaryLost(Facts facts) {
@@ -330,6 +335,9 @@ public final class StatusBuilder {
    * because members ignore a node that has not been added yet.
    */
   private static String starting(Rules rules, Phase.Starting phase) {
+    if (phase.refusal().isPresent()) {
+      return "starting: only votes, because its data directory cannot be used";
+    }
     boolean alone = phase.known().keySet().stream().allMatch(rules.me()::equals);
     return alone
         ? "starting: no other member answers; if they are running, add this member to the cluster: regent add %s"

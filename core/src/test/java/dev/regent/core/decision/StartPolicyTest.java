@@ -161,18 +161,18 @@ class StartPolicyTest {
     assertThat(slave.passes(LEASE).phase()).isInstanceOf(Candidate.class);
   }
 
-  @ParameterizedTest(name = "directory {0}, record {1} => refused: {2}")
+  @ParameterizedTest(name = "directory {0}, record {1} => {2}")
   @CsvSource({
-    "of this cluster,    names this cluster,        false",
-    "of another cluster, names this cluster,        true",
-    "without identifier, names this cluster,        true",
-    "of another major,   names this cluster,        true",
-    "of another major,   is empty,                  true",
-    "of this cluster,    is of a bootstrap,         true",
-    "of this cluster,    is of the own bootstrap,   false",
+    "of this cluster,    names this cluster,        starts",
+    "of another cluster, names this cluster,        votes",
+    "without identifier, names this cluster,        votes",
+    "of another major,   names this cluster,        votes",
+    "of another major,   is empty,                  exits",
+    "of this cluster,    is of a bootstrap,         exits",
+    "of this cluster,    is of the own bootstrap,   starts",
   })
   void s13AForeignDataDirectoryIsNeitherStartedNorWiped(
-      String directory, String record, boolean refused) {
+      String directory, String record, String outcome) {
     Directory found =
         switch (directory) {
           case "of this cluster" -> Fixtures.directory(SLAVES);
@@ -189,7 +189,10 @@ class StartPolicyTest {
           default -> EMPTY_RECORD;
         };
     TestNode node = started(SLAVE).on(witnessed, new Event.DirectoryFound(found));
-    if (refused) {
+    if (outcome.equals("votes")) {
+      assertThat(node.effects()).isEmpty();
+      assertThat(node.phase(Starting.class).refusal()).isPresent();
+    } else if (outcome.equals("exits")) {
       assertThat(node.effects())
           .singleElement()
           .isInstanceOfSatisfying(
@@ -210,12 +213,8 @@ class StartPolicyTest {
     node.on(
         TestNode.witnessed(PAIR),
         new Event.DirectoryFound(with(Optional.of("7399999999999999999"), Optional.empty())));
-    assertThat(node.effects(Effect.Exit.class))
-        .singleElement()
-        .satisfies(
-            exit ->
-                assertThat(exit.sentence())
-                    .contains("7399999999999999999", SYSTEM, "Nothing was touched"));
+    assertThat(StatusBuilder.of(node.rules(), node.state(), node.now()).trouble())
+        .contains("7399999999999999999", SYSTEM, "Nothing was touched");
   }
 
   @Test

@@ -48,25 +48,34 @@ public sealed interface Phase {
   /** The phases in which PostgreSQL does not run or is not expected to answer. */
   sealed interface WithoutServer extends Phase {}
 
-  /** The member has just started, and asks the others what they know. */
-  record Starting(Map<MemberId, Answer.Known> known, Optional<Moment> askedAt)
+  /**
+   * The member has just started, and asks the others what they know.
+   *
+   * @param refusal why it only votes, and leaves its data directory alone (S13)
+   */
+  record Starting(
+      Map<MemberId, Answer.Known> known, Optional<Moment> askedAt, Optional<String> refusal)
       implements WithoutServer {
     public Starting {
       known = Map.copyOf(known);
     }
 
     public static Starting begin() {
-      return new Starting(Map.of(), Optional.empty());
+      return new Starting(Map.of(), Optional.empty(), Optional.empty());
     }
 
     public Starting withAnswer(MemberId from, Answer.Known answer) {
       Map<MemberId, Answer.Known> all = new HashMap<>(known);
       all.put(from, answer);
-      return new Starting(all, askedAt);
+      return new Starting(all, askedAt, refusal);
     }
 
     public Starting asked(Moment now) {
-      return new Starting(known, Optional.of(now));
+      return new Starting(known, Optional.of(now), refusal);
+    }
+
+    public Starting refusing(String reason) {
+      return new Starting(known, askedAt, Optional.of(reason));
     }
   }
 

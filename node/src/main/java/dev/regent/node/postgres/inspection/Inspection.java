@@ -50,7 +50,7 @@ public final class Inspection {
                   + " run regent restore --cancel to start without the backup")
           : new DataDirectory.Absent();
     }
-    Optional<DataDirectory.Damaged> damaged = damage();
+    Optional<DataDirectory.Damaged> damaged = isRemnant() ? examine() : damage();
     if (damaged.isPresent()) {
       return damaged.get();
     }
@@ -82,15 +82,28 @@ public final class Inspection {
    * while the server runs. Returns empty for any other directory.
    */
   public Optional<DataDirectory.Damaged> damage() throws InterruptedException {
+    return hasCopyId() || isConfiguredHere() ? examine() : Optional.empty();
+  }
+
+  private boolean isConfiguredHere() {
+    return Configuration.isOf(folder.me, data) && !new AdoptionMark(data).isSet();
+  }
+
+  /**
+   * Whether the top-level files have been deleted. No server can start here, and the system
+   * identifier still shows whose directory it was.
+   */
+  private boolean isRemnant() {
+    return Files.notExists(data.resolve(VersionFile.NAME))
+        && Files.exists(data.resolve(ControlFile.PATH));
+  }
+
+  private Optional<DataDirectory.Damaged> examine() throws InterruptedException {
     Optional<String> systemId = Optional.empty();
-    boolean hasCopyId = hasCopyId();
-    if (!hasCopyId && (!Configuration.isOf(folder.me, data) || new AdoptionMark(data).isSet())) {
-      return Optional.empty();
-    }
     try {
       ControlFile control = ControlFile.of(data);
       systemId = Optional.of(control.systemId());
-      requireIntact(CopyFile.NAME, hasCopyId);
+      requireIntact(CopyFile.NAME, hasCopyId());
       requireIntact(
           VersionFile.NAME, VersionFile.findMajor(data).filter(it -> it >= 10).isPresent());
       for (String lost : new LossMark(data).files()) {
@@ -154,10 +167,7 @@ public final class Inspection {
    * created the directory or began to adopt it, or if the directory is missing or empty.
    */
   public boolean isOwn() throws IOException {
-    return folder.isAbsent()
-        || hasCopyId()
-        || isBegun()
-        || (Configuration.isOf(folder.me, data) && !new AdoptionMark(data).isSet());
+    return folder.isAbsent() || hasCopyId() || isBegun() || isConfiguredHere();
   }
 
   /**
