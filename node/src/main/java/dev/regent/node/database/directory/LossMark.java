@@ -14,10 +14,12 @@ import java.util.stream.Stream;
  * clone and a rewind copy the loss, so both keep this file.
  */
 public final class LossMark {
+  public static final String NAME = "regent.lost";
+
   private final Path file;
 
   public LossMark(Path directory) {
-    this.file = directory.resolve("regent.lost");
+    this.file = directory.resolve(NAME);
   }
 
   /** Returns the paths of the relations, relative to the data directory. */

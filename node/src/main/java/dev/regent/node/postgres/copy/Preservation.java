@@ -5,6 +5,7 @@ import dev.regent.node.database.config.AsynchronousMark;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.directory.KeptCopies.Reason;
+import dev.regent.node.database.directory.LossMark;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.Upstream;
@@ -15,9 +16,11 @@ import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.PromotionRecord;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -35,6 +38,27 @@ public record Preservation(DataFolder folder, Sessions sessions) {
   private static final String ASYNCHRONOUS =
       "commits did not wait for a standby (synchronous_commit was off or local)";
 
+  /**
+   * Lists the losses that the source has noticed, and the tables of which only the free space map
+   * is left. When PostgreSQL drops a table, it deletes that map first.
+   */
+  private static final String LOST_FILES =
+      """
+      with folders(path) as (
+        select 'base/' || oid from pg_database
+        union all select concat_ws('/', 'pg_tblspc', space, version, oid)
+          from pg_ls_dir('pg_tblspc', true, false) space,
+            pg_ls_dir('pg_tblspc/' || space, true, false) version,
+            pg_database
+         where starts_with(version, 'PG_'))
+      select regexp_split_to_table(encode(pg_read_binary_file('%s', 0, 65536, true), 'escape'), '\\n')
+      union all select file
+        from folders, pg_ls_dir(path, true, false) name, concat(path, '/', left(name, -4)) file
+       where case when name ~ '^[0-9]+_fsm$' then pg_stat_file(file, true) is null end
+      limit 1000
+      """
+          .formatted(LossMark.NAME);
+
   /** Saves the WAL, and returns why the directory must be set aside; empty if it need not be. */
   public Optional<Reason> run(Retention retention, Upstream source)
       throws SQLException, IOException, InterruptedException {
@@ -50,12 +74,32 @@ public record Preservation(DataFolder folder, Sessions sessions) {
                 () ->
                     Optional.of(ASYNCHRONOUS)
                         .filter(it -> new AsynchronousMark(folder.data).isSet()));
-    return switch (retention.scope()) {
-      case DIVERGED -> Optional.of(new Reason(doubt));
-      // Damaged WAL may be saved only in part, so the doubt remains with the directory.
-      case DAMAGED -> save(retention, doubt, source).or(() -> Optional.of(new Reason(doubt)));
-      case WAL -> save(retention, doubt, source);
-    };
+    Optional<String> lost = lostOn(source);
+    if (lost.isPresent() || retention.scope() == Retention.Scope.DIVERGED) {
+      return Optional.of(new Reason(lost.or(() -> doubt)));
+    }
+    // Damaged WAL may be saved only in part, so the doubt remains with the directory.
+    return save(retention, doubt, source)
+        .or(
+            () ->
+                Optional.of(new Reason(doubt))
+                    .filter(it -> retention.scope() == Retention.Scope.DAMAGED));
+  }
+
+  /** Describes a file that the source has lost, and of which this may be the only intact copy. */
+  private Optional<String> lostOn(Upstream source) throws IOException {
+    try (Session session = sessions.forCloneChecks(source, Sessions.APPLICATION_NAME, TIMEOUT)) {
+      List<String> lostHere = new LossMark(folder.data).files();
+      return session.column(LOST_FILES).stream()
+          .filter(file -> !file.isEmpty() && !lostHere.contains(file))
+          .filter(file -> folder.data.resolve(file).toFile().length() > 0)
+          .findFirst()
+          .map(file -> "%s has lost the file %s".formatted(source.member(), file));
+    } catch (SQLException | AccessDeniedException e) {
+      // A failed precaution must not leave the cluster without a standby.
+      LOG.warn("cannot check whether {} has lost files: {}", source.member(), Failures.describe(e));
+      return Optional.empty();
+    }
   }
 
   private Optional<Reason> save(Retention retention, Optional<String> doubt, Upstream source)

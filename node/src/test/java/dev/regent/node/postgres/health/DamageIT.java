@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.core.values.Health;
 import dev.regent.core.values.Health.Extent;
 import dev.regent.core.values.ProcessFailure;
+import dev.regent.core.values.Retention;
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.LossMark;
 import dev.regent.node.database.programs.LogLine;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.DataDirectory;
+import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.PostgresSettings;
@@ -34,6 +38,8 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The probe finds damage that only new sessions meet, and the node repairs modes and its own files.
@@ -316,6 +322,89 @@ class DamageIT {
       assertThat(file(one, "regent.started")).hasContent(fallback);
       assertThat(one.ask("test", one.postgres.settings().startObstacle()).orElseThrow())
           .contains(Credentials.KEY);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void s16TheOnlyCopyOfAFileIsSetAsideOnceThereIsDiskSpace(boolean noticed) throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.app("create table t as select generate_series(1, 5000)");
+      one.app("create table dropped as table t");
+      one.app("vacuum t, dropped");
+      String table = one.appText("select pg_relation_filepath('t')");
+      try (TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+        Path kept = folder.resolve("two/data.kept");
+        two.ask("kill", two.postgres.server().kill());
+        one.app("drop table dropped");
+        one.superuserText("select pg_backup_start('a checkpoint', true)");
+        two.ask("clone", two.postgres.directory().cloneFrom(one.upstream(), Retention.NONE));
+        assertThat(kept).doesNotExist();
+
+        if (noticed) {
+          new LossMark(one.settings.dataDirectory()).add(table);
+        } else {
+          Files.delete(file(one, table));
+        }
+        assertThatThrownBy(
+                () ->
+                    two.ask(
+                        "rewind",
+                        two.postgres.directory().rewindTo(one.upstream(), Retention.NONE)))
+            .hasMessageContaining("one has lost the file " + table);
+        Path huge = file(one, table).resolveSibling("999999");
+        try (RandomAccessFile sparse = new RandomAccessFile(huge.toFile(), "rw")) {
+          sparse.setLength(2 * Files.getFileStore(folder).getTotalSpace());
+        }
+        assertThatThrownBy(
+                () ->
+                    two.ask(
+                        "clone",
+                        two.postgres.directory().cloneFrom(one.upstream(), Retention.NONE)))
+            .hasMessageContaining("Free some space");
+        assertThat(file(two, table)).isNotEmptyFile();
+
+        Files.delete(huge);
+        two.ask("clone", two.postgres.directory().cloneFrom(one.upstream(), Retention.NONE));
+        assertThat(kept.resolve("diverged-1/data").resolve(table)).isNotEmptyFile();
+      }
+    }
+  }
+
+  @Test
+  void aServerStartsAndStreamsWithTheSpareCertificates() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      SpareCredentials.refresh(two.settings.tls());
+      Durable.deleteTree(two.settings.tls().folder());
+      restart(two);
+
+      two.ask("follow", two.postgres.replication().follow(one.upstream()));
+      String streams = "select count(*) from pg_stat_wal_receiver where status = 'streaming'";
+      assertThat(
+              Deadline.after(TIMEOUT)
+                  .await(POLL_INTERVAL, () -> two.superuserText(streams).equals("1")))
+          .isTrue();
+    }
+  }
+
+  @Test
+  void aDirectoryWithoutItsTopLevelFilesIsDamagedAndIsSetAside() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      two.ask("stop", two.postgres.server().stop());
+      for (Path each : Folders.list(two.settings.dataDirectory())) {
+        if (Files.isRegularFile(each)) {
+          Files.delete(each);
+        }
+      }
+      assertThat(two.ask("inspect", two.postgres.directory().inspect()))
+          .isInstanceOfSatisfying(
+              DataDirectory.Damaged.class, it -> assertThat(it.systemId()).isPresent());
+
+      Retention damaged = new Retention(Retention.Scope.DAMAGED, List.of(), Optional.empty());
+      two.ask("clone", two.postgres.directory().cloneFrom(one.upstream(), damaged));
+      assertThat(folder.resolve("two/data.kept/damaged-1/data/base")).isNotEmptyDirectory();
     }
   }
 

@@ -3,6 +3,7 @@ package dev.regent.node.observation.doctor.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.certificates.Authority;
+import dev.regent.node.settings.Tls;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,6 @@ class ExpiringCertificateTest {
   private ExpiringCertificate made(Instant at) throws Exception {
     Path own = folder.resolve("pg-1");
     Authority.in(folder, Instant.now()).issue(own, new MemberId("pg-1"), "10.0.0.1", at);
-    return new ExpiringCertificate(own);
+    return new ExpiringCertificate(new Tls(true, own, own.resolve("none")));
   }
 }
