@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The primary's data directory and witness record are restored from a snapshot while all members
- * are stopped. The standby, which has the newer data, is the last member to answer (S16).
+ * are stopped. The standby, which has the newer data, is the last member to answer (S18).
  */
 @OnPlayground
 @Area("failover")

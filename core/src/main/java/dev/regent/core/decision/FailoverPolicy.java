@@ -60,6 +60,7 @@ public final class FailoverPolicy {
         && !context.rules().isArbiter()) {
       context.emit(new Effect.DropFormer());
     }
+    RejoinPolicy.learn(state.facts(), context);
     SiteRestartPolicy.learn(state.phase(), event, context);
     SnapshotPolicy.learn(state, event, context);
     ElectionDelayPolicy.learn(state.facts(), context);
@@ -84,7 +85,7 @@ public final class FailoverPolicy {
 
   private static Phase next(State before, Event event, DecisionContext context) {
     // S12: a newer cluster state than its own proves that another primary was elected, or that this
-    // member was restored from a snapshot (S16). Block clients before anything else.
+    // member was restored from a snapshot (S18). Block clients before anything else.
     if (before.phase() instanceof Writable writable) {
       Optional<ClusterState> successor =
           context.facts().clusterState().filter(it -> it.isNewerThan(writable.clusterState()));

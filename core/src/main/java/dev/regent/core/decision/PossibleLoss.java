@@ -98,7 +98,7 @@ public final class PossibleLoss {
             && SnapshotPolicy.problem(context.rules(), context.facts()).isEmpty();
     boolean whole = wasPrimary || (set.votersNeeded() == 1 && mine.isPresent());
     String has = "its WAL ends at %s".formatted(data.position());
-    // A snapshot keeps the copy id, so the id proves nothing after a restart (S16).
+    // A snapshot keeps the copy id, so the id proves nothing after a restart (S18).
     boolean mayBeRestored = !context.facts().snapshotCheck().passed();
     if (whole && !context.rules().commits().asynchronous() && mayBeRestored) {
       return ("%s. This copy had every acknowledged commit, but has restarted since. If it was"

@@ -186,7 +186,7 @@ final class PromotionPolicy {
     if (answer.round() == phase.update().round()
         && answer.answer() instanceof Answer.Refused no
         && (no.reason() == Refusal.OUTDATED || no.reason() == Refusal.RESIGNED)) {
-      // S16: the witness will never accept this revision, so repeating it would not help.
+      // S19: the witness will never accept this revision, so repeating it would not help.
       context.warn(
           "giving up epoch %s: the witness record of %s shows that the epoch has already been used",
           phase.clusterState().epoch(), answer.from());

@@ -15,8 +15,10 @@ import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.RejoinAttempts;
 import dev.regent.core.values.Retention;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.PromotionRecord;
 import java.util.Optional;
 
 /**
@@ -25,6 +27,18 @@ import java.util.Optional;
  */
 final class RejoinPolicy {
   private RejoinPolicy() {}
+
+  /** A clone from before the last promotion does not show how another clone would turn out. */
+  static void learn(Facts before, DecisionContext context) {
+    if (context.facts().data().rejoinAttempts().ofPrimary()
+        && !lastPromotion(before).equals(lastPromotion(context.facts()))) {
+      context.recordRejoinAttempts(it -> it.withOfPrimary(false));
+    }
+  }
+
+  private static Optional<Epoch> lastPromotion(Facts facts) {
+    return facts.clusterState().flatMap(ClusterState::lastPromotion).map(PromotionRecord::epoch);
+  }
 
   /**
    * Whether an upgrade is being rolled back, and this member must switch to the data directory that
@@ -47,10 +61,11 @@ final class RejoinPolicy {
    * again (S13). A rewind would be unsafe in the other cases, because {@code pg_rewind} cannot
    * distinguish two promotions that created the same timeline number.
    */
-  static Phase replace(Mismatch mismatch, MemberId primary, DecisionContext context) {
+  static Phase replace(
+      Mismatch mismatch, boolean doubtful, MemberId primary, DecisionContext context) {
     boolean rewind =
         mismatch.rewindable()
-            && mismatch.doubt().isEmpty()
+            && !doubtful
             && !context.facts().data().rejoinAttempts().areRewindsUsedUp();
     context.warn(
         "%s: %s", mismatch.reason(), rewind ? "rewinding to " + primary : "cloning the data again");
@@ -149,7 +164,7 @@ final class RejoinPolicy {
       return retryLater(context);
     }
     // The cluster state may have changed while PostgreSQL was stopping.
-    Retention retention = HistoryPolicy.retention(context.facts(), context.me());
+    Retention retention = KeptDataPolicy.retention(context.facts(), context.me());
     if (retention.scope() != Retention.Scope.WAL) {
       return copy(context);
     }
@@ -163,7 +178,7 @@ final class RejoinPolicy {
 
   /** Clones another standby if possible, otherwise the primary. */
   static Phase copy(DecisionContext context) {
-    Retention retention = HistoryPolicy.retention(context.facts(), context.me());
+    Retention retention = KeptDataPolicy.retention(context.facts(), context.me());
     return confirmed(context)
         .map(primary -> copy(primary, standbyToClone(primary, context), retention, context))
         .orElseGet(() -> retryLater(context));

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Tells apart two promotions with the same epoch and timeline number (S16). An election uses an
+ * Tells apart two promotions with the same epoch and timeline number (S19). An election uses an
  * epoch twice only if witness records were restored from snapshots.
  */
 final class ReusedEpochPolicy {
@@ -100,7 +100,7 @@ final class ReusedEpochPolicy {
   private static Optional<PromotionRecord> sameElection(PromotionRecord own, ClusterState state) {
     List<PromotionRecord> history = state.history();
     return IntStream.range(1, history.size())
-        .filter(index -> !KeptDataPolicy.isForced(history, index))
+        .filter(index -> history.get(index - 1).epoch().generation() == own.epoch().generation())
         .mapToObj(history::get)
         .filter(it -> it.epoch().equals(own.epoch()) && it.timeline() == own.timeline())
         .findFirst();

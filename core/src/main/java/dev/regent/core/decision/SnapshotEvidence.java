@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Recognizes from the witnesses' records that this member was restored from a snapshot (S16).
+ * Recognizes from the witnesses' records that this member was restored from a snapshot (S18).
  * {@link SnapshotPolicy} decides what follows from that.
  *
  * <p>No crash or restart may look like a restore, because a restored member waits for the other

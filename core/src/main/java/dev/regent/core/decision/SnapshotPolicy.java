@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 
 /**
  * Gives priority to the data directory with the most WAL if members may have been restored from
- * snapshots (S16).
+ * snapshots (S18).
  *
  * <p>A member whose {@link SnapshotCheck} has not passed compares its WAL with that of the
  * reachable members before it becomes a candidate. A standby that has been streaming has passed the
@@ -115,7 +115,9 @@ public final class SnapshotPolicy {
     boolean starting =
         state.phase() instanceof Phase.Standby standby
             ? standby.server() == Phase.ServerState.STARTING
-            : state.phase() instanceof Phase.Starting && known.holdsData();
+            : state.phase() instanceof Phase.Starting start
+                && start.refusal().isEmpty()
+                && known.holdsData();
     Optional<Position> end =
         Stream.concat(
                 Stream.of(replayed).filter(it -> running && !it.equals(Position.NONE)),

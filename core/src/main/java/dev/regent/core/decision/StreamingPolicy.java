@@ -50,7 +50,10 @@ final class StreamingPolicy {
     }
     Optional<Mismatch> mismatch =
         HistoryPolicy.mismatch(context.facts(), clusterState, context.me());
-    boolean doubtful = mismatch.flatMap(Mismatch::doubt).isPresent();
+    Optional<String> doubt =
+        mismatch.flatMap(
+            it -> KeptDataPolicy.doubt(it, context.facts(), clusterState, context.me()));
+    boolean doubtful = doubt.isPresent();
     boolean diverged = doubtful && hasDiverged(mismatch.orElseThrow(), named, data);
     if (!diverged && (mismatch.isEmpty() || doubtful || named)) {
       return stream(phase, clusterState, due && !named, context);
@@ -58,21 +61,24 @@ final class StreamingPolicy {
     // If a fresh clone of the primary contradicts the history, the next one would do so too.
     boolean futile = diverged && data.rejoinAttempts().ofPrimary();
     if (due && !named && !futile && !mayHaveDelayedWal(phase, context)) {
-      return RejoinPolicy.replace(mismatch.orElseThrow(), clusterState.primary(), context);
+      return RejoinPolicy.replace(
+          mismatch.orElseThrow(), doubtful, clusterState.primary(), context);
     }
-    return diverged ? isolate(phase, mismatch.orElseThrow(), clusterState, context) : phase;
+    return diverged
+        ? isolate(
+            phase,
+            mismatch.orElseThrow().reason() + ", and " + doubt.orElseThrow(),
+            clusterState,
+            context)
+        : phase;
   }
 
   /** Keeps a diverged copy away from the primary and from readers until it is set aside (S16). */
   private static Standby isolate(
-      Standby phase, Mismatch mismatch, ClusterState clusterState, DecisionContext context) {
+      Standby phase, String divergence, ClusterState clusterState, DecisionContext context) {
     RejoinAttempts attempts = context.facts().data().rejoinAttempts();
     String reason =
-        "%s, and %s%s"
-            .formatted(
-                mismatch.reason(),
-                mismatch.doubt().orElseThrow(),
-                attempts.failure().map(it -> "; the clone has failed: " + it).orElse(""));
+        divergence + attempts.failure().map(it -> "; the clone has failed: " + it).orElse("");
     if (attempts.kept().isEmpty()) {
       context.warn("the data here may contain commits that the primary lacks: %s", reason);
     }

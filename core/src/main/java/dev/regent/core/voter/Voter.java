@@ -139,7 +139,7 @@ public final class Voter {
       long now,
       long leaseNanos) {
     // A vote is repeated only until its epoch has a primary. A candidate that asks later has been
-    // restored from a snapshot, and has forgotten that it used the epoch (S16).
+    // restored from a snapshot, and has forgotten that it used the epoch (S19).
     boolean again =
         epoch.equals(record.promise())
             && record.votedFor().filter(candidate::equals).isPresent()

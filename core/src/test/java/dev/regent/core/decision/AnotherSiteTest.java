@@ -251,7 +251,7 @@ class AnotherSiteTest {
 
   @ParameterizedTest(name = "{0} answers, and has heard a primary: {1} => election: {2}")
   @CsvSource({"pg-third, false, true", "arbiter, true, true", "arbiter, false, false"})
-  void s16ASiteThatWasDownAsAWholeWaitsForTheOtherSite(String from, boolean heard, boolean elects) {
+  void s17ASiteThatWasDownAsAWholeWaitsForTheOtherSite(String from, boolean heard, boolean elects) {
     TestNode node = restartedPrimary();
     assertThat(asksForVotes(node)).isFalse();
     assertThat(SiteRestartPolicy.awaited(node.rules(), node.state(), node.now()))
@@ -277,14 +277,14 @@ class AnotherSiteTest {
   }
 
   @Test
-  void s16ASiteThatLearnsOfAForcedPromotionElectsNoPrimary() {
+  void s17ASiteThatLearnsOfAForcedPromotionElectsNoPrimary() {
     ClusterState forced = STATE.forcedBy(epoch(7_000_001), THIRD);
     assertThat(asksForVotes(restartedPrimary().answered(THIRD, knowing(forced)))).isFalse();
   }
 
   /** An operator who only ends a maintenance pause has not checked the other site. */
   @Test
-  void s16AnOrdinaryResumeDoesNotEndTheWait() {
+  void s17AnOrdinaryResumeDoesNotEndTheWait() {
     Event resume = new Event.CommandReceived(new OperatorCommand.Resume(false), 7);
     TestNode node = restartedPrimary().on(resume).on(resume);
     assertThat(node.effects()).singleElement().asString().contains("--ignore-other-site");
@@ -292,7 +292,7 @@ class AnotherSiteTest {
   }
 
   @Test
-  void s16AForcedResumeEndsTheWaitForTheOtherSite() {
+  void s17AForcedResumeEndsTheWaitForTheOtherSite() {
     Event resume = new Event.CommandReceived(new OperatorCommand.Resume(true), 7);
     TestNode node = restartedPrimary().on(resume).on(resume);
     assertThat(node.effects())

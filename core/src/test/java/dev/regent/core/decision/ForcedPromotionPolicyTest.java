@@ -129,7 +129,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void s16TheLossIsStatedAgainAfterAllWalWithinReachWasReplayed() {
+  void s18TheLossIsStatedAgainAfterAllWalWithinReachWasReplayed() {
     Event lags = Fixtures.standbySees(at(2, "0/6000000"), lsn("0/6000100"), lsn("0/6000000"));
     TestNode node = unnamed().knows(lags);
     accepted(node);
@@ -144,7 +144,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void s16TheLossNamesTheSourcesThatFailed() {
+  void s18TheLossNamesTheSourcesThatFailed() {
     FetchedWal result =
         new FetchedWal(at(2, "0/6000000"), List.of("fetching from the archive failed"), 0);
     assertThat(lossAfter(new Event.WalFetched(result)))
@@ -162,7 +162,7 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
-  void s16ARestartedStandbyDoesNotClaimToHaveEveryCommit() {
+  void s18ARestartedStandbyDoesNotClaimToHaveEveryCommit() {
     assertThat(accepted(TestNode.standby(Fixtures.pair(SLAVE), PAIR).snapshotCheckPassed(false)))
         .contains("If it was restored from a snapshot, later commits are lost; ")
         .doesNotContain("lacks no acknowledged commit");

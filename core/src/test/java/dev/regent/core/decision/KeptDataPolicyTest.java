@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.values.BegunPromotion;
@@ -71,7 +72,7 @@ class KeptDataPolicyTest {
   private static String outcome(TestNode node) {
     if (node.phase() instanceof Phase.Rejoining) {
       Retention.Scope scope =
-          HistoryPolicy.retention(node.state().facts(), node.rules().me()).scope();
+          KeptDataPolicy.retention(node.state().facts(), node.rules().me()).scope();
       if (scope != Retention.Scope.WAL) {
         return scope == Retention.Scope.DIVERGED ? "kept" : "set aside";
       }
@@ -192,21 +193,23 @@ class KeptDataPolicyTest {
     FORCED + ", false"
   })
   void s16AnUnrecordedPromotionServedNoClientIfAFailoverReplacedIt(String then, boolean proven) {
-    assertThat(
-            KeptDataPolicy.reasonToKeepOwnPromotion(
-                    new BegunPromotion(epoch(2), 3), Position.NONE, SLAVE, after(then).history())
-                .isEmpty())
-        .isEqualTo(proven);
+    assertThat(doubtAfterOwnPromotion(after(then), Position.NONE).isEmpty()).isEqualTo(proven);
   }
 
   @Test
   void s16APromotionUnderWhichWalWasConfirmedHasBeenRecordedAndForgotten() {
-    List<PromotionRecord> history = after("3 pg-third 0/5000000").history();
-    Position confirmed = new Position(3, lsn("0/6000000"));
-    assertThat(
-            KeptDataPolicy.reasonToKeepOwnPromotion(
-                new BegunPromotion(epoch(2), 3), confirmed, SLAVE, history))
+    assertThat(doubtAfterOwnPromotion(after("3 pg-third 0/5000000"), at(3, "0/6000000")))
         .isPresent();
+  }
+
+  private static Optional<String> doubtAfterOwnPromotion(ClusterState state, Position confirmed) {
+    TestNode node =
+        standby(state, "0/6000000")
+            .holds(Fixtures.directory(Fixtures.SLAVES).promoting(new BegunPromotion(epoch(2), 3)));
+    Facts facts = node.state().facts();
+    facts = facts.withSnapshotCheck(facts.snapshotCheck().withConfirmed(confirmed));
+    return KeptDataPolicy.doubt(
+        HistoryPolicy.mismatch(facts, state, SLAVE).orElseThrow(), facts, state, SLAVE);
   }
 
   /** The cluster state after an upgrade in the next epoch. */
@@ -255,7 +258,7 @@ class KeptDataPolicyTest {
         failedOver.withPromotion(failedOver.history().getLast().asUnverified(), 200);
     ClusterState state = upgraded(before);
     TestNode node = standby(state, "0/6000000").on(heartbeat(state));
-    Retention retention = HistoryPolicy.retention(node.state().facts(), SLAVE);
+    Retention retention = KeptDataPolicy.retention(node.state().facts(), SLAVE);
     assertThat(retention.history()).isEqualTo(before.history());
     assertThat(retention.doubt()).isPresent();
     assertThat(outcome(node)).isEqualTo("replaced");
@@ -275,7 +278,7 @@ class KeptDataPolicyTest {
   }
 
   @Test
-  void aFreshCloneThatContradictsTheHistoryIsNotSetAsideAgain() {
+  void aFreshCloneThatContradictsTheHistoryIsSetAsideAgainOnlyAfterAnotherPromotion() {
     ClusterState state = after(FORCED);
     TestNode node = standby(state, "0/6000000").on(heartbeat(state));
     node.on(new Event.Stopped(Optional.empty()));
@@ -283,5 +286,8 @@ class KeptDataPolicyTest {
     node.on(new Event.Started(at(2, "0/6000000")));
     assertThat(outcome(node.passes(Duration.ofSeconds(20), heartbeat(state))))
         .isEqualTo("isolated");
+
+    ClusterState next = after(FORCED + "; 7000002 pg-master 0/5000100");
+    assertThat(outcome(node.on(TestNode.witnessed(next), heartbeat(next)))).isEqualTo("kept");
   }
 }

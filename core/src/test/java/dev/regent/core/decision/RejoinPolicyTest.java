@@ -79,7 +79,7 @@ class RejoinPolicyTest {
   private static String outcome(TestNode node) {
     if (node.phase() instanceof Rejoining rejoining) {
       Retention.Scope scope =
-          HistoryPolicy.retention(node.state().facts(), node.rules().me()).scope();
+          KeptDataPolicy.retention(node.state().facts(), node.rules().me()).scope();
       if (scope != Retention.Scope.WAL) {
         return scope == Retention.Scope.DIVERGED ? "kept" : "set aside";
       }

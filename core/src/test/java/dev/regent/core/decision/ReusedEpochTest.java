@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** S16 after restored witnesses have elected two primaries for epoch 2, both on timeline 3. */
+/** S19 after restored witnesses have elected two primaries for epoch 2, both on timeline 3. */
 class ReusedEpochTest {
   private static final ClusterState BEFORE = Fixtures.clusterState(1, 4, MASTER, ONLY_SLAVE);
   private static final String START = "0/5000000";
@@ -83,7 +83,7 @@ class ReusedEpochTest {
 
   @ParameterizedTest(name = "the rival has the same revision: {0}")
   @ValueSource(booleans = {true, false})
-  void s16APrimaryThatIsRefusedForARivalIsReelected(boolean tie) {
+  void s19APrimaryThatIsRefusedForARivalIsReelected(boolean tie) {
     ClusterState own = tie ? OF_MASTER : OF_MASTER.withPaused(false);
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), own).on(refusal(OF_SLAVE));
     assertThat(node.asked())
@@ -99,7 +99,7 @@ class ReusedEpochTest {
   }
 
   @Test
-  void s16APromotionThatIsRefusedForARivalAsksForReelection() {
+  void s19APromotionThatIsRefusedForARivalAsksForReelection() {
     TestNode node = TestNode.restarted(Fixtures.pair(MASTER), BEFORE).later(Duration.ofSeconds(3));
     node.electedIn(2, ARBITER, BEFORE).recordedBy(MASTER);
     node.on(TestNode.witnessed(node.phase(Phase.Promoting.class).clusterState()));
@@ -116,7 +116,7 @@ class ReusedEpochTest {
   }
 
   @Test
-  void s16TheOtherPrimaryKeepsItsDataEvenIfItIsInSync() {
+  void s19TheOtherPrimaryKeepsItsDataEvenIfItIsInSync() {
     ClusterState state = OF_MASTER.withInSync(ONLY_SLAVE);
     TestNode node = formerPrimary(SLAVE, START, state).on(heartbeat(state));
     assertThat(node.effects(Effect.Follow.class)).isEmpty();
@@ -124,7 +124,7 @@ class ReusedEpochTest {
   }
 
   @Test
-  void s16AStandbyOfTheOtherPrimarySetsItsDataAside() {
+  void s19AStandbyOfTheOtherPrimarySetsItsDataAside() {
     TestNode node = restarted(OF_SLAVE, onTimelineThree(THIRD, START), 3);
     node.on(TestNode.witnessed(SETTLED), heartbeat(SETTLED));
     assertThat(node.effects(Effect.Follow.class)).isEmpty();
@@ -151,7 +151,7 @@ class ReusedEpochTest {
   /** The history says that pg-master began timeline 3 at {@code START}. */
   @ParameterizedTest(name = "{0} began it at {1}")
   @CsvSource({"pg-slave, 0/4000000", "pg-slave, 0/5000000", "pg-master, 0/4000000"})
-  void s16AfterAForcedPromotionACloneFollowsAndTheRivalIsKept(String name, String start) {
+  void s19AfterAForcedPromotionACloneFollowsAndTheRivalIsKept(String name, String start) {
     MemberId me = new MemberId(name);
     Set<MemberId> off = Set.of(me.equals(MASTER) ? SLAVE : MASTER, THIRD);
     TestNode forced = formerPrimary(me, start, OF_MASTER).later(Duration.ofSeconds(3));
@@ -165,6 +165,9 @@ class ReusedEpochTest {
 
     TestNode rival = formerPrimary(MASTER, START, state);
     assertThat(HistoryPolicy.mismatch(rival.state().facts(), state, MASTER))
-        .hasValueSatisfying(it -> assertThat(it.doubt()).isPresent());
+        .hasValueSatisfying(
+            it ->
+                assertThat(KeptDataPolicy.doubt(it, rival.state().facts(), state, MASTER))
+                    .isPresent());
   }
 }

@@ -183,7 +183,7 @@ class ServerFaultPolicyTest {
   }
 
   @Test
-  void s16ADamagedDirectoryIsNotReportedAsHavingNoWal() {
+  void s18ADamagedDirectoryIsNotReportedAsHavingNoWal() {
     TestNode node = startedWithDamage(ALONE.systemId().orElseThrow());
     Answer.Known known =
         new Answer.Known(true, true, Epoch.NONE, Optional.empty(), Optional.empty(), 0, 0);
@@ -192,6 +192,8 @@ class ServerFaultPolicyTest {
 
   @Test
   void s13ADamagedDirectoryOfAnotherClusterIsNotTouched() {
-    assertThat(startedWithDamage("1").effects(Effect.Exit.class)).hasSize(1);
+    TestNode node = startedWithDamage("1").on(HEARTBEAT);
+    assertThat(node.effects(Effect.Clone.class)).isEmpty();
+    assertThat(status(node).trouble()).contains("does not belong to a cluster");
   }
 }

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** S16 after restores from snapshots. pg-master was the primary on timeline 2. */
+/** S18 after restores from snapshots. pg-master was the primary on timeline 2. */
 class SnapshotPolicyTest {
   private static final ClusterState BEFORE = Fixtures.clusterState(1, 4, MASTER, ONLY_SLAVE);
   private static final Position OLD = at(2, "0/4000000");
@@ -80,7 +80,7 @@ class SnapshotPolicyTest {
 
   @ParameterizedTest(name = "paused: {0}, in sync: {1}")
   @CsvSource({"false, true", "true, true", "false, false"})
-  void s16ARestoredPrimaryFetchesTheMissingWalBeforeItIsReelected(boolean paused, boolean inSync) {
+  void s18ARestoredPrimaryFetchesTheMissingWalBeforeItIsReelected(boolean paused, boolean inSync) {
     ClusterState state = BEFORE.withPaused(paused).withInSync(inSync ? ONLY_SLAVE : NOBODY);
     TestNode node = restarted(MASTER, state, OLD).on(reports(SLAVE, Optional.of(NEW)));
     assertThat(node.effects()).contains(new Effect.FetchWal(List.of(SLAVE)));
@@ -96,7 +96,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void s16AnOperatorMayPromoteARestoredPrimaryByForce() {
+  void s18AnOperatorMayPromoteARestoredPrimaryByForce() {
     TestNode node =
         restarted(MASTER, BEFORE, OLD)
             .on(reports(SLAVE, Optional.of(NEW)), new Event.WalFetched(OLD));
@@ -107,7 +107,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void s16ARestoredPrimaryDoesNotReplaceASuccessorThatFailedDuringItsPromotion() {
+  void s18ARestoredPrimaryDoesNotReplaceASuccessorThatFailedDuringItsPromotion() {
     ClusterState elected =
         BEFORE.succeededBy(epoch(2), SLAVE, NOBODY.with(Fixtures.MASTERS, Integer.MAX_VALUE));
     Resignation stopped = new Resignation(epoch(1), MASTER, Optional.of(NEW), Optional.empty());
@@ -161,7 +161,7 @@ class SnapshotPolicyTest {
 
   @ParameterizedTest
   @MethodSource("restoredPrimaries")
-  void s16APrimaryThatIsKnownToBeRestoredWaitsForEveryDataMember(TestNode node) {
+  void s18APrimaryThatIsKnownToBeRestoredWaitsForEveryDataMember(TestNode node) {
     assertThat(becomesCandidate(node, Duration.ofSeconds(15))).isFalse();
     Event starting = reports(SLAVE, Optional.empty());
     assertThat(becomesCandidate(node, Duration.ofSeconds(1), starting)).isFalse();
@@ -180,7 +180,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void s16ARestoredPrimaryDoesNotWaitForAMemberWithoutData() {
+  void s18ARestoredPrimaryDoesNotWaitForAMemberWithoutData() {
     TestNode empty =
         TestNode.started(Fixtures.pair(SLAVE))
             .on(TestNode.witnessed(BEFORE), new Event.DirectoryFound(Event.Directory.ABSENT));
@@ -221,7 +221,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void s16AStandbyThatIsKnownToBeRestoredFetchesWalOnceAllHaveReported() {
+  void s18AStandbyThatIsKnownToBeRestoredFetchesWalOnceAllHaveReported() {
     TestNode node = restarted(MASTER, switchedOver(), OLD).later(Duration.ofSeconds(2));
     assertThat(node.on(reports(SLAVE, Optional.of(NEW))).effects())
         .contains(new Effect.FetchWal(List.of(SLAVE)));
@@ -229,7 +229,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void s16AStandbyThatIsKnownToBeRestoredWaitsUntilAnOperatorPromotesIt() {
+  void s18AStandbyThatIsKnownToBeRestoredWaitsUntilAnOperatorPromotesIt() {
     ClusterState after = switchedOver();
     assertThat(becomesCandidate(restarted(MASTER, after, NEW), Duration.ofSeconds(2))).isTrue();
 
@@ -243,7 +243,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void s16AVoteForAnEpochThatHasBeenUsedDoesNotCount() {
+  void s19AVoteForAnEpochThatHasBeenUsedDoesNotCount() {
     TestNode node = TestNode.restarted(Fixtures.pair(SLAVE), BEFORE).later(Duration.ofSeconds(3));
     node.on(TICK).granted(SLAVE, 2, BEFORE).granted(ARBITER, 2, BEFORE).granted(SLAVE, 2, BEFORE);
     node.granted(ARBITER, 2, reelectedAt(OLD));
@@ -255,7 +255,7 @@ class SnapshotPolicyTest {
 
   @ParameterizedTest(name = "the witness has a later revision: {0}")
   @CsvSource({"true", "false"})
-  void s16APromotionEndsIfAWitnessShowsThatItsEpochHasBeenUsed(boolean later) {
+  void s19APromotionEndsIfAWitnessShowsThatItsEpochHasBeenUsed(boolean later) {
     TestNode node = TestNode.restarted(Fixtures.pair(MASTER), BEFORE).later(Duration.ofSeconds(3));
     node.electedIn(2, ARBITER, BEFORE).recordedBy(MASTER);
     ClusterState other = later ? reelectedAt(OLD) : BEFORE.succeededBy(epoch(2), MASTER, NOBODY);
@@ -265,7 +265,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void s16APrimaryWaitsALimitedTimeForAReachableMemberAndNotAtAllForASilentOne() {
+  void s18APrimaryWaitsALimitedTimeForAReachableMemberAndNotAtAllForASilentOne() {
     assertThat(becomesCandidate(restarted(MASTER, BEFORE, NEW), Duration.ofMillis(1100))).isTrue();
 
     TestNode node = restarted(MASTER, BEFORE, NEW);
@@ -288,7 +288,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void s16AnInSyncStandbyHasOneLeaseToAnswerAfterTheFirstAnswerOfAnyMember() {
+  void s18AnInSyncStandbyHasOneLeaseToAnswerAfterTheFirstAnswerOfAnyMember() {
     TestNode node = restarted(MASTER, BEFORE, NEW).passes(Duration.ofSeconds(20));
     assertThat(node.on(arbiterKnows(BEFORE)).phase()).isInstanceOf(Phase.Standby.class);
     assertThat(becomesCandidate(node, Duration.ofMillis(800))).isFalse();
@@ -300,7 +300,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void s16ARestartedStandbyYieldsOnlyToAPrimaryWithMoreWal() {
+  void s18ARestartedStandbyYieldsOnlyToAPrimaryWithMoreWal() {
     Duration time = Duration.ofSeconds(3);
     assertThat(
             becomesCandidate(
@@ -314,7 +314,7 @@ class SnapshotPolicyTest {
 
   @ParameterizedTest(name = "the fetch succeeds: {0}")
   @CsvSource({"true", "false"})
-  void s16ARestartedStandbyFetchesWalFromAnyMemberThatHasMoreBeforeItIsElected(boolean succeeds) {
+  void s18ARestartedStandbyFetchesWalFromAnyMemberThatHasMoreBeforeItIsElected(boolean succeeds) {
     TestNode node =
         TestNode.started(Fixtures.trio(SLAVE, 1))
             .on(
@@ -342,7 +342,7 @@ class SnapshotPolicyTest {
 
   @ParameterizedTest(name = "streamed: {0}, its voter restarted: {1} => unverified: {2}")
   @CsvSource({"true, false, false", "false, false, true", "true, true, true"})
-  void s16AFailoverAfterARestartIsUnverified(boolean streamed, boolean voter, boolean unverified) {
+  void s18AFailoverAfterARestartIsUnverified(boolean streamed, boolean voter, boolean unverified) {
     TestNode node =
         restarted(SLAVE, BEFORE, OLD)
             .snapshotCheckPassed(streamed)
@@ -396,7 +396,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void s16APrimaryStoresWhatItsInSyncStandbyHasReplayed() {
+  void s18APrimaryStoresWhatItsInSyncStandbyHasReplayed() {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), BEFORE);
     Event seen =
         Fixtures.primarySees("0/8000000", Fixtures.streaming(Fixtures.SLAVES, "0/7000000"));
@@ -405,7 +405,7 @@ class SnapshotPolicyTest {
   }
 
   @Test
-  void s16AForcedPromotionThatWasInterruptedFetchesWalAgain() {
+  void s18AForcedPromotionThatWasInterruptedFetchesWalAgain() {
     ClusterState forced = BEFORE.forcedBy(epoch(7_000_001), SLAVE).withPrimaryCopy(Fixtures.SLAVES);
     TestNode node = restarted(SLAVE, forced, OLD).later(Duration.ofSeconds(3)).on(TICK);
     node.granted(SLAVE, 7_000_002, forced).granted(SLAVE, 7_000_002, forced).recordedBy(SLAVE);

@@ -117,7 +117,7 @@ class WaitsTest {
   }
 
   @Test
-  void s16ADelayedStandbyReportsTheWalOnItsDisk() {
+  void s18ADelayedStandbyReportsTheWalOnItsDisk() {
     TestNode node =
         TestNode.standby(Fixtures.pair(SLAVE), PAIR).on(unreplayed(32), new Event.WalFound(END));
     Answer.Known known =

@@ -222,7 +222,7 @@ final class AlteredEvents {
         : event;
   }
 
-  /** S16: every member claims to have been running while there was a primary. */
+  /** S17: every member claims to have been running while there was a primary. */
   static Event everybodyHeardAPrimary(Rules rules, State state, Event event) {
     return event instanceof Event.Answered(long round, var from, Answer.Known known)
         ? new Event.Answered(round, from, known.withHeardPrimary(true))

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The decision without one detail of S16 that concerns snapshots. */
+/** The decision without one detail of S18 that concerns snapshots. */
 final class AlteredSnapshotChecks {
   private AlteredSnapshotChecks() {}
 

@@ -121,20 +121,20 @@ enum Clause {
       core(disobeying(AlteredOrders::settingNothingAside)), Scenario.SNAPSHOT),
   S16_A_FORCED_PROMOTION_PROVES_NOTHING(
       core(disobeying(AlteredOrders::settingNothingAside)), Scenario.SITE_LOST_WITH_COMMITS),
-  S16_A_RESTARTED_PRIMARY_COMPARES(
+  S18_A_RESTARTED_PRIMARY_COMPARES(
       core(lying(AlteredSnapshotChecks::primaryDoesNotCompare)), Scenario.SNAPSHOT_AMONG_REACHABLE),
-  S16_A_RESTARTED_STANDBY_COMPARES(
+  S18_A_RESTARTED_STANDBY_COMPARES(
       core(lying(AlteredSnapshotChecks::standbyDoesNotCompare)), Scenario.SNAPSHOT_AMONG_REACHABLE),
-  S16_A_RESTORED_MEMBER_WAITS_FOR_SILENT_ONES(
+  S18_A_RESTORED_MEMBER_WAITS_FOR_SILENT_ONES(
       core(forging(AlteredSnapshotChecks::silentMembersHaveNoWal)),
       Scenario.SNAPSHOT_OF_EARLIER_EPOCH),
-  S16_A_RESTARTED_STANDBY_FETCHES(
+  S18_A_RESTARTED_STANDBY_FETCHES(
       core(AlteredSnapshotChecks.standbyNeverFetching()), Scenario.SNAPSHOT_OF_ONE_STANDBY),
-  S16_A_RESTARTED_STANDBY_PROVES_NOTHING(
+  S18_A_RESTARTED_STANDBY_PROVES_NOTHING(
       core(AlteredSnapshotChecks.trustingAfterAStart()), Scenario.SNAPSHOT_OF_STANDBY),
-  S16_A_RESTARTED_VOTER_PROVES_NOTHING(
+  S18_A_RESTARTED_VOTER_PROVES_NOTHING(
       core(lying(AlteredSnapshotChecks::noVoterRestarted)), Scenario.SNAPSHOT_OF_VOTER),
-  S16_THE_CONFIRMED_POSITION_BINDS(
+  S18_THE_CONFIRMED_POSITION_BINDS(
       core(lying(AlteredSnapshotChecks::nothingConfirmed)), Scenario.SNAPSHOT_OF_STANDBY),
   S16_THE_LEVEL_OF_THE_WAL_COUNTS(
       shell(ShellClause.S16_THE_LEVEL_OF_THE_WAL_COUNTS), Scenario.LEVEL_RAISED),

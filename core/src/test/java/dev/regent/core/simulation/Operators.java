@@ -183,7 +183,7 @@ final class Operators {
     }
     // Finishing an upgrade or a restore drops the history that a member needs if it was down.
     boolean missedFinish =
-        kept.get().contains("the promotions after its timeline")
+        kept.get().contains("another database system, and the promotions after its timeline")
             && facts.clusterState().filter(it -> it.formerSystem().isEmpty()).isPresent();
     if (!world.setting().scenario().leavesCommitsBehind()
         && !missedFinish

@@ -279,7 +279,7 @@ final class World implements Environment, Overview, Watch {
                     transition.next().phase()));
   }
 
-  /** S16: a restored member waits for all data members, which no ordinary fault may require. */
+  /** S18: a restored member waits for all data members, which no ordinary fault may require. */
   private static void expectNotRestored(Member member, Facts facts) {
     SnapshotCheck check = facts.snapshotCheck();
     boolean waits =

@@ -244,7 +244,7 @@ class VoterTest {
   }
 
   @Test
-  void s16AVoteIsNotRepeatedOnceItsEpochHasAPrimary() {
+  void s19AVoteIsNotRepeatedOnceItsEpochHasAPrimary() {
     WitnessFixture witness = witness();
     assertGranted(witness.asks(SLAVE, vote(2)));
     assertGranted(witness.asks(SLAVE, vote(2)));

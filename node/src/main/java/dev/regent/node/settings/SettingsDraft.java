@@ -395,7 +395,9 @@ final class SettingsDraft {
   }
 
   private static Tls tls(Section section, Path witness) {
-    Tls tls = new Tls(section.flag("enabled"), section.path("folder"), witness.resolve("spare-certificates"));
+    Tls tls =
+        new Tls(
+            section.flag("enabled"), section.path("folder"), witness.resolve("spare-certificates"));
     section.rejectUnknownKeys();
     return tls;
   }

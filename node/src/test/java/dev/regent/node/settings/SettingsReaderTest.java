@@ -103,7 +103,10 @@ class SettingsReaderTest {
                     new PostgresSettings.Clients(List.of("0.0.0.0/0", "::/0"), List.of()),
                     PostgresSettings.Remote.NONE,
                     Map.of(),
-                    new Tls(true, Path.of("/run/regent/tls"), Path.of("/var/lib/regent/witness/spare-certificates")),
+                    new Tls(
+                        true,
+                        Path.of("/run/regent/tls"),
+                        Path.of("/var/lib/regent/witness/spare-certificates")),
                     ConnectionTimeouts.DEFAULT),
                 Path.of("/var/lib/regent/witness"),
                 new Fence(Fence.Kind.NFTABLES, "nft", 0, Optional.empty()),
@@ -114,7 +117,10 @@ class SettingsReaderTest {
                     Path.of("/var/lib/regent/witness/operator.token"),
                     Reading.OPEN,
                     Map.of(new MemberId("pg-slave"), "localhost:17626")),
-                new Tls(true, Path.of("/run/regent/tls"), Path.of("/var/lib/regent/witness/spare-certificates")),
+                new Tls(
+                    true,
+                    Path.of("/run/regent/tls"),
+                    Path.of("/var/lib/regent/witness/spare-certificates")),
                 new Hooks(Duration.ofSeconds(10), Map.of()),
                 NodeSettings.Failover.AUTOMATIC));
   }
@@ -204,7 +210,8 @@ class SettingsReaderTest {
         .isEqualTo(new Fence(Fence.Kind.NFTABLES, "/6", 0, Optional.empty()));
     assertThat(settings.management())
         .isEqualTo(new Management("127.0.0.1", 4, 8008, Path.of("/t"), Reading.TOKEN, Map.of()));
-    assertThat(settings.tls()).isEqualTo(new Tls(false, Path.of("/c"), Path.of("/5/spare-certificates")));
+    assertThat(settings.tls())
+        .isEqualTo(new Tls(false, Path.of("/c"), Path.of("/5/spare-certificates")));
   }
 
   @ParameterizedTest
@@ -379,7 +386,9 @@ class SettingsReaderTest {
         .hasValueSatisfying(by -> assertThat(by).contains("/run/regent/tls"));
     assertThat(OverriddenSettings.by("lc_messages", "C", postgres.tls())).isEmpty();
     assertThat(OverriddenSettings.by("update_process_title", "off", postgres.tls())).isPresent();
-    assertThat(OverriddenSettings.by("ssl", "off", new Tls(false, Path.of("/c"), Path.of("/spare")))).isEmpty();
+    assertThat(
+            OverriddenSettings.by("ssl", "off", new Tls(false, Path.of("/c"), Path.of("/spare"))))
+        .isEmpty();
   }
 
   /**

@@ -67,7 +67,7 @@ public sealed interface Answer {
    * the witness would grant its vote.
    *
    * @param restarted true if the witness has not acknowledged a heartbeat since its node started.
-   *     Such a witness may have been restored from a snapshot, so its record may be outdated (S16).
+   *     Such a witness may have been restored from a snapshot, so its record may be outdated (S18).
    *     Versions before 0.4.0 do not send this field
    */
   record VoteGranted(
@@ -128,7 +128,7 @@ public sealed interface Answer {
    * @param leaseNanos the lease that its witness last granted; 0 if there was none
    * @param heardPrimary whether its witness has acknowledged a heartbeat since its node started;
    *     versions before 0.4.0 do not send this
-   * @param walEnd how far its WAL reaches, if its PostgreSQL is in recovery (S16). The position is
+   * @param walEnd how far its WAL reaches, if its PostgreSQL is in recovery (S18). The position is
    *     the end of a complete WAL record, and may be slightly before the actual end of the WAL. It
    *     is {@link Position#NONE} if the member has no data directory. It is empty if unknown, and
    *     versions before 0.4.0 do not send it

@@ -170,7 +170,7 @@ public sealed interface OperatorCommand {
   /**
    * Ends a pause. If there is no primary, a standby then becomes a candidate.
    *
-   * @param force whether to allow an election although another site has not answered (S16)
+   * @param force whether to allow an election although another site has not answered (S17)
    */
   record Resume(boolean force) implements OperatorCommand {}
 }

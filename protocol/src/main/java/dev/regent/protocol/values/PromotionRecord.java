@@ -7,7 +7,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  * A promotion: which member begins which timeline, and at which LSN (S13).
  *
  * @param unverified whether this promotion was a failover that may have lost acknowledged commits
- *     without any member noticing (S16). The flag is set if the elected member, or a member that
+ *     without any member noticing (S18). The flag is set if the elected member, or a member that
  *     voted for it, had restarted since its last contact with the old primary. A member that has
  *     restarted may have been restored from a snapshot
  */

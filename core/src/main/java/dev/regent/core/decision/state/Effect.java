@@ -121,7 +121,7 @@ public sealed interface Effect {
   /** Stops receiving WAL, and reports the end position of the WAL received so far (S5). */
   record Detach(Epoch epoch) implements ToReplication {}
 
-  /** An instruction that keeps commits from being lost or destroyed (S16). */
+  /** An instruction that keeps commits from being lost or destroyed (S16, S18). */
   sealed interface ToWal extends ToServer {}
 
   /**
@@ -133,7 +133,7 @@ public sealed interface Effect {
   /**
    * Stores this position in a file in the data directory. Every member that could be elected next
    * has the WAL up to this position. A later promotion at an earlier LSN therefore reveals that WAL
-   * was lost (S16).
+   * was lost (S18).
    */
   record RecordConfirmed(Position position) implements ToWal {}
 

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param restarted whether PostgreSQL was restarted to repair replication. If the restart did not
  *     help, the member is cloned
  * @param clones how many clones were begun
- * @param ofPrimary whether the last clone is one of the primary itself, and has not failed
+ * @param ofPrimary whether the last clone is one of the current primary, and has not failed
  * @param failedStarts how many starts of PostgreSQL failed in a row
  * @param lastError PostgreSQL's own error message about why it does not start or stream
  * @param failure why the last rewind, clone or {@code initdb} failed

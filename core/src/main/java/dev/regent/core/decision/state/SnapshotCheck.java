@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What this member knows about whether its data directory was restored from a snapshot (S16). A
+ * What this member knows about whether its data directory was restored from a snapshot (S18). A
  * restored directory has the same copy id as before, so only a comparison with other members can
  * reveal the restore.
  *

@@ -109,7 +109,7 @@ public record VoteRound(
    * promised a higher epoch refuses this primary's heartbeats and revisions, even if no other
    * primary was elected. The primary therefore requests votes for a still higher epoch. It skips
    * the pre-vote, and PostgreSQL keeps running. A witness that has recorded another primary for the
-   * same epoch refuses in the same way, so the same remedy applies (S16).
+   * same epoch refuses in the same way, so the same remedy applies (S19).
    *
    * @param before the votes collected so far; empty if no re-election has begun
    * @param own the newest cluster state that this primary wrote
@@ -182,7 +182,7 @@ public record VoteRound(
       return this;
     }
     return switch (event.answer()) {
-      // A witness that runs Regent 0.3.0 repeats its vote even if the epoch has been used (S16).
+      // A witness that runs Regent 0.3.0 repeats its vote even if the epoch has been used (S19).
       case Answer.VoteGranted vote when !epoch.isAfter(WitnessKnowledge.lastUsedEpoch(vote)) ->
           refused(event.from(), Refusal.PROMISED);
       case Answer.VoteGranted vote

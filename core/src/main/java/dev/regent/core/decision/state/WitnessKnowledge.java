@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param grantedUntil when all leases of that epoch end, including longer ones from before a reload
  * @param skipsReplay whether that heartbeat said that {@code remote_apply} is suspended
  * @param resignedAt when this member learned of the newest resignation
- * @param contested the highest epoch for which two witnesses have named different primaries (S16)
+ * @param contested the highest epoch for which two witnesses have named different primaries (S19)
  */
 @RecordBuilder
 public record WitnessKnowledge(

@@ -148,7 +148,7 @@ public enum Scenario {
         || this == DECLARED_OFF;
   }
 
-  /** Whether disks go back in time without a change of their copy id (S16). */
+  /** Whether disks go back in time without a change of their copy id (S18). */
   public boolean revertsDisks() {
     return name().contains("SNAPSHOT");
   }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Members revert to earlier states of their disks, or run although they were declared off (S16).
+ * Members revert to earlier states of their disks, or run although they were declared off (S18).
  */
 final class SnapshotScenarios {
   private SnapshotScenarios() {}

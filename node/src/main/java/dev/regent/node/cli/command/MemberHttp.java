@@ -80,7 +80,9 @@ public record MemberHttp(String own, Optional<OperatorToken> token, Optional<SSL
 
   private static Optional<SSLContext> tls(NodeSettings settings) {
     try {
-      return Optional.of(new HttpTls(CredentialsFolder.open(SpareCredentials.folderInUse(settings.tls()))).context());
+      return Optional.of(
+          new HttpTls(CredentialsFolder.open(SpareCredentials.folderInUse(settings.tls())))
+              .context());
     } catch (IOException | GeneralSecurityException e) {
       return Optional.empty();
     }

@@ -157,8 +157,7 @@ public class DoctorCommand extends ConfiguredCommand {
             .anyMatch(
                 it -> it.code() == ProblemCode.MEMBER_UNREACHABLE && it.members().containsAll(me));
     return isDown && settings.tls().enabled() && Files.isWritable(settings.witnessDirectory())
-        ? new ExpiringCertificate(settings.tls())
-            .findings().stream().map(it -> it.on(me)).toList()
+        ? new ExpiringCertificate(settings.tls()).findings().stream().map(it -> it.on(me)).toList()
         : List.of();
   }
 

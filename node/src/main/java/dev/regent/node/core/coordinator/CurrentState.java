@@ -47,7 +47,7 @@ public final class CurrentState implements Coordinator.Observer {
 
   /**
    * Adds this member's WAL position to the witness's answer if that answer is the reply to an
-   * {@code Inquire} request (S16). Other answers are returned unchanged.
+   * {@code Inquire} request (S18). Other answers are returned unchanged.
    */
   public Answer complete(Answer answer) {
     return answer instanceof Answer.Known known ? SnapshotPolicy.describe(known, state) : answer;

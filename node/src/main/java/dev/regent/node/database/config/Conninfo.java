@@ -1,10 +1,10 @@
 package dev.regent.node.database.config;
 
-import dev.regent.node.certificates.SpareCredentials;
 import static dev.regent.node.database.config.HostAuthentication.MEMBERS_DATABASE;
 import static dev.regent.node.settings.ConnectionTimeouts.OF_MEMBERS_SESSIONS;
 
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.settings.ConnectionTimeouts;
@@ -59,7 +59,8 @@ public final class Conninfo {
     return hasOperatorCertificate.getAsBoolean()
         ? " sslmode=require channel_binding=require sslrootcert=/dev/null/none"
         : " sslmode=verify-full sslrootcert="
-            + Quoted.withBackslashes(SpareCredentials.folderInUse(tls).resolve(Credentials.AUTHORITY).toString());
+            + Quoted.withBackslashes(
+                SpareCredentials.folderInUse(tls).resolve(Credentials.AUTHORITY).toString());
   }
 
   /**

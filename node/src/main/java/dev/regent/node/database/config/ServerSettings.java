@@ -1,7 +1,7 @@
 package dev.regent.node.database.config;
 
-import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.SecretSettings;

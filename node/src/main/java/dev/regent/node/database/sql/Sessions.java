@@ -1,7 +1,7 @@
 package dev.regent.node.database.sql;
 
-import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.config.Secrets;
 import dev.regent.node.database.values.PostgresException;
@@ -495,7 +495,9 @@ public final class Sessions {
       properties.setProperty("sslmode", usesChannelBinding ? "require" : "verify-full");
       properties.setProperty("channelBinding", usesChannelBinding ? "require" : "prefer");
       properties.setProperty("sslfactory", EncryptedSocketFactory.class.getName());
-      properties.setProperty("sslrootcert", SpareCredentials.folderInUse(tls).resolve(Credentials.AUTHORITY).toString());
+      properties.setProperty(
+          "sslrootcert",
+          SpareCredentials.folderInUse(tls).resolve(Credentials.AUTHORITY).toString());
       properties.setProperty("sslcert", ""); // Otherwise the driver would search for a certificate.
       properties.setProperty("sslkey", "");
     }

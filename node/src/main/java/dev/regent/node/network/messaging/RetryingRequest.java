@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * one, and late answers to the old request are dropped.
  *
  * <p>A late answer to an inquiry is still delivered. The coordinator repeats its inquiries several
- * times a second, so it would otherwise never learn the WAL position of a slow member (S16).
+ * times a second, so it would otherwise never learn the WAL position of a slow member (S18).
  */
 public final class RetryingRequest {
   private RetryingRequest() {}

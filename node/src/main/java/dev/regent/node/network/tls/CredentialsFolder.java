@@ -1,13 +1,13 @@
 package dev.regent.node.network.tls;
 
-import dev.regent.node.certificates.SpareCredentials;
-import dev.regent.node.settings.Tls;
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.OncePerMinute;
 import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.Tls;
 import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
 import java.nio.file.Path;

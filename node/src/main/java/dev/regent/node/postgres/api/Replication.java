@@ -22,7 +22,7 @@ import java.util.function.Function;
 public interface Replication {
   /**
    * Detaches this standby from its upstream. Then fetches and replays any WAL that this standby
-   * lacks from the archive and from the given members (S16). A delayed standby replays the WAL
+   * lacks from the archive and from the given members (S18). A delayed standby replays the WAL
    * without its delay.
    */
   CompletionStage<FetchedWal> fetchWal(List<Upstream> members);

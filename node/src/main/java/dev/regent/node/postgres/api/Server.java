@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 public interface Server {
   /**
    * Records on disk, in the background, that every standby that could be promoted has the WAL up to
-   * this position (S16).
+   * this position (S18).
    */
   void recordConfirmed(Position confirmed);
 

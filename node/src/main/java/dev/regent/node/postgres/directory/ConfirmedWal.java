@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file in which a primary records the WAL position that all standbys eligible for promotion
- * have reached (S16). If a later primary has less WAL than that, it has lost data, for example
+ * have reached (S18). If a later primary has less WAL than that, it has lost data, for example
  * because it was restored from a disk snapshot.
  */
 public final class ConfirmedWal {

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Makes a server in recovery fetch and replay all WAL that the archive and other members have,
- * before the server may become the primary (S16).
+ * before the server may become the primary (S18).
  */
 public record FullReplay(
     WalFetch fetch, ServerWatch server, Postmaster postmaster, PersistentSession session) {

@@ -1,10 +1,10 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.certificates.SpareCredentials;
-import dev.regent.node.settings.Tls;
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.settings.PostgresSettings;
+import dev.regent.node.settings.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads from the files where WAL ends that PostgreSQL has not replayed yet, so that other members
- * can compare their WAL with it at once (S16). The result is the end of a complete record. The
+ * can compare their WAL with it at once (S18). The result is the end of a complete record. The
  * records before it are not verified, so no election uses it.
  */
 public final class UnreplayedWal {

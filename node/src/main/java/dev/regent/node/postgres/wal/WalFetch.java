@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Extends the WAL of a server in recovery with the WAL that the archive and other members have,
- * also across later timelines (S16). The server must not be receiving WAL meanwhile.
+ * also across later timelines (S18). The server must not be receiving WAL meanwhile.
  *
  * <p>Regent copies the files itself, for two reasons. PostgreSQL cannot stream from several
  * servers. And with a {@code restore_command}, PostgreSQL would query the archive for every
@@ -215,7 +215,7 @@ public record WalFetch(
 
     /**
      * Whether the fetched segment may be installed. A local segment is replaced only by a segment
-     * that begins with the same WAL and is at least as long (S16).
+     * that begins with the same WAL and is at least as long (S18).
      */
     private boolean extendsLocalWal(WalSegment segment, int minimumBytes) throws IOException {
       Path fetched = data.resolve(FETCHED);

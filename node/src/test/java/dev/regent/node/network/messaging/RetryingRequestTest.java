@@ -85,7 +85,7 @@ class RetryingRequestTest {
   }
 
   @Test
-  void s16ALateAnswerToAnInquiryIsDelivered() {
+  void s18ALateAnswerToAnInquiryIsDelivered() {
     ask(7, Set.of(MessagingFixture.SLAVE), new Request.Inquire());
     Envelope old = stage.envelopes(1);
     ask(8, Set.of(MessagingFixture.SLAVE), new Request.Inquire());

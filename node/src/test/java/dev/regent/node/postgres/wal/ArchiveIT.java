@@ -150,7 +150,7 @@ class ArchiveIT {
 
   /** The standby has missed a failover, and only another member has the end of the WAL. */
   @Test
-  void s16AForcedPromotionFirstReplaysTheArchiveAndTheOtherMembersWal() throws Exception {
+  void s18AForcedPromotionFirstReplaysTheArchiveAndTheOtherMembersWal() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one);
         TestMember three = member("three").asStandbyOf(one)) {

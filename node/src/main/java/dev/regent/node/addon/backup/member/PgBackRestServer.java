@@ -1,6 +1,5 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.addon.backup.member.Problems.Activity;
 import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.BackupSettings;
@@ -9,6 +8,7 @@ import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.PgBackRestOptions;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.runtime.Lines;
@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package dev.regent.node.addon.backup.repository;
 
-import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.addon.backup.repository.BackupSettings.Location;
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.database.config.ArchiveCommand;
 import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.runtime.SecretFile;

@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
@@ -35,7 +34,6 @@ public record Bundle(Map<String, byte[]> files) {
   private static final String MACHINE = "machine.conf";
 
   private static final String TLS = "tls/";
-
 
   private static final int BLOCK = 512;
   private static final int SIZE_AT = 124;

@@ -1,12 +1,12 @@
 package dev.regent.node.addon.fleet.clusters;
 
-import dev.regent.node.certificates.SpareCredentials;
-import dev.regent.node.certificates.Credentials;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import dev.regent.node.addon.fleet.journal.JournaledRecord;
+import dev.regent.node.certificates.Credentials;
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.runtime.Deadline;

@@ -1,17 +1,15 @@
 package dev.regent.node.observation.doctor.check;
 
-import dev.regent.node.certificates.SpareCredentials;
-import dev.regent.node.settings.Tls;
 import dev.regent.node.api.Check;
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.network.tls.CredentialsFolder;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.settings.Tls;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
 import java.util.List;
 
