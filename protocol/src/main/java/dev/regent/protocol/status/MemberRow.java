@@ -147,6 +147,14 @@ public record MemberRow(
     return role.equals("primary");
   }
 
+  /** Describes the damage of this member's PostgreSQL, if it reports any. */
+  public Optional<String> damage() {
+    return findings.stream()
+        .filter(it -> it.code() == ProblemCode.POSTGRES_DAMAGED)
+        .map(Finding::problem)
+        .findFirst();
+  }
+
   /** Whether the member keeps data that may have commits that the primary lacks (S16). */
   public boolean keepsDivergedData() {
     return findings.stream().anyMatch(it -> it.code() == ProblemCode.DATA_DIVERGED);

@@ -19,7 +19,8 @@ record Site(String name) {
         .filter(member -> member.site().equals(name))
         .filter(member -> member.isStandby() && !member.nosync() && member.lsn().isPresent())
         .max(
-            Comparator.comparing((MemberRow member) -> member.replayDelayMillis().isEmpty())
+            Comparator.comparing((MemberRow member) -> member.damage().isEmpty())
+                .thenComparing(member -> member.replayDelayMillis().isEmpty())
                 .thenComparing(Force.BY_WAL))
         .map(MemberRow::member);
   }

@@ -12,11 +12,9 @@ import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRow.Fence;
 import dev.regent.protocol.status.PhaseCode;
-import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
@@ -177,16 +175,16 @@ public final class SwitchoverCommand extends ResultCommand {
     if (sound.isEmpty()) {
       return damage(status, all.getFirst()).map(it -> all.getFirst() + " is not ready: " + it);
     }
-    to = sound.getFirst();
+    to =
+        sound.stream()
+            .filter(it -> status.member(it).filter(MemberRow::ready).isPresent())
+            .findFirst()
+            .orElse(sound.getFirst());
     return Optional.empty();
   }
 
   private static Optional<String> damage(ClusterStatus status, String member) {
-    return status.member(member).stream()
-        .flatMap(row -> row.findings().stream())
-        .filter(finding -> finding.code() == ProblemCode.POSTGRES_DAMAGED)
-        .map(Finding::problem)
-        .findFirst();
+    return status.member(member).flatMap(MemberRow::damage);
   }
 
   private boolean isSuccessorSilent(ClusterStatus status) {
