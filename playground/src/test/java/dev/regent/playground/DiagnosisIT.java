@@ -28,6 +28,7 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -121,6 +122,28 @@ final class DiagnosisIT {
     primary.stop();
     Files.deleteIfExists(data);
     Files.move(unmounted, data);
+    primary.start();
+    drill.expectHealthy();
+  }
+
+  @Test
+  void thePrimaryReturnsWithAForeignDirectoryAndItsVoteElectsTheStandby() throws Exception {
+    arbiter.kill();
+    primary.kill();
+    Path data = file(primary, "data");
+    Path own = Files.move(data, file(primary, "own"));
+    Files.setOwner(Files.createDirectory(data), Files.getOwner(own));
+    Path foreign = Files.writeString(data.resolve("notes"), "not a database");
+    primary.start();
+    trial.await("the standby serves", now -> now.serves(standby.name()));
+
+    arbiter.start();
+    trial.await("the arbiter answers", now -> now.row(arbiter.name()).isPresent());
+    drill.expect(POSTGRES_START_FAILED, "move the data directory away", primary);
+    assertThat(data.toFile().list()).containsExactly("notes");
+    primary.stop();
+    Files.delete(foreign);
+    Files.move(own, data, StandardCopyOption.REPLACE_EXISTING);
     primary.start();
     drill.expectHealthy();
   }

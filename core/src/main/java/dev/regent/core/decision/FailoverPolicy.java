@@ -57,6 +57,7 @@ public final class FailoverPolicy {
       context.emit(new Effect.SetMembers(context.rules().memberList()));
     }
     if (isFormerSystemGivenUp(state.facts().clusterState(), facts.clusterState())
+        && !(state.phase() instanceof Starting) // S13: the directory may be foreign.
         && !context.rules().isArbiter()) {
       context.emit(new Effect.DropFormer());
     }

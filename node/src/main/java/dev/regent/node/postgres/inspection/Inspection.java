@@ -50,7 +50,10 @@ public final class Inspection {
                   + " run regent restore --cancel to start without the backup")
           : new DataDirectory.Absent();
     }
-    Optional<DataDirectory.Damaged> damaged = isRemnant() ? examine() : damage();
+    Optional<DataDirectory.Damaged> damaged = damage();
+    if (damaged.isEmpty() && isRemnant()) {
+      damaged = examine().filter(it -> it.systemId().isPresent());
+    }
     if (damaged.isPresent()) {
       return damaged.get();
     }
@@ -90,12 +93,11 @@ public final class Inspection {
   }
 
   /**
-   * Whether the top-level files have been deleted. No server can start here, and the system
-   * identifier still shows whose directory it was.
+   * Whether the top-level files have been deleted. No server can start here, but the system
+   * identifier may still show whose directory it was.
    */
   private boolean isRemnant() {
-    return Files.notExists(data.resolve(VersionFile.NAME))
-        && Files.exists(data.resolve(ControlFile.PATH));
+    return Files.notExists(data.resolve(VersionFile.NAME)) && !new AdoptionMark(data).isSet();
   }
 
   private Optional<DataDirectory.Damaged> examine() throws InterruptedException {

@@ -404,7 +404,15 @@ class DamageIT {
 
       Retention damaged = new Retention(Retention.Scope.DAMAGED, List.of(), Optional.empty());
       two.ask("clone", two.postgres.directory().cloneFrom(one.upstream(), damaged));
-      assertThat(folder.resolve("two/data.kept/damaged-1/data/base")).isNotEmptyDirectory();
+      Path remnant = folder.resolve("two/data.kept/damaged-1/data");
+      assertThat(remnant.resolve("base")).isNotEmptyDirectory();
+
+      Files.write(remnant.resolve(ControlFile.PATH), new byte[0]);
+      Durable.deleteTree(two.settings.dataDirectory());
+      Files.move(remnant, two.settings.dataDirectory());
+      assertThat(two.ask("inspect", two.postgres.directory().inspect()))
+          .as("S13: its owner is unknown")
+          .isInstanceOf(DataDirectory.Alien.class);
     }
   }
 
