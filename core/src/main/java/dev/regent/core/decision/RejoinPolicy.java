@@ -28,9 +28,11 @@ import java.util.Optional;
 final class RejoinPolicy {
   private RejoinPolicy() {}
 
-  /** A clone from before the last promotion does not show how another clone would turn out. */
+  /** A clone from before the last promotion does not show that another one would diverge too. */
   static void learn(Facts before, DecisionContext context) {
-    if (context.facts().data().rejoinAttempts().ofPrimary()
+    RejoinAttempts attempts = context.facts().data().rejoinAttempts();
+    if (attempts.ofPrimary()
+        && attempts.failedStarts() == 0
         && !lastPromotion(before).equals(lastPromotion(context.facts()))) {
       context.recordRejoinAttempts(it -> it.withOfPrimary(false));
     }

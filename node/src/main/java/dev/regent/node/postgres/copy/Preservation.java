@@ -16,7 +16,6 @@ import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.PromotionRecord;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +40,7 @@ public record Preservation(DataFolder folder, Sessions sessions) {
 
   /**
    * Lists the losses that the source has noticed, and the tables of which only the free space map
-   * is left. When PostgreSQL drops a table, it deletes that map first.
+   * is left. The map is checked again, because the table may have just been dropped.
    */
   private static final String LOST_FILES =
       """
@@ -54,7 +54,8 @@ public record Preservation(DataFolder folder, Sessions sessions) {
       select regexp_split_to_table(encode(pg_read_binary_file('%s', 0, 65536, true), 'escape'), '\\n')
       union all select file
         from folders, pg_ls_dir(path, true, false) name, concat(path, '/', left(name, -4)) file
-       where case when name ~ '^[0-9]+_fsm$' then pg_stat_file(file, true) is null end
+       where case when name ~ '^[0-9]+_fsm$' then pg_stat_file(file, true) is null
+          and (pg_stat_file(file || '_fsm', true)).size > 0 end
       limit 1000
       """
           .formatted(LossMark.NAME);
@@ -76,7 +77,8 @@ public record Preservation(DataFolder folder, Sessions sessions) {
                         .filter(it -> new AsynchronousMark(folder.data).isSet()));
     Optional<String> lost = lostOn(source);
     if (lost.isPresent() || retention.scope() == Retention.Scope.DIVERGED) {
-      return Optional.of(new Reason(lost.or(() -> doubt)));
+      return Optional.of(
+          new Reason(Stream.concat(doubt.stream(), lost.stream()).reduce("%s, and %s"::formatted)));
     }
     // Damaged WAL may be saved only in part, so the doubt remains with the directory.
     return save(retention, doubt, source)
@@ -89,16 +91,24 @@ public record Preservation(DataFolder folder, Sessions sessions) {
   /** Describes a file that the source has lost, and of which this may be the only intact copy. */
   private Optional<String> lostOn(Upstream source) throws IOException {
     try (Session session = sessions.forCloneChecks(source, Sessions.APPLICATION_NAME, TIMEOUT)) {
-      List<String> lostHere = new LossMark(folder.data).files();
+      List<String> lostHere = lostHere();
       return session.column(LOST_FILES).stream()
           .filter(file -> !file.isEmpty() && !lostHere.contains(file))
           .filter(file -> folder.data.resolve(file).toFile().length() > 0)
           .findFirst()
           .map(file -> "%s has lost the file %s".formatted(source.member(), file));
-    } catch (SQLException | AccessDeniedException e) {
+    } catch (SQLException e) {
       // A failed precaution must not leave the cluster without a standby.
       LOG.warn("cannot check whether {} has lost files: {}", source.member(), Failures.describe(e));
       return Optional.empty();
+    }
+  }
+
+  private List<String> lostHere() {
+    try {
+      return new LossMark(folder.data).files();
+    } catch (IOException e) {
+      return List.of(); // The directory is damaged, and any of its files may be intact.
     }
   }
 
