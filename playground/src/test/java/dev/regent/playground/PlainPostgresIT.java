@@ -55,6 +55,12 @@ final class PlainPostgresIT {
     byte[] intact = Files.readAllBytes(key);
     try (Client client = superuser(trial, standby)) {
       Files.write(key, new byte[0]);
+      Files.write(
+          trial
+              .cluster()
+              .folder()
+              .resolve(standby.name() + "/witness/spare-certificates/member.key"),
+          new byte[0]);
 
       Outcome refused = operator(trial).types("restart");
 

@@ -361,10 +361,15 @@ final class ReplicationOperations implements Replication {
   void correctUpstream() {
     Optional<Upstream> from = upstream;
     BooleanSupplier isCurrent = upstreamRequests.current();
-    if (from.filter(walReceiver::hasWrongUpstream).isPresent()) {
-      var unused =
-          Calls.run("changing the upstream", Timeouts.SHORT, () -> followAgain(from, isCurrent));
-    }
+    var unused =
+        Calls.run(
+            "changing the upstream",
+            Timeouts.SHORT,
+            () -> {
+              if (from.filter(walReceiver::hasWrongUpstream).isPresent()) {
+                followAgain(from, isCurrent);
+              }
+            });
   }
 
   /** Reconnects with a slot if this standby has none, and one can now be created. Blocks. */

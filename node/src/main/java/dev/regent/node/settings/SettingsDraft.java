@@ -395,9 +395,7 @@ final class SettingsDraft {
   }
 
   private static Tls tls(Section section, Path witness) {
-    Tls tls =
-        new Tls(
-            section.flag("enabled"), section.path("folder"), witness.resolve("spare-certificates"));
+    Tls tls = new Tls(section.flag("enabled"), section.path("folder"), witness.resolve(Tls.SPARE));
     section.rejectUnknownKeys();
     return tls;
   }

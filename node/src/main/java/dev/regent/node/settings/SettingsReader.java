@@ -183,7 +183,8 @@ public final class SettingsReader {
    *
    * <p>Such a deployment is recognized by two conditions. The configuration sets neither {@code
    * tls.enabled} nor {@code tls.folder}, and the certificate directory is missing although its
-   * parent exists. In all other cases, missing certificates remain an error.
+   * parent exists. In all other cases, and on a member that has had certificates, missing
+   * certificates remain an error.
    */
   static Config plainWithoutCertificates(Config config) {
     if (!config.hasPath(TLS) || !config.hasPath(CERTIFICATES)) {
@@ -193,7 +194,9 @@ public final class SettingsReader {
         FormerNames.isDefault(config.getValue(TLS))
             && FormerNames.isDefault(config.getValue(CERTIFICATES));
     Path folder = Path.of(config.getString(CERTIFICATES));
-    return unmentioned && Files.exists(folder.getParent()) && !Files.exists(folder)
+    boolean missing = unmentioned && Files.exists(folder.getParent()) && !Files.exists(folder);
+    return missing
+            && !Files.exists(Path.of(config.getString("regent.witness.directory"), Tls.SPARE))
         ? config.withValue(TLS, ConfigValueFactory.fromAnyRef(false, "no folder " + folder))
         : config;
   }

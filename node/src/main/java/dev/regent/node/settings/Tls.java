@@ -9,4 +9,7 @@ import java.nio.file.Path;
  * @param folder the folder with this member's key and certificate, and the authority's certificate
  * @param spare the folder in which the node keeps a copy of those files
  */
-public record Tls(boolean enabled, Path folder, Path spare) {}
+public record Tls(boolean enabled, Path folder, Path spare) {
+  /** The name of the spare folder in the witness directory. */
+  static final String SPARE = "spare-certificates";
+}

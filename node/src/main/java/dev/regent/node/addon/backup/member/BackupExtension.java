@@ -21,6 +21,7 @@ import dev.regent.node.api.Check;
 import dev.regent.node.api.MemberContext;
 import dev.regent.node.api.MemberExtension;
 import dev.regent.node.api.ServerExtension;
+import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.database.programs.InstalledVersions;
 import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.jobs.Job;
@@ -46,6 +47,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Connects the backup work to a running member. */
@@ -74,7 +76,7 @@ public final class BackupExtension implements MemberExtension {
   /** Empty on an arbiter, and unless Regent takes backups. */
   private volatile Optional<Repository> repository = Optional.empty();
 
-  /** The {@link #serverHosts} at the time that pgBackRest's configuration was written. */
+  /** The {@link #connectionInputs} at the time that pgBackRest's configuration was written. */
   private List<String> openedFor = List.of();
 
   private BackupExtension(MemberContext member) {
@@ -195,7 +197,7 @@ public final class BackupExtension implements MemberExtension {
       }
       settings = next;
       openRepository();
-    } else if (repository.isEmpty() || !serverHosts().equals(openedFor)) {
+    } else if (repository.isEmpty() || !connectionInputs().equals(openedFor)) {
       openRepository();
     }
     List<MemberId> clients = member.memberList().names(Member.Role.DATA);
@@ -208,12 +210,16 @@ public final class BackupExtension implements MemberExtension {
         : List.of();
   }
 
-  private List<String> serverHosts() {
-    return servers().stream().map(it -> PgBackRestNetwork.host(it.host())).toList();
+  /** The values in pgBackRest's configuration that can change without a reload. */
+  private List<String> connectionInputs() {
+    return Stream.concat(
+            servers().stream().map(it -> PgBackRestNetwork.host(it.host())),
+            Stream.of(SpareCredentials.folderInUse(settings.node().tls()).toString()))
+        .toList();
   }
 
   private void openRepository() {
-    openedFor = serverHosts();
+    openedFor = connectionInputs();
     try {
       repository =
           settings.takesBackups() && member.server().isPresent()
