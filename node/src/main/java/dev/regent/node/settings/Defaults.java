@@ -24,8 +24,9 @@ final class Defaults {
    * path search would be slower, because many libraries also have a reference.conf.
    */
   private static URL locate() {
-    URL code = Defaults.class.getProtectionDomain().getCodeSource().getLocation();
-    String folder = code.getPath().endsWith("/") ? code.toString() : "jar:" + code + "!/";
+    // The class's code source is null if it comes from a class data archive whose JARs have moved.
+    String own = Defaults.class.getName().replace('.', '/') + ".class";
+    String folder = String.valueOf(Defaults.class.getResource("/" + own)).replace(own, "");
     try {
       return URI.create(folder + "reference.conf").toURL();
     } catch (MalformedURLException e) {
