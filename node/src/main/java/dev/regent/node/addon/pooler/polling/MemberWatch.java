@@ -278,7 +278,7 @@ public final class MemberWatch implements AutoCloseable {
       String request = path.apply(isSettled && waiting);
       boolean seeksPrimary = request.startsWith("pooler");
       Answer answer =
-          seeksPrimary ? awaitAnswer(member, request) : answer(member, request, TIMEOUT);
+          seeksPrimary ? awaitAnswer(member, request) : answer(member, request, TIMEOUT, NO_ANSWER);
       // Older versions do not have /pooler.
       if (answer.status() == NOT_FOUND && seeksPrimary) {
         answer = awaitAnswer(member, "primary");
@@ -297,7 +297,7 @@ public final class MemberWatch implements AutoCloseable {
    */
   private Answer awaitAnswer(Endpoint member, String request) {
     Future<Answer> pending =
-        CompletableFuture.supplyAsync(() -> answer(member, request, SLOW_TIMEOUT), REQUESTS);
+        CompletableFuture.supplyAsync(() -> answer(member, request, SLOW_TIMEOUT, SLOW), REQUESTS);
     while (true) {
       try {
         return pending.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
@@ -326,7 +326,7 @@ public final class MemberWatch implements AutoCloseable {
     }
   }
 
-  private Answer answer(Endpoint member, String request, Duration timeout) {
+  private Answer answer(Endpoint member, String request, Duration timeout, int statusIfLate) {
     try {
       HttpURLConnection response =
           MemberClient.check(member.healthCheck(request, InetAddress::getByName), timeout);
@@ -347,7 +347,7 @@ public final class MemberWatch implements AutoCloseable {
                       millis(headers, PoolerRoutes.HOLD)
                           .map(hold -> new ConnectionTimeouts(lease, hold))));
     } catch (SocketTimeoutException e) {
-      return Answer.missing(member, timeout.equals(SLOW_TIMEOUT) ? SLOW : NO_ANSWER);
+      return Answer.missing(member, statusIfLate);
     } catch (IOException | IllegalArgumentException e) { // The address may not be a valid URI.
       return Answer.missing(member, NO_ANSWER);
     }
