@@ -2,12 +2,12 @@ package dev.regent.node.fencing;
 
 import dev.regent.node.fencing.GuardLine.Command;
 import dev.regent.node.runtime.Lines;
+import dev.regent.node.runtime.OwnCode;
 import dev.regent.node.runtime.Program;
 import dev.regent.node.runtime.RunningProgram;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -105,17 +105,9 @@ public final class GuardProcess implements Guard {
             .formatted(
                 GuardMain.MEMBER_PROPERTY, System.getProperty(GuardMain.MEMBER_PROPERTY, "-")),
         "-cp",
-        ownCode().toString(),
+        OwnCode.path().toString(),
         GuardMain.class.getName(),
         dataDirectory.toString());
-  }
-
-  private static Path ownCode() throws IOException {
-    try {
-      return Path.of(GuardMain.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    } catch (URISyntaxException e) {
-      throw new IOException("the program of the guard process is not in a file", e);
-    }
   }
 
   @Override

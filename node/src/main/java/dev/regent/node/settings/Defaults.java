@@ -2,8 +2,8 @@ package dev.regent.node.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.runtime.OwnCode;
 import java.net.MalformedURLException;
-import java.net.URI;
 import java.net.URL;
 import java.util.Set;
 
@@ -24,13 +24,10 @@ final class Defaults {
    * path search would be slower, because many libraries also have a reference.conf.
    */
   private static URL locate() {
-    // The class's code source is null if it comes from a class data archive whose JARs have moved.
-    String own = Defaults.class.getName().replace('.', '/') + ".class";
-    String folder = String.valueOf(Defaults.class.getResource("/" + own)).replace(own, "");
     try {
-      return URI.create(folder + "reference.conf").toURL();
+      return OwnCode.resource("reference.conf").toURL();
     } catch (MalformedURLException e) {
-      throw new IllegalStateException(folder, e);
+      throw new IllegalStateException(e);
     }
   }
 }

@@ -3,10 +3,10 @@ package dev.regent.node.addon.pooler.pgbouncer;
 import dev.regent.node.addon.pooler.filter.FilterMain;
 import dev.regent.node.addon.pooler.filter.FilterSettings;
 import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.OwnCode;
 import dev.regent.node.runtime.Program;
 import dev.regent.node.runtime.RunningProgram;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -93,17 +93,9 @@ final class StatementFilter {
             "-Xmx512m",
             "-Xss256k",
             "-cp",
-            ownCode().toString(),
+            OwnCode.path().toString(),
             FilterMain.class.getName(),
             settings.filter().toString());
     return settings.withLog(Program.of(command).unprivileged()).start();
-  }
-
-  private static Path ownCode() throws IOException {
-    try {
-      return Path.of(FilterMain.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    } catch (URISyntaxException e) {
-      throw new IOException("the program of the statement filter is not in a file", e);
-    }
   }
 }
