@@ -66,7 +66,9 @@ final class Waits {
   private static Optional<Delay> delay(Phase phase, DecisionContext context) {
     MemberId me = context.me();
     Optional<ClusterState> known = context.facts().clusterState();
-    Moment blockedAt = context.facts().fence().since();
+    Facts.FenceReport fence = context.facts().fence();
+    // Until the fence has confirmed the block, it reports when it was opened.
+    Moment blockedAt = fence.open() ? context.now() : fence.since();
     Delay shutdown = Delay.of(WaitReason.SHUTDOWN, me, "its PostgreSQL to stop", blockedAt);
     return switch (phase) {
       case Phase.Starting p -> Optional.empty();

@@ -14,6 +14,7 @@ import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.report.StatusBuilder;
+import dev.regent.core.values.Health;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.status.ReplayStatus;
 import dev.regent.protocol.status.Wait;
@@ -84,6 +85,15 @@ class WaitsTest {
     assertThat(waitOf(node))
         .extracting(Wait::reason, Wait::member, Wait::leftMillis)
         .containsExactly(WaitReason.VOTES, "arbiter", Optional.empty());
+  }
+
+  @Test
+  void aShutdownIsNotCountedFromTheTimeWhenClientsWereAdmitted() {
+    TestNode node = PrimaryFixtures.redundant();
+    node.later(Duration.ofMillis(300)).on(new Event.Probed(new Health.Stopped("it is suspended")));
+    assertThat(waitOf(node))
+        .extracting(Wait::reason, Wait::forMillis)
+        .containsExactly(WaitReason.SHUTDOWN, 0L);
   }
 
   @Test
