@@ -117,6 +117,16 @@ class DoctorCommandTest {
         .contains("\nnot ready [%s]\n    -> this usually resolves automatically".formatted(code));
   }
 
+  /** The status may list these files for another minute after the operator has deleted them. */
+  @ParameterizedTest
+  @EnumSource(names = {"DATA_SET_ASIDE", "WAL_KEPT"})
+  void deletedFilesAreNotReportedFromTheStatus(ProblemCode code) {
+    answers();
+    inStatus = List.of(Finding.warning(code, "keeps old files", "delete them"));
+
+    assertThat(doctor(other.port()).status()).isZero();
+  }
+
   /**
    * The member may have been removed, or may belong to a Compose profile that was never started.
    */
