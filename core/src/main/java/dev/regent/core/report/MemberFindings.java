@@ -45,7 +45,7 @@ public final class MemberFindings {
         ProblemCode.PRIMARY_DATA_OUTDATED,
         message,
         "this member is not elected while another member may have more WAL",
-        "start that member. If its WAL cannot be fetched, stop this member and run regent promote --accept-data-loss for that one; if its WAL is lost, run that command for this one");
+        "start that member if it is stopped. If its WAL is lost or cannot be fetched, run regent explain PRIMARY_DATA_OUTDATED");
   }
 
   static Finding dataDiverged(MemberId member, String reason) {
@@ -120,7 +120,7 @@ public final class MemberFindings {
         ProblemCode.POSTGRES_DAMAGED,
         reason,
         "PostgreSQL cannot start here; Regent sets the directory aside and clones the primary",
-        "check this member's disk. If no other member can become the primary, restore that file and restart this node, or run regent promote --accept-data-loss on another member");
+        "check this member's disk. If no other member can become the primary, restore that file and restart this node. If the file is lost, run regent explain PRIMARY_DATA_MISSING");
   }
 
   static Finding damagedServer(String reason) {
@@ -128,7 +128,9 @@ public final class MemberFindings {
         ProblemCode.POSTGRES_DAMAGED,
         "PostgreSQL is damaged: " + reason,
         "Regent switches over to an undamaged standby, then restarts this server and, if necessary, clones it",
-        "check this member's disk. If the problem remains, no other member has an intact copy: rebuild a damaged index with REINDEX, or run regent restore");
+        reason.contains("shared memory segment")
+            ? "a program has deleted PostgreSQL's files in /dev/shm: set RemoveIPC=no in /etc/systemd/logind.conf, and exclude them from cleanup jobs"
+            : "check this member's disk. If the problem remains, no other member has an intact copy: rebuild a damaged index with REINDEX, or run regent restore");
   }
 
   /** The last clone has failed with this error. */

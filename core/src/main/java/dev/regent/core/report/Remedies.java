@@ -98,6 +98,9 @@ public final class Remedies {
               "Cannot assign requested address",
               "this machine does not have an address in listen_addresses: correct that setting"),
           row(
+              "data directory has disappeared",
+              "check that this member's data disk is mounted. Regent clones this member again while another member is the primary"),
+          row(
               "has invalid permissions",
               "others can write to the data directory: run chmod 700 on it"),
           row(
@@ -140,6 +143,9 @@ public final class Remedies {
           row(
               "CryptoError",
               "the repository has another passphrase: restore the original file backup-passphrase, then run regent reload"),
+          row(
+              "copied no file for",
+              "the backup hung, and Regent repeats it. If it hangs again, check the repository's storage, and whether a checkpoint on the primary ends"),
           row(
               "was not archived before",
               "the primary does not archive its WAL in time: read the errors of archive_command in its log"),

@@ -63,7 +63,8 @@ record LoginProblem(Deadline report, Optional<Finding> caveat, boolean isOfAllCl
               + " than 64 subtransactions is open on the primary, it must end first";
       default ->
           isSilence(state)
-              ? "end the transaction that has locked a system catalog (VACUUM FULL, REINDEX, LOCK)"
+              ? "end the transaction that has locked a system catalog on the primary: ps -fC postgres shows it there"
+                  + " as VACUUM, REINDEX or idle in transaction, and kill PID ends it without a login"
               : "look up the failed login in PostgreSQL's log";
     };
   }

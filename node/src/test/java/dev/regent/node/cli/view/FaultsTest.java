@@ -11,6 +11,7 @@ import static dev.regent.node.observation.status.Statuses.A;
 import static dev.regent.node.observation.status.Statuses.P;
 import static dev.regent.node.observation.status.Statuses.S;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.regent.core.report.Remedies;
@@ -217,6 +218,10 @@ class FaultsTest {
             "could not access file \"pg_cron\": No such file or directory",
             "install its package"),
         start(
+            "the data directory is moved away",
+            "its data directory has disappeared",
+            "data disk is mounted"),
+        start(
             "a power cut damaged the WAL",
             "could not locate a valid checkpoint record",
             "files are damaged"),
@@ -250,7 +255,24 @@ class FaultsTest {
                         "the repository is unavailable",
                         "mount it")),
             "BACKUP_REPOSITORY_UNAVAILABLE p",
-            "mount it"));
+            "mount it"),
+        new Fault(
+            "a backup hangs",
+            new Incident()
+                .withBackups()
+                .reports(
+                    P,
+                    Finding.warning(
+                        ProblemCode.BACKUP_OVERDUE, "no backup since 15:04", "run regent backup"))
+                .reports(
+                    S,
+                    Finding.warning(
+                        ProblemCode.BACKUP_FAILED,
+                        "the scheduled backup failed",
+                        Remedies.forRepository(
+                            "was canceled, because it copied no file for 5 min"))),
+            "BACKUP_FAILED s",
+            "the backup hung"));
   }
 
   private static Incident withoutStandby() {
@@ -328,6 +350,49 @@ class FaultsTest {
       assertThat(first.members()).containsExactly(isIsolated ? "p" : "s");
       assertThat(first.remedy()).contains(isIsolated ? "s may be cut off" : "does not reply");
     }
+  }
+
+  @Test
+  void membersWhoseConnectionsAreDeadDoNotCallEachOtherStopped() {
+    for (ClusterStatus view :
+        new Incident().cut(P, S, OPEN).cut(P, A, OPEN).cut(S, A, OPEN).views()) {
+      Finding first = view.findings().getFirst();
+      assertThat(first.code()).isEqualTo(ProblemCode.MEMBER_UNREACHABLE);
+      assertThat(first.members()).containsExactly(view.answeredBy().equals("p") ? "s" : "p");
+      assertThat(first.remedy()).contains("check the firewalls");
+    }
+  }
+
+  /** These faults end without an operator, and the problem has no member of its own. */
+  static List<Arguments> passingFaults() {
+    ReplayStatus backlog = new ReplayStatus(1 << 25, Optional.of(30_000L));
+    return List.of(
+        arguments(
+            named(
+                "the primary's PostgreSQL crashes or is suspended",
+                new Incident().in(P, "none", PhaseCode.DEMOTING, "demoting")),
+            ProblemCode.ELECTION_IN_PROGRESS,
+            "elected"),
+        arguments(
+            named(
+                "replay is slow", new Incident().change(S, it -> it.replay(Optional.of(backlog)))),
+            ProblemCode.FAILOVER_SLOW,
+            "s has a backlog"),
+        arguments(
+            named(
+                "the standby's data is deleted",
+                withoutStandby().in(S, "none", PhaseCode.CLONING, "cloning p")),
+            ProblemCode.NO_SYNC_STANDBY,
+            "s: cloning p"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("passingFaults")
+  void everyMemberReportsWhatTheClusterWaitsFor(Incident incident, ProblemCode code, String text) {
+    assertThat(incident.views())
+        .hasSize(3)
+        .extracting(view -> view.findings().getFirst())
+        .allMatch(first -> first.code() == code && first.problem().contains(text));
   }
 
   /** A problem whose text changes never counts as lasting, so it would run no hook. */

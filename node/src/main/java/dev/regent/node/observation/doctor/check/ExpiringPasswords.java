@@ -6,12 +6,14 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.util.List;
 
-/** Finds roles whose password expires soon or expired recently. */
+/**
+ * Finds roles whose password expires soon or expired recently. Only the primary can change them.
+ */
 public record ExpiringPasswords(Queries postgres) implements Check {
   private static final String ROLES =
       """
       select quote_ident(rolname), to_char(rolvaliduntil, 'YYYY-MM-DD') from pg_roles
-        where rolcanlogin and isfinite(rolvaliduntil)
+        where not pg_is_in_recovery() and rolcanlogin and isfinite(rolvaliduntil)
           and rolvaliduntil between now() - interval '30 days' and now() + interval '30 days'
         order by 1""";
 
