@@ -14,6 +14,7 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -88,6 +89,13 @@ public record Credentials(
         .map(each -> each.getNotAfter().toInstant())
         .min(Comparator.naturalOrder())
         .orElseThrow();
+  }
+
+  /** Returns a hash of each trusted authority's public key, which a renewal does not change. */
+  public List<String> authorityFingerprints() {
+    return Stream.of(authority.getAcceptedIssuers())
+        .map(each -> "%08x".formatted(Arrays.hashCode(each.getPublicKey().getEncoded())))
+        .toList();
   }
 
   /** Whether the certificate is valid for connections to this host. */

@@ -103,6 +103,8 @@ record DoctorWiring(
         data.map(side -> side.postgres().server().running().version()).orElse(""),
         SharedSettings.of(node.inForce().now(), data.isPresent()),
         installed.map(InstalledSoftware::versions).orElse(Map.of()),
+        node.credentials().map(it -> it.current().authorityFingerprints()).orElse(List.of()),
+        List.of(),
         List.of());
   }
 

@@ -8,6 +8,7 @@ import dev.regent.node.observation.doctor.comparison.Answer;
 import dev.regent.node.observation.doctor.comparison.Clocks;
 import dev.regent.node.observation.doctor.comparison.Comparison;
 import dev.regent.node.observation.doctor.comparison.DifferentArchitectures;
+import dev.regent.node.observation.doctor.comparison.DifferentAuthorities;
 import dev.regent.node.observation.doctor.comparison.DifferentSettings;
 import dev.regent.node.observation.doctor.comparison.DifferentSoftware;
 import dev.regent.node.observation.doctor.comparison.PostgresVersions;
@@ -40,7 +41,8 @@ final class DoctorClient {
           new PostgresVersions(),
           new DifferentSettings(),
           new DifferentSoftware(),
-          new DifferentArchitectures());
+          new DifferentArchitectures(),
+          new DifferentAuthorities());
 
   private final MemberClient<ClusterStatus> statusClient;
   private final MemberClient<Report> client;

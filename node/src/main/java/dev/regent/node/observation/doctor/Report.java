@@ -14,6 +14,7 @@ import java.util.Map;
  *     SharedSettings}
  * @param installed the versions of the extensions and libraries that the member's databases need,
  *     by name
+ * @param authorities the fingerprints of the certificate authorities that the member trusts
  * @param hints advice that indicates no problem. Hints are separate from {@code findings}, because
  *     earlier versions of Regent count every finding as a problem
  */
@@ -23,23 +24,25 @@ public record Report(
     String postgres,
     Map<String, String> settings,
     Map<String, String> installed,
+    List<String> authorities,
     List<Finding> findings,
     List<Finding> hints) {
   /** The key in {@code installed} that is present if indexes depend on the processor. */
   public static final String ARCHITECTURE = "processor architecture";
 
   /**
-   * Replaces a missing {@code installed} or {@code hints} with an empty value, because earlier
-   * versions of Regent do not send them.
+   * Replaces a missing {@code installed}, {@code authorities} or {@code hints} with an empty value,
+   * because earlier versions of Regent do not send them.
    */
   public Report {
     settings = Map.copyOf(settings);
     installed = installed == null ? Map.of() : Map.copyOf(installed);
+    authorities = authorities == null ? List.of() : List.copyOf(authorities);
     findings = List.copyOf(findings);
     hints = hints == null ? List.of() : List.copyOf(hints);
   }
 
-  /** Creates a report without hints. */
+  /** Creates a report without authorities and hints. */
   public Report(
       String member,
       long clockMillis,
@@ -47,7 +50,7 @@ public record Report(
       Map<String, String> settings,
       Map<String, String> installed,
       List<Finding> findings) {
-    this(member, clockMillis, postgres, settings, installed, findings, List.of());
+    this(member, clockMillis, postgres, settings, installed, List.of(), findings, List.of());
   }
 
   /** Returns a copy with these findings and the current time. */
@@ -59,6 +62,7 @@ public record Report(
         postgres,
         settings,
         installed,
+        authorities,
         here.stream().filter(each -> each.tone() != Tone.GOOD).toList(),
         here.stream().filter(each -> each.tone() == Tone.GOOD).toList());
   }

@@ -6,6 +6,7 @@ import static dev.regent.protocol.status.ProblemCode.BACKUP_FAILED;
 import static dev.regent.protocol.status.ProblemCode.BACKUP_OVERDUE;
 import static dev.regent.protocol.status.ProblemCode.BACKUP_REPOSITORY_FOREIGN;
 import static dev.regent.protocol.status.ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE;
+import static dev.regent.protocol.status.ProblemCode.CERTIFICATE_INVALID;
 import static dev.regent.protocol.status.ProblemCode.CLONE_FAILED;
 import static dev.regent.protocol.status.ProblemCode.CLONE_STALLED;
 import static dev.regent.protocol.status.ProblemCode.CLUSTER_NOT_INITIALIZED;
@@ -30,6 +31,7 @@ import static dev.regent.protocol.status.ProblemCode.PASSWORDS_DIFFER;
 import static dev.regent.protocol.status.ProblemCode.PORT_UNREACHABLE;
 import static dev.regent.protocol.status.ProblemCode.POSTGRES_DAMAGED;
 import static dev.regent.protocol.status.ProblemCode.POSTGRES_START_FAILED;
+import static dev.regent.protocol.status.ProblemCode.POSTGRES_WOULD_NOT_START;
 import static dev.regent.protocol.status.ProblemCode.PRIMARY_BLOCKS_CLIENTS;
 import static dev.regent.protocol.status.ProblemCode.PRIMARY_DATA_MISSING;
 import static dev.regent.protocol.status.ProblemCode.PRIMARY_DEGRADED;
@@ -80,6 +82,8 @@ record Causality(ClusterStatus status) {
     RUNNING_TARGET,
     /** The member that has the consequence has no address for another one. */
     WITHOUT_ADDRESS,
+    /** A member with a foreign certificate authority has the consequence, or has observed it. */
+    FOREIGN_AUTHORITY,
     PRIMARY,
     /** The primary, unless it serves clients normally. */
     FAILED_PRIMARY,
@@ -132,6 +136,9 @@ record Causality(ClusterStatus status) {
           new Row(NETWORK, Scope.LINK_TO_PRIMARY, CANNOT_REPLICATE),
           new Row(NETWORK, Scope.RUNNING_TARGET, SILENT),
           new Row(Set.of(HOST_NOT_RESOLVED), Scope.WITHOUT_ADDRESS, SILENT),
+          new Row(Set.of(CERTIFICATE_INVALID), Scope.FOREIGN_AUTHORITY, SILENT),
+          new Row(Set.of(CERTIFICATE_INVALID), Scope.FOREIGN_AUTHORITY, CANNOT_REPLICATE),
+          new Row(Set.of(CERTIFICATE_INVALID), Scope.SAME_MEMBER, Set.of(POSTGRES_WOULD_NOT_START)),
           new Row(SILENT, Scope.STOPPED_TARGET, Set.of(PORT_UNREACHABLE)),
           new Row(SERVER_FAULTS, Scope.POSTGRES_PORT, Set.of(PORT_UNREACHABLE)),
           new Row(
@@ -203,6 +210,10 @@ record Causality(ClusterStatus status) {
       case SAME_MEMBER -> !Collections.disjoint(cause.members(), effect.members());
       case WITHOUT_ADDRESS ->
           target(cause).findAny().isPresent() && applies(Scope.SAME_MEMBER, cause, effect);
+      case FOREIGN_AUTHORITY ->
+          cause.details().containsKey("authorities")
+              && (cause.members().contains(status.answeredBy())
+                  || applies(Scope.SAME_MEMBER, cause, effect));
       case SAME_LINK -> ends.containsAll(effect.members());
       case LINK_TO_PRIMARY -> ends.contains(primary) && ends.containsAll(effect.members());
       case TARGET -> target(effect).anyMatch(cause.members()::contains);
