@@ -24,7 +24,7 @@ final class ArchivedCluster {
   final TestCluster trial;
   final Cluster cluster;
 
-  private ArchivedCluster(TestCluster trial) {
+  ArchivedCluster(TestCluster trial) {
     this.trial = trial;
     this.cluster = trial.cluster();
   }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,6 +78,18 @@ final class BackupDiagnosisIT {
     assertThat(operator.types("backup", "verify").status()).isOne();
     drill.expect(BACKUP_VERIFICATION_FAILED, "take and test a new backup", primary);
     drill.runPrintedCommands("regent backup", "regent backup verify");
+    drill.expectHealthy();
+  }
+
+  @Test
+  void theRepositoryIsLost() throws Exception {
+    Files.move(repository, repository.resolveSibling("lost"));
+    trial.cluster().plan().account().makeFolder(repository);
+    switchWal();
+    drill.expectFromDoctor(BACKUP_REPOSITORY_UNAVAILABLE, "permanently lost", primary, standby);
+    new Operator(trial.cluster(), standby.name())
+        .runs(List.of(drill.printed("regent backup init")));
+    new ArchivedCluster(trial).awaitBackups(1);
     drill.expectHealthy();
   }
 

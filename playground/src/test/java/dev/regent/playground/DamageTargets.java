@@ -85,7 +85,7 @@ record DamageTargets(Cluster cluster, Member member, String database) {
   }
 
   /** The segments that this member's own PostgreSQL processes have mapped. */
-  private Set<Path> sharedMemory() {
+  Set<Path> sharedMemory() {
     return (member.runs() ? Members.processes(member) : Stream.<ProcessHandle>empty())
         .flatMap(DamageTargets::mappings)
         .filter(line -> line.matches(".* /dev/shm/PostgreSQL\\.\\d+"))

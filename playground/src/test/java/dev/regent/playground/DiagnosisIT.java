@@ -108,15 +108,15 @@ final class DiagnosisIT {
 
   @Test
   void theOnlyMemberWithEveryCommitIsKilledAndReturnsWithoutItsData() throws Exception {
-    stopTheStandby();
+    trial.stopStandby(standby);
     primary.kill();
     standby.start();
     trial.await("the standby answers", now -> now.row(standby.name()).isPresent());
     assertThat(drill.expect(MEMBER_UNREACHABLE, STOPPED, primary))
         .contains("[NO_ELIGIBLE_CANDIDATE]");
 
-    Path data = file(primary, "data");
-    Path unmounted = Files.move(data, file(primary, "unmounted"));
+    Path data = trial.file(primary, "data");
+    Path unmounted = Files.move(data, trial.file(primary, "unmounted"));
     primary.start();
     drill.expect(PRIMARY_DATA_MISSING, "data disk is mounted", primary);
     primary.stop();
@@ -130,8 +130,8 @@ final class DiagnosisIT {
   void thePrimaryReturnsWithAForeignDirectoryAndItsVoteElectsTheStandby() throws Exception {
     arbiter.kill();
     primary.kill();
-    Path data = file(primary, "data");
-    Path own = Files.move(data, file(primary, "own"));
+    Path data = trial.file(primary, "data");
+    Path own = Files.move(data, trial.file(primary, "own"));
     Files.setOwner(Files.createDirectory(data), Files.getOwner(own));
     Path foreign = Files.writeString(data.resolve("notes"), "not a database");
     primary.start();
@@ -150,7 +150,7 @@ final class DiagnosisIT {
 
   @Test
   void thePrimaryIsKilledDuringAPause() throws Exception {
-    run("pause");
+    trial.run("pause");
     drill.expectInStatus(FAILOVER_PAUSED, "regent resume");
     Files.deleteIfExists(lastFailover());
     primary.kill();
@@ -165,7 +165,7 @@ final class DiagnosisIT {
 
   @Test
   void postgresIsKilledDuringAPause() throws Exception {
-    run("pause");
+    trial.run("pause");
     primary.crashPostgres();
     trial.await("no member serves", now -> now.primariesServing() == 0);
     assertThat(drill.expect(FAILOVER_PAUSED, "")).contains("PostgreSQL has exited on");
@@ -175,41 +175,41 @@ final class DiagnosisIT {
 
   @Test
   void thePrimaryIsKilledWhileFailoverIsManual() throws Exception {
-    run("config set failover manual");
+    trial.run("config set failover manual");
     primary.kill();
     drill.expect(MEMBER_UNREACHABLE, STOPPED, primary);
     drill.runPrintedCommands("regent failover");
     primary.start();
     trial.redundant();
-    run("config unset failover");
+    trial.run("config unset failover");
     drill.expectHealthy();
   }
 
   @Test
   void theArbiterCannotWriteItsRecord() throws Exception {
-    chmod(file(arbiter, "witness"), "r-x------");
-    run("pause");
-    run("resume");
+    chmod(trial.file(arbiter, "witness"), "r-x------");
+    trial.run("pause");
+    trial.run("resume");
     drill.expect(WITNESS_WRITE_FAILED, "correct its owner and mode", arbiter);
-    chmod(file(arbiter, "witness"), "rwx------");
+    chmod(trial.file(arbiter, "witness"), "rwx------");
     drill.expectHealthy();
   }
 
   @Test
   void theStandbyHasAnotherReplicationPassword() throws Exception {
-    Path password = file(standby, "secrets/replicator");
-    stopTheStandby();
+    Path password = trial.file(standby, "secrets/replicator");
+    trial.stopStandby(standby);
     Files.writeString(password, "a-password-of-another-cluster");
     standby.start();
     drill.expectInStatus(STANDBY_NOT_STREAMING, "another password", standby);
     drill.expectFromDoctor(PASSWORDS_DIFFER, "copy the current files", standby);
-    Files.writeString(password, Files.readString(file(primary, "secrets/replicator")));
+    Files.writeString(password, Files.readString(trial.file(primary, "secrets/replicator")));
     drill.expectHealthy();
   }
 
   @Test
   void replayIsPaused() throws Exception {
-    sql(standby, "select pg_wal_replay_pause()");
+    trial.sql(standby, "select pg_wal_replay_pause()");
     drill.expect(STANDBY_NOT_IN_SYNC, "has not replayed", standby);
     drill.runPrintedSql(standby, "select pg_wal_replay_resume\\(\\)");
     drill.expectHealthy();
@@ -217,16 +217,16 @@ final class DiagnosisIT {
 
   @Test
   void aQueryBlocksReplay() throws Exception {
-    run("config set replication.max-standby-delay 1h");
-    sql(primary, "create table sale as select 1 as amount");
+    trial.run("config set replication.max-standby-delay 1h");
+    trial.sql(primary, "create table sale as select 1 as amount");
     try (Client report = Client.superuser(standby, "app", cluster.passwordFile())) {
       report.run("begin");
       report.run("select count(*) from sale");
-      sql(primary, "drop table sale");
+      trial.sql(primary, "drop table sale");
       drill.expect(REPLAY_BLOCKED, "pg_terminate_backend", standby);
       drill.runPrintedSql(standby, "select pg_terminate_backend\\(\\d+\\)");
     }
-    run("config unset replication.max-standby-delay");
+    trial.run("config unset replication.max-standby-delay");
     drill.expectHealthy();
   }
 
@@ -249,16 +249,16 @@ final class DiagnosisIT {
 
   @Test
   void commitsAreAsynchronous() throws Exception {
-    run("config set replication.synchronous-commit local");
+    trial.run("config set replication.synchronous-commit local");
     drill.expect(ASYNCHRONOUS_COMMIT, "");
     drill.runPrintedCommands("regent config set replication.synchronous-commit on");
-    run("config unset replication.synchronous-commit");
+    trial.run("config unset replication.synchronous-commit");
     drill.expectHealthy();
   }
 
   @Test
   void aSettingWaitsForARestart() throws Exception {
-    run("config set shared_buffers 48MB");
+    trial.run("config set shared_buffers 48MB");
     drill.expectInStatus(RESTART_PENDING, "", cluster.dataMembers().getFirst());
     drill.expectFromDoctor(RESTART_PENDING, "", primary, standby);
     drill.runPrintedCommands("regent restart --pending");
@@ -274,7 +274,7 @@ final class DiagnosisIT {
     standby.start();
     drill.expect(SETTINGS_REJECTED, "correct regent.postgres in application.conf", standby);
     Files.writeString(cluster.configuration(), configuration);
-    run("reload");
+    trial.run("reload");
     drill.expectHealthy();
   }
 
@@ -289,7 +289,7 @@ final class DiagnosisIT {
 
   @Test
   void aRoleCommitsAsynchronously() throws Exception {
-    sql(primary, "create role batch; alter role batch set synchronous_commit = off");
+    trial.sql(primary, "create role batch; alter role batch set synchronous_commit = off");
     drill.expectFromDoctor(SYNCHRONOUS_COMMIT_OVERRIDDEN, "", primary);
     drill.runPrintedSql(primary, "ALTER ROLE .*");
     drill.expectHealthy();
@@ -299,14 +299,14 @@ final class DiagnosisIT {
   void aRemoteStandbyStaysDownAfterAPowerCut() throws Exception {
     Member remote = trial.grow("pg-3");
     remote.start();
-    run("add pg-3 --site b --wait " + String.join(" ", Members.addressOptions(remote)));
+    trial.run("add pg-3 --site b --wait " + String.join(" ", Members.addressOptions(remote)));
     cluster.members().forEach(Member::kill);
     List.of(primary, standby, arbiter).forEach(Member::start);
     trial.await("three members answer", now -> now.members().size() == 3);
     drill.expect(MEMBER_UNREACHABLE, STOPPED, remote);
     drill.runPrintedCommands("regent resume --ignore-other-site");
     trial.await("a primary serves", Status::served);
-    run("remove pg-3");
+    trial.run("remove pg-3");
     cluster.forget(remote);
     drill.expectHealthy();
   }
@@ -314,7 +314,10 @@ final class DiagnosisIT {
   private void giveEachMemberItsOwnSecrets() throws IOException {
     for (Member member : cluster.members()) {
       String shared = cluster.folder().resolve("secrets").toString();
-      cluster.plan().account().check(List.of("cp", "-a", shared, file(member, "").toString()));
+      cluster
+          .plan()
+          .account()
+          .check(List.of("cp", "-a", shared, trial.file(member, "").toString()));
     }
     trial.configure(
         "regent.postgres.secrets = \"%s/\"${regent.member}\"/secrets\""
@@ -324,25 +327,6 @@ final class DiagnosisIT {
   /** The hook writes to this file. All members may write to the writer's folder. */
   private Path lastFailover() {
     return cluster.folder().resolve("writer/last-failover");
-  }
-
-  private void stopTheStandby() {
-    standby.stop();
-    trial.await("no standby is in sync", now -> now.inSync().isEmpty());
-  }
-
-  private void run(String command) throws IOException, InterruptedException {
-    new Operator(cluster, "arbiter").runs(List.of("regent " + command));
-  }
-
-  private void sql(Member server, String statements) throws SQLException {
-    try (Client client = Client.superuser(server, "app", cluster.passwordFile())) {
-      client.run(statements);
-    }
-  }
-
-  private Path file(Member member, String name) {
-    return cluster.folder().resolve(member.name()).resolve(name);
   }
 
   private static void chmod(Path file, String mode) throws IOException {

@@ -26,6 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.TestInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks the diagnosis of a fault and its repair while a client writes. A wrong diagnosis fails the
@@ -33,8 +35,9 @@ import org.junit.jupiter.api.TestInfo;
  * is saved in {@code target/diagnosis}.
  */
 final class Drill implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Drill.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("drill.seconds", 180));
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
   private static final Path OUTPUT = Path.of("target/diagnosis");
   private static final Pattern PROBLEM = Pattern.compile("(?m)^\\S.*\\[[A-Z_]+]$");
 
@@ -44,6 +47,7 @@ final class Drill implements AutoCloseable {
   private final Cluster cluster;
   private final String name;
   private final Numbers numbers;
+  private Map<String, String> firstProblems = Map.of();
   private Map<String, String> doctors = Map.of();
   private List<String> commands = List.of();
   private int step;
@@ -128,24 +132,26 @@ final class Drill implements AutoCloseable {
 
   /** Runs the SQL statement that the doctor has printed, exactly as printed. */
   void runPrintedSql(Member server, String pattern) throws SQLException {
+    trial.sql(server, printed(pattern));
+  }
+
+  /** Returns the first text in the doctor's output that matches the pattern. */
+  String printed(String pattern) {
     String output = doctors.values().iterator().next();
-    String statement =
-        Pattern.compile(pattern).matcher(output).results().findFirst().orElseThrow().group();
-    try (Client session = Client.superuser(server, "app", cluster.passwordFile())) {
-      session.run(statement);
-    }
+    assertThat(output).containsPattern(pattern);
+    return Pattern.compile(pattern).matcher(output).results().findFirst().orElseThrow().group();
   }
 
   /** Waits until no member reports a problem, and checks that every acknowledged row exists. */
   void expectHealthy() throws InterruptedException, SQLException {
     softly.assertThat(commands).as("commands that the test has not run").isEmpty();
-    trial.redundant();
     Predicate<Status> isHealthy =
         now ->
             now.members().size() == cluster.members().size()
                 && now.firstProblems().values().stream().allMatch("none"::equals);
     Status last = poll(this::status, isHealthy);
     assertThat(isHealthy.test(last)).as("healthy: %s", last.firstProblems()).isTrue();
+    trial.redundant();
     assertThat(poll(() -> doctor("arbiter"), text -> firstProblem(text).isEmpty()))
         .contains("No problems found");
     numbers.awaitMore();
@@ -168,8 +174,14 @@ final class Drill implements AutoCloseable {
 
   /** A busy member gets more time to answer than {@link Cluster#status} allows. */
   private Status status() {
-    return Status.ask(
-        client, cluster.members().stream().filter(Member::runs).map(Member::managementAddress));
+    Status now =
+        Status.ask(
+            client, cluster.members().stream().filter(Member::runs).map(Member::managementAddress));
+    if (!now.firstProblems().equals(firstProblems)) {
+      firstProblems = now.firstProblems();
+      LOG.info("{}: the first problems are {}", name, firstProblems);
+    }
+    return now;
   }
 
   private Map<String, String> runDoctors(List<String> asked) {

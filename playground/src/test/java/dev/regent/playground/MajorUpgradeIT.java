@@ -16,6 +16,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
@@ -44,9 +46,11 @@ final class MajorUpgradeIT {
       Member primary = trial.primary();
       CompletableFuture<Outcome> failed = upgrade(trial, next);
       trial.await("pg_upgrade runs", phase(primary, "pg_upgrade"));
+      trial.awaitFirstProblem(ProblemCode.UPGRADE_IN_PROGRESS);
       Status before = trial.cluster().status();
       primary.kill();
       trial.await("the standby serves", now -> now.servedAfter(before));
+      trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, primary);
       LOG.info("{}", failed.join());
       assertThat(failed.join().status()).isEqualTo(1);
       primary.start();
@@ -59,21 +63,28 @@ final class MajorUpgradeIT {
       trial.await("pg_upgrade runs", phase(trial.primary(), "pg_upgrade"));
       standby.kill();
       trial.await("the new version serves", now -> now.served() && isOf(older + 1, now));
+      trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, standby);
       standby.start();
       LOG.info("{}", upgraded.join());
       assertThat(upgraded.join().status()).as("%s", upgraded.join()).isZero();
       trial.redundant();
       assertThat(major(trial, standby)).isEqualTo(older + 1);
       assertThat(Files.exists(former(trial, standby))).as("the way back").isTrue();
+      trial.awaitFirstProblem(ProblemCode.UPGRADE_NOT_FINISHED, standby);
 
       Outcome declined = new Operator(trial.cluster(), "arbiter").types("upgrade", "--back");
       assertThat(declined.toString()).contains("clients may have written", "--accept-data-loss");
 
       loseOldData(trial, standby);
 
-      Outcome finished = new Operator(trial.cluster(), "arbiter").types("upgrade", "--finish");
-      assertThat(finished.status()).as("%s", finished).isZero();
+      Operator operator = new Operator(trial.cluster(), "arbiter");
+      List<String> commands = Operator.commandsIn(operator.types("doctor").out());
+      assertThat(commands).containsExactly("regent upgrade --finish");
+      operator.runs(commands);
       trial.await("the room is free", now -> !Files.exists(former(trial, standby)));
+      trial.await(
+          "all are healthy",
+          now -> Set.copyOf(now.firstProblems().values()).equals(Set.of("none")));
       trial.nothingLost(load);
     }
   }
@@ -81,12 +92,7 @@ final class MajorUpgradeIT {
   /** Without the old data, the status says so, and the node rejects even a raw HTTP request. */
   private static void loseOldData(TestCluster trial, Member standby) throws Exception {
     Files.delete(former(trial, standby).resolve("global/pg_control"));
-    trial.await(
-        "the status says that a rollback is impossible",
-        now ->
-            now.row(standby.name()).stream()
-                .flatMap(row -> row.findings().stream())
-                .anyMatch(finding -> finding.code() == ProblemCode.UPGRADE_ROLLBACK_IMPOSSIBLE));
+    trial.awaitFirstProblem(ProblemCode.UPGRADE_ROLLBACK_IMPOSSIBLE, standby);
     Path token = trial.cluster().folder().resolve("arbiter/witness/operator.token");
     String address = trial.cluster().member("arbiter").managementAddress();
     HttpRequest request =

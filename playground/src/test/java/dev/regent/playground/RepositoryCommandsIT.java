@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,11 +44,13 @@ final class RepositoryCommandsIT {
       }
     }
     awaitLog(trial, primary, "has lost this cluster's stanza", 1);
+    trial.awaitFirstProblem(ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE, primary);
     archived.succeed(standby, "config", "set", "idle_session_timeout", "500ms");
     archived.succeed(standby, "config", "set", "default_transaction_isolation", "serializable");
     int backups = count(standby, "is complete (");
     Files.delete(repository);
     Files.move(hidden, repository);
+    trial.awaitFirstProblem(ProblemCode.BACKUP_NOT_RESTORABLE, primary);
     awaitLog(trial, standby, "is complete (", backups + 1);
     assertThat(count(primary, "WAL after it was discarded or lost")).isPositive();
     archived.succeed(standby, "backup", "--type=diff");

@@ -6,6 +6,7 @@ import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Members;
 import dev.regent.playground.machine.Pause;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,6 +109,7 @@ final class RestoreFaultsIT {
     archived.trial.await(
         "the standby misses the primary",
         now -> now.row(standby.name()).filter(row -> row.loss().isPresent()).isPresent());
+    archived.trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, primary);
     assertThat(archived.run(standby, "restore", "--undo", "--yes").err())
         .as("only the operator knows that the primary is off")
         .contains("nothing was changed", "regent restore --undo --off " + primary.name());

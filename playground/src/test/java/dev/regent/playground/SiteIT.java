@@ -7,6 +7,7 @@ import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,7 @@ final class SiteIT {
     trial.await(
         "it says what would be lost",
         now -> now.row(THERE).filter(row -> row.loss().isPresent()).isPresent());
+    trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, first);
     String off = here.stream().map(Member::name).collect(Collectors.joining(","));
     Outcome promoted =
         types(trial, THERE, "promote", "--site", "b", "--accept-data-loss", "--off", off);

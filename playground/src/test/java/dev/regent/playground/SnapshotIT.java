@@ -68,7 +68,13 @@ final class SnapshotIT {
         "the restored member runs",
         now -> now.row(primary.name()).flatMap(it -> it.lsn()).isPresent());
     arbiter.start();
-    trial.await("the restored member reports its data", now -> isOutdated(now, primary));
+    trial.awaitFirstProblem(ProblemCode.PRIMARY_DATA_OUTDATED, primary);
+    assertThat(new Operator(trial.cluster(), "arbiter").types("doctor").out())
+        .contains(
+            "\n%s: its data has gone back in time".formatted(primary.name()),
+            standby.name() + " may have more",
+            "-> start that member")
+        .doesNotContain("--accept-data-loss");
     Instant end = Instant.now().plus(LONG_ENOUGH);
     trial.await(
         "the restored member waits",
@@ -86,15 +92,8 @@ final class SnapshotIT {
 
   /** The standby leaves the in-sync set first, as it may when the whole cluster is stopped. */
   private static void stopBoth(TestCluster trial, Member primary, Member standby) {
-    standby.stop();
-    trial.await("no standby is in sync", now -> now.inSync().isEmpty());
+    trial.stopStandby(standby);
     primary.stop();
-  }
-
-  private static boolean isOutdated(Status status, Member member) {
-    return status.row(member.name()).stream()
-        .flatMap(row -> row.findings().stream())
-        .anyMatch(finding -> finding.code() == ProblemCode.PRIMARY_DATA_OUTDATED);
   }
 
   private static Client session(TestCluster trial) throws SQLException {

@@ -17,7 +17,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -97,6 +99,29 @@ final class TestCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Runs a {@code regent} command on the arbiter. It must succeed. */
+  void run(String command) throws IOException, InterruptedException {
+    new Operator(cluster, "arbiter").runs(List.of("regent " + command));
+  }
+
+  /** Runs statements as the superuser in the application's database. */
+  void sql(Member server, String statements) throws SQLException {
+    try (Client client = Client.superuser(server, "app", cluster.passwordFile())) {
+      client.run(statements);
+    }
+  }
+
+  /** Returns a path in the member's own folder. */
+  Path file(Member member, String name) {
+    return cluster.folder().resolve(member.name()).resolve(name);
+  }
+
+  /** Stops the only standby, and waits until commits no longer wait for it. */
+  void stopStandby(Member standby) {
+    standby.stop();
+    await("no standby is in sync", now -> now.inSync().isEmpty());
   }
 
   /** Creates a member that has not been added to the cluster. Other tests do not expect it. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.util.List;
@@ -26,6 +27,7 @@ final class TwoStandbysIT {
       trial.await(
           "the remaining two are primary and standby in sync",
           now -> now.epoch() > before.epoch() && now.inSync().size() == 1);
+      trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, old);
       trial.goesOn(load);
       old.start();
       Status after = trial.redundant();
