@@ -9,6 +9,8 @@ import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.MachineException;
 import dev.regent.playground.machine.Pause;
+import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -110,6 +112,31 @@ final class UpgradeFaultsIT {
       }
     }
     finish(trial);
+  }
+
+  /** Only the standby has the old data, so the cluster has no primary until that member returns. */
+  @Test
+  @Area("diagnosis-data")
+  void aStandbyThatIsKilledDuringARollbackIsTheFirstProblem(TestCluster trial) throws Exception {
+    complete(trial, OLDER + 1, "upgrade", "--to", NEXT);
+    Member standby = trial.standby();
+    long begin = Files.readString(standby.log()).length();
+    CompletableFuture<Outcome> outcome =
+        types(trial, List.of("upgrade", "--back", "--accept-data-loss"));
+    await(standby.log(), begin, Step.TAKING_OVER.line, outcome);
+    standby.kill();
+
+    trial.await(
+        "the old primary waits",
+        now ->
+            now.members().values().stream()
+                .noneMatch(row -> row.phaseCode() == PhaseCode.DEMOTING));
+    trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, standby);
+    assertThat(new Operator(trial.cluster(), "arbiter").types("doctor").out())
+        .doesNotContain("--accept-data-loss", "disk is mounted");
+    standby.start();
+    LOG.info("{}", outcome.join());
+    assertThat(major(trial)).isEqualTo(OLDER);
   }
 
   /** Both data members die while the old data is being deleted. None of it may remain. */

@@ -3,6 +3,7 @@ package dev.regent.core.report;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -38,6 +39,19 @@ public final class MemberFindings {
         message.replaceFirst(", or choose the new primary.*", ""),
         "",
         "check that this member's data disk is mounted, then restart its node. If that disk is lost, run regent explain PRIMARY_DATA_MISSING");
+  }
+
+  /** The details name a standby, so that its silence is listed as the cause. */
+  static Finding rolledBack(String message, InSyncSet former) {
+    return warning(
+            ProblemCode.PRIMARY_DATA_MISSING,
+            message,
+            "",
+            "start the standbys if they are stopped; one of them then becomes the primary")
+        .withDetails(
+            former.members().stream()
+                .limit(1)
+                .collect(Collectors.toMap(it -> "member", MemberId::name)));
   }
 
   static Finding primaryDataOutdated(String message) {

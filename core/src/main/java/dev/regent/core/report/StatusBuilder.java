@@ -126,7 +126,15 @@ public final class StatusBuilder {
         .map(MemberFindings::diskAlmostFull)
         .or(() -> refusal(state).map(MemberFindings::foreignDirectory))
         .or(() -> facts.damage().map(MemberFindings::damagedDirectory))
-        .or(() -> PrimaryCopy.problem(facts, me).map(MemberFindings::primaryDataMissing))
+        .or(
+            () ->
+                PrimaryCopy.problem(facts, me)
+                    .map(
+                        it ->
+                            PrimaryCopy.isRolledBack(facts)
+                                ? MemberFindings.rolledBack(
+                                    it, facts.clusterState().orElseThrow().inSync())
+                                : MemberFindings.primaryDataMissing(it)))
         .or(
             () ->
                 SnapshotPolicy.problem(rules, facts)

@@ -44,6 +44,20 @@ public final class PrimaryCopy {
         .isPresent();
   }
 
+  /**
+   * Whether the local data directory belongs to a database system that the cluster has given up.
+   */
+  public static boolean isRolledBack(Facts facts) {
+    return facts
+        .clusterState()
+        .filter(state -> !state.systemId().equals(facts.systemId()))
+        .filter(
+            state ->
+                state.formerSystem().isEmpty()
+                    && facts.systemId().filter(state::hasHad).isPresent())
+        .isPresent();
+  }
+
   /** Logs once that the primary's data directory is missing or was replaced, and what to do. */
   public static void logProblemOnce(Facts before, DecisionContext context) {
     Optional<String> trouble = problem(context.facts(), context.me());
@@ -66,6 +80,10 @@ public final class PrimaryCopy {
         || isHere(state, facts, me)
         || state.inSync().copyOf(me).isPresent()) {
       return Optional.empty();
+    }
+    if (isRolledBack(facts)) {
+      return Optional.of(
+          "the upgrade was rolled back, and only a standby has the data from before it");
     }
     String here = facts.copy().map(Copy::toString).orElse("none");
     return state

@@ -24,6 +24,7 @@ import static dev.regent.protocol.status.ProblemCode.LINK_BROKEN;
 import static dev.regent.protocol.status.ProblemCode.LOGIN_FAILED;
 import static dev.regent.protocol.status.ProblemCode.MEMBER_UNREACHABLE;
 import static dev.regent.protocol.status.ProblemCode.NO_ELIGIBLE_CANDIDATE;
+import static dev.regent.protocol.status.ProblemCode.NO_PRIMARY;
 import static dev.regent.protocol.status.ProblemCode.NO_QUORUM;
 import static dev.regent.protocol.status.ProblemCode.NO_SPACE_FOR_CLONE;
 import static dev.regent.protocol.status.ProblemCode.NO_SYNC_STANDBY;
@@ -150,13 +151,17 @@ record Causality(ClusterStatus status) {
               Scope.PRIMARY,
               Set.of(
                   PRIMARY_UNREACHABLE, ELECTION_IN_PROGRESS, STANDBY_NOT_STREAMING, CLONE_FAILED)),
-          new Row(SILENT, Scope.PRIMARY, Set.of(NO_ELIGIBLE_CANDIDATE, FAILOVER_AWAITS_COMMAND)),
+          new Row(
+              SILENT,
+              Scope.PRIMARY,
+              Set.of(NO_PRIMARY, NO_ELIGIBLE_CANDIDATE, FAILOVER_AWAITS_COMMAND)),
           new Row(
               Set.of(PRIMARY_DATA_MISSING, FAILOVER_PAUSED),
               Scope.PRIMARY_WITHOUT_SERVER,
               Set.of(PORT_UNREACHABLE, STANDBY_NOT_STREAMING)),
           new Row(Set.of(ELECTION_IN_PROGRESS), Scope.ANY, Set.of(STANDBY_NOT_STREAMING)),
           new Row(SILENT, Scope.STANDBY, Set.of(NO_ELIGIBLE_CANDIDATE)),
+          new Row(SILENT, Scope.TARGET, Set.of(PRIMARY_DATA_MISSING)),
           new Row(SILENT, Scope.STANDBY, NO_STANDBY),
           new Row(SILENT, Scope.SITE, NO_MAJORITY),
           new Row(Set.of(WITNESS_WRITE_FAILED), Scope.SITE, NO_MAJORITY),
