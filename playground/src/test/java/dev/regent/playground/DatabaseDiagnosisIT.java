@@ -15,10 +15,14 @@ import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.testing.Area;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -141,6 +145,30 @@ final class DatabaseDiagnosisIT {
     Files.writeString(cluster.configuration(), configuration);
     trial.run("reload");
     drill.expectHealthy();
+  }
+
+  @Test
+  void aShortPauseIdleConnectionsAndOrdinaryAdministrationAreNoProblem() throws Exception {
+    long epoch = trial.redundant().epoch();
+    List<Socket> sockets = new ArrayList<>();
+    try {
+      for (String address : List.of(primary.postgresAddress(), primary.managementAddress())) {
+        for (int i = 0; i < 10; i++) {
+          sockets.add(
+              new Socket(InetAddress.getLoopbackAddress(), URI.create("//" + address).getPort()));
+        }
+        sockets.getLast().getOutputStream().write(new byte[] {-1, -1, -1, -1, '\n'});
+      }
+      trial.sql(primary, "create role passing; reindex table pg_class; drop role passing");
+      primary.freeze();
+      primary.thaw();
+      drill.expectHealthy();
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
+    assertThat(trial.redundant().epoch()).isEqualTo(epoch);
   }
 
   @Test

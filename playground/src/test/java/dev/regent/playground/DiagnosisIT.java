@@ -149,6 +149,17 @@ final class DiagnosisIT {
   }
 
   @Test
+  void allMembersLosePowerAndThePrimaryStaysOff() throws Exception {
+    cluster.members().parallelStream().forEach(Member::kill);
+    standby.start();
+    arbiter.start();
+    trial.await("the standby serves", now -> now.serves(standby.name()));
+    drill.expect(MEMBER_UNREACHABLE, STOPPED, primary);
+    primary.start();
+    drill.expectHealthy();
+  }
+
+  @Test
   void thePrimaryIsKilledDuringAPause() throws Exception {
     trial.run("pause");
     drill.expectInStatus(FAILOVER_PAUSED, "regent resume");

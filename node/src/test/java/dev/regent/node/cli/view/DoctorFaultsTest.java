@@ -22,12 +22,16 @@ import dev.regent.node.observation.doctor.check.DebianClusters;
 import dev.regent.node.observation.doctor.check.DiskSpeed;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.observation.doctor.check.FenceRules;
+import dev.regent.node.observation.doctor.check.HostNames;
 import dev.regent.node.observation.doctor.check.SavedRuleset;
 import dev.regent.node.observation.doctor.check.SecondSupervisor;
 import dev.regent.node.observation.doctor.check.SlowDisk;
 import dev.regent.node.observation.doctor.check.WalDiskSpace;
+import dev.regent.node.observation.doctor.slots.MissingSlots;
 import dev.regent.node.observation.status.Incident;
 import dev.regent.node.observation.status.StatusDocument;
+import dev.regent.node.observation.status.Statuses;
+import dev.regent.node.settings.NodeSettings.Hooks;
 import dev.regent.node.settings.Tls;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -49,6 +53,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * For the faults of a machine that only the doctor finds, every member prints the same root cause
@@ -184,6 +191,31 @@ class DoctorFaultsTest {
     Supervisor.Database own = new Supervisor.Database(List.of(folder), Set.of(), Optional.empty());
     check(P, new SecondSupervisor(() -> List.of(patroni), () -> own));
     expect("SECOND_SUPERVISOR p", "regent setup --protect-data");
+  }
+
+  @Test
+  void theHostNameOfAHookIsUnknown() throws Exception {
+    Hooks hooks = new Hooks(Duration.ofSeconds(1), Map.of("failover", "https://pager.invalid/"));
+    check(S, new HostNames(Statuses.currentMembers(Statuses.settings(7626)), hooks));
+    expect("HOST_NOT_RESOLVED s", "/etc/hosts");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"lost_slots, SLOT_LOST", "diverged_slots, SLOT_DIVERGED"})
+  void aFailoverHasDamagedALogicalSlot(String setting, String code) throws Exception {
+    check(
+        P,
+        new MissingSlots(
+            sql -> completedStage(sql.contains(setting) ? List.of(List.of("cdc")) : List.of())));
+    expect(code + " p", "alter role regent reset regent." + setting);
+  }
+
+  /** The checks need a pooler and an upgraded server, so their own tests cover the findings. */
+  @ParameterizedTest
+  @EnumSource(names = {"POOLER_LOGIN_FAILED", "UPGRADE_NEEDS_EXTENSION_UPDATE"})
+  void aProblemThatOnlyThePrimaryFindsComesFirstEverywhere(ProblemCode code) throws Exception {
+    machine(P).findings = List.of(Finding.warning(code, "a problem", "its advice"));
+    expect(code + " p", "its advice");
   }
 
   private Machine machine(MemberId member) {

@@ -59,6 +59,7 @@ class FaultsTest {
     all.addAll(ofReplication());
     all.addAll(ofStarts());
     all.addAll(ofBackups());
+    all.addAll(ofInterruptions());
     return all;
   }
 
@@ -275,6 +276,20 @@ class FaultsTest {
             "the backup hung"));
   }
 
+  private static List<Fault> ofInterruptions() {
+    return List.of(
+        new Fault(
+            "the elected p is killed before its promotion, and the old primary is still listed",
+            new Incident().down(P, REFUSED).in(S, "standby", PhaseCode.CANDIDATE, "requests votes"),
+            "MEMBER_UNREACHABLE p",
+            "its node is stopped"),
+        new Fault(
+            "the primary is killed during a rollback",
+            new Incident().down(P, REFUSED).in(S, "none", PhaseCode.ROLLING_BACK, "rolling back"),
+            "MEMBER_UNREACHABLE p",
+            "its node is stopped"));
+  }
+
   private static Incident withoutStandby() {
     return new Incident().withoutStandby();
   }
@@ -373,6 +388,18 @@ class FaultsTest {
                 new Incident().in(P, "none", PhaseCode.DEMOTING, "demoting")),
             ProblemCode.ELECTION_IN_PROGRESS,
             "elected"),
+        arguments(
+            named(
+                "the standby's PostgreSQL crashes during an upgrade",
+                new Incident()
+                    .in(P, "none", PhaseCode.UPGRADING, "upgrading")
+                    .in(
+                        S,
+                        "none",
+                        PhaseCode.POSTGRES_DOWN,
+                        "PostgreSQL is down and will be restarted")),
+            ProblemCode.UPGRADE_IN_PROGRESS,
+            "upgrad"),
         arguments(
             named(
                 "replay is slow", new Incident().change(S, it -> it.replay(Optional.of(backlog)))),
