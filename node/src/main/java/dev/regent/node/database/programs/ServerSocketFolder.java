@@ -1,6 +1,7 @@
 package dev.regent.node.database.programs;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.FileModes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -45,6 +46,7 @@ public final class ServerSocketFolder {
    * server runs. Fails if the folder belongs to another user.
    */
   public void renew() throws IOException {
+    FileModes.restore(folder, 0);
     Durable.deleteTree(folder);
     Files.createDirectory(
         folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

@@ -260,6 +260,9 @@ class DamageIT {
       Files.setPosixFilePermissions(file(one, ""), PosixFilePermissions.fromString("rwxrwx---"));
       Files.setPosixFilePermissions(file(one, ControlFile.PATH), Set.of());
       Files.setPosixFilePermissions(table, Set.of());
+      Path sockets = file(one, "").resolveSibling("data.socket");
+      Files.createFile(sockets.resolve("left by a crash"));
+      Files.setPosixFilePermissions(sockets, PosixFilePermissions.fromString("r-x------"));
       Files.write(file(one, "postmaster.pid"), new byte[90]);
       Files.write(file(one, "postgresql.auto.conf"), new byte[90]);
       one.ask("start", one.postgres.server().start());
