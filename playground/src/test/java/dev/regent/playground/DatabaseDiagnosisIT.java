@@ -77,7 +77,7 @@ final class DatabaseDiagnosisIT {
         primary,
         "select pg_logical_emit_message(false, 'x', repeat('x', 16 << 20)) from generate_series(1, 7)");
     drill.expectFromDoctor(SLOT_RETAINS_WAL, "no consumer is connected", primary);
-    drill.runPrintedSql(primary, "SELECT pg_drop_replication_slot.*");
+    drill.runPrintedSql(primary, "SELECT pg_catalog.pg_drop_replication_slot.*");
     drill.expectHealthy();
   }
 

@@ -57,7 +57,7 @@ record LoginProblem(Deadline report, Optional<Finding> caveat, boolean isOfAllCl
       case "53300" -> "end unused sessions, or raise max_connections";
       case "3D000", "55000" -> "no database accepts connections: run regent explain LOGIN_FAILED";
       case "28000", "42501" ->
-          "run as another superuser on the primary: ALTER ROLE regent SUPERUSER LOGIN";
+          "run as another superuser on the primary: ALTER ROLE regent SUPERUSER LOGIN;";
       case "57P03" ->
           "wait until this standby has replayed its WAL. If a transaction with more"
               + " than 64 subtransactions is open on the primary, it must end first";

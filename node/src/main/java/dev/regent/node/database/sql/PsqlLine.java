@@ -36,7 +36,7 @@ public final class PsqlLine {
         current = moves ? each.database() : current;
       }
     }
-    return line.toString().strip();
+    return line.isEmpty() ? "(see regent explain for the statement)" : line.toString().strip();
   }
 
   /** Quotes as pg_dump does, because psql takes a name such as host=x for a connection string. */

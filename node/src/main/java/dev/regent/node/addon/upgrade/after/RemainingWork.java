@@ -59,15 +59,15 @@ public final class RemainingWork {
 
   /**
    * PostGIS records the version of PostgreSQL for which its functions were created, such as '170'.
-   * The query reads that function's source, so that it runs no code from the database.
+   * The query reads that function's source, so that it runs no code from the database. It ignores
+   * an ordinary role's function, because a superuser pastes the statement.
    */
   private static final String OUTDATED_POSTGIS =
       """
       select quote_ident(current_database()),
-          format('SELECT %spostgis_extensions_upgrade()',
-            (select extnamespace::regnamespace || '.' from pg_extension where extname = 'postgis'))
-        from pg_proc
-        where proname = '_postgis_scripts_pgsql_version'
+          format('SELECT %s.postgis_extensions_upgrade()', pronamespace::regnamespace)
+        from pg_proc join pg_roles owner on owner.oid = proowner
+        where proname = '_postgis_scripts_pgsql_version' and rolsuper
           and substring(prosrc from '[0-9]{3}')::int / 10 <> current_setting('server_version_num')::int / 10000""";
 
   private static final String SEARCH_INDEXES =

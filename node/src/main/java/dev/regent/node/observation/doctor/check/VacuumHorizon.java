@@ -34,7 +34,7 @@ public record VacuumHorizon(Queries postgres) implements Check {
       """
       select holder, remedy from (
           select format('session %s of role %s', pid, usename),
-              format('if it is not needed, run on this member: SELECT pg_terminate_backend(%s);', pid), xact_start,
+              format('if it is not needed, run on this member: SELECT pg_catalog.pg_terminate_backend(%s);', pid), xact_start,
               greatest(age(backend_xmin), age(backend_xid))
             from pg_stat_activity where leader_pid is null and backend_type <> 'autovacuum worker'
               and pid not in (select pid from pg_stat_progress_vacuum)
@@ -51,7 +51,7 @@ public record VacuumHorizon(Queries postgres) implements Check {
               case when starts_with(slot_name, 'regent_')
                 then 'start the member that the slot is named after, or end its oldest session'
                 else format('start its consumer; or, if it has none, run on this member:'
-                  ' SELECT pg_drop_replication_slot(%L);', slot_name) end,
+                  ' SELECT pg_catalog.pg_drop_replication_slot(%L);', slot_name) end,
               (to_jsonb(slot)->>'inactive_since')::timestamptz, greatest(age(xmin), age(catalog_xmin))
             from pg_replication_slots slot where to_jsonb(slot)->>'synced' is distinct from 'true'
         ) holders (holder, remedy, since, transactions)

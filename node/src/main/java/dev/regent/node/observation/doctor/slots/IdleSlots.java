@@ -1,7 +1,6 @@
 package dev.regent.node.observation.doctor.slots;
 
 import dev.regent.node.api.Check;
-import dev.regent.node.database.sql.PsqlLine;
 import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.database.values.WalUsage.Slot;
 import dev.regent.protocol.status.Finding;
@@ -34,10 +33,9 @@ public record IdleSlots(Supplier<CompletionStage<WalUsage>> wal) implements Chec
         "start its consumer. " + dropping(List.of(slot.name())));
   }
 
-  /** Returns the advice to drop these slots. */
+  /** Returns the advice to drop the first of these slots. One paste must not drop others too. */
   static String dropping(List<String> slots) {
-    return "To drop a slot that no consumer will use again, run on this member: "
-        + PsqlLine.inAnyDatabase(
-            slots.stream().map("SELECT pg_drop_replication_slot('%s')"::formatted).toList());
+    return "To drop a slot that no consumer will use again, run on this member: SELECT pg_catalog.pg_drop_replication_slot('%s');"
+        .formatted(slots.getFirst());
   }
 }

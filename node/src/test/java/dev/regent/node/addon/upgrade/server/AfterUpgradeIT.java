@@ -92,10 +92,13 @@ class AfterUpgradeIT {
   @Test
   void reportsPostgisUntilItsFunctionsAreThoseForThisVersion() throws Exception {
     String function =
-        "create or replace function _postgis_scripts_pgsql_version() returns text language sql"
+        "create or replace function public._postgis_scripts_pgsql_version() returns text language sql"
             + " as $$SELECT '%d0'::text AS version$$";
     try (TestMember one = TestMember.ofVersion(17, "one", folder).asFirstPrimary()) {
       one.app(function.formatted(16));
+      try (Session session = one.superuser()) {
+        session.run(function.formatted(16));
+      }
       Path data = one.settings.dataDirectory();
       RemainingWork.begin(data, one.postgres.context().versions().commands(), 16, 17);
       RemainingWork remaining = new RemainingWork(one.postgres.context());
@@ -104,11 +107,14 @@ class AfterUpgradeIT {
           .singleElement()
           .satisfies(
               finding -> {
-                assertThat(finding.problem()).contains("PostGIS").endsWith(": app");
+                assertThat(finding.problem()).contains("PostGIS").endsWith(": postgres");
                 assertThat(finding.remedy())
-                    .endsWith("\\connect app \\\\ SELECT postgis_extensions_upgrade();");
+                    .endsWith(
+                        "\\connect postgres \\\\ SELECT public.postgis_extensions_upgrade();");
               });
-      one.app(function.formatted(17));
+      try (Session session = one.superuser()) {
+        session.run(function.formatted(17));
+      }
       assertThat(remaining.recheck()).isEmpty();
     }
   }
