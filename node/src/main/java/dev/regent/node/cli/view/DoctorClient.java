@@ -22,6 +22,7 @@ import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,21 @@ final class DoctorClient {
         answers.stream().flatMap(answer -> answer.report().hints().stream()).toList());
   }
 
+  /** Whether the doctor's own result replaces this finding, because its check could run. */
+  private boolean isCheckedAgain(Finding ofStatus) {
+    List<ProblemCode> own =
+        answers.stream()
+            .flatMap(answer -> answer.report().findings().stream())
+            .filter(it -> !Collections.disjoint(it.members(), ofStatus.members()))
+            .map(Finding::code)
+            .toList();
+    boolean couldRun =
+        Collections.disjoint(silent.keySet(), ofStatus.members())
+            && !own.contains(ProblemCode.LOGIN_FAILED)
+            && !own.contains(ProblemCode.CHECK_FAILED);
+    return ofStatus.code().isCheckedByDoctor() && (couldRun || own.contains(ofStatus.code()));
+  }
+
   /**
    * Adds the findings that {@code regent status} shows, except those that the doctor checks itself,
    * and the members that do not answer the doctor.
@@ -132,7 +148,7 @@ final class DoctorClient {
       boolean isSilent =
           finding.code() == ProblemCode.MEMBER_UNREACHABLE
               && silent.keySet().containsAll(finding.members());
-      if (!finding.code().isCheckedByDoctor() && !isSilent) {
+      if (!isCheckedAgain(finding) && !isSilent) {
         findings.add(
             isTakenForDown(finding, status)
                 ? finding.withRemedy(

@@ -218,6 +218,15 @@ class DoctorFaultsTest {
     expect(code + " p", "its advice");
   }
 
+  @Test
+  void keptDataIsTakenFromTheStatusOnlyIfTheDoctorCannotCheckIt() throws Exception {
+    incident.reports(S, Finding.warning(ProblemCode.DATA_SET_ASIDE, "keeps data", "recover it"));
+    assertThat(doctorOn(P)).isEmpty();
+
+    machine(S).findings = List.of(Finding.warning(ProblemCode.CHECK_FAILED, "no result", ""));
+    assertThat(doctorOn(P)).extracting(Finding::code).contains(ProblemCode.DATA_SET_ASIDE);
+  }
+
   private Machine machine(MemberId member) {
     return Objects.requireNonNull(machines.get(member));
   }
