@@ -78,9 +78,8 @@ final class MajorUpgradeIT {
       loseOldData(trial, standby);
 
       Operator operator = new Operator(trial.cluster(), "arbiter");
-      List<String> commands = Operator.commandsIn(operator.types("doctor").out());
-      assertThat(commands).containsExactly("regent upgrade --finish");
-      operator.runs(commands);
+      assertThat(operator.types("doctor").out()).contains("otherwise run regent upgrade --finish");
+      operator.runs(List.of("regent upgrade --finish"));
       trial.await("the room is free", now -> !Files.exists(former(trial, standby)));
       trial.await(
           "all are healthy",

@@ -121,9 +121,8 @@ public final class UpgradeWatch {
 
   private static Finding lostRollback(String obstacle) {
     return Finding.warning(
-            ProblemCode.UPGRADE_ROLLBACK_IMPOSSIBLE,
-            "the upgrade cannot be rolled back: " + obstacle,
-            "if you may need a rollback, fix the reported cause; otherwise run regent upgrade --finish")
-        .withCommand("regent upgrade --finish");
+        ProblemCode.UPGRADE_ROLLBACK_IMPOSSIBLE,
+        "the upgrade cannot be rolled back: " + obstacle,
+        "if you may need a rollback, fix the reported cause; otherwise run regent upgrade --finish");
   }
 }
