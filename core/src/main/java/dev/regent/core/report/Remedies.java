@@ -180,6 +180,11 @@ public final class Remedies {
     return find(error, "this member's log, and the kernel's with dmesg", List.of(), List.of());
   }
 
+  /** Returns the remedy for an error of the machine, such as a full disk, if this is one. */
+  public static Optional<String> forMachine(String error) {
+    return find(error, List.of(), List.of());
+  }
+
   private static String find(String error, String logs, List<Row> first, List<Row> second) {
     return find(error, first, second)
         .orElse("the error does not show the cause: read the lines before it in " + logs);

@@ -111,8 +111,11 @@ public class DoctorCommand extends ConfiguredCommand {
     if (finding.code() != ProblemCode.CONFIG_INVALID || !finding.members().contains(me)) {
       return finding;
     }
-    ErrorOutput.noteConfigurationError(spec.commandLine().getErr());
-    return ConfigurationFile.withQuotation(finding, configuration);
+    Finding quoted = ConfigurationFile.withQuotation(finding, configuration);
+    if (!quoted.equals(finding)) {
+      ErrorOutput.noteConfigurationError(spec.commandLine().getErr());
+    }
+    return quoted;
   }
 
   private int write(ReportArchive archive, String target, String cluster) {
@@ -176,8 +179,9 @@ public class DoctorCommand extends ConfiguredCommand {
               ? "No problems found on " + examined
               : "Found %d problem%s. Run regent explain CODE for details."
                   .formatted(findings.size(), findings.size() == 1 ? "" : "s"));
-      // During an outage, the last lines on the screen must not advise tuning or a restart.
-      if (findings.stream().noneMatch(finding -> finding.tone() == Tone.BAD)) {
+      // During an outage or without a failover, the last lines on the screen must not advise tuning
+      // or a restart.
+      if (findings.stream().noneMatch(it -> it.tone() == Tone.BAD || it.members().isEmpty())) {
         hints.forEach(hint -> out.print("%nHint for %s".formatted(FindingText.of(hint))));
       }
     }

@@ -73,7 +73,7 @@ record WriteAccess(List<ClusterStatus> views, List<Finding> findings) {
     boolean areStopped =
         unheard.stream()
             .allMatch(it -> !it.showsLife() && it.portState().equals(Optional.of("refused")));
-    return "%s: no member that answers accepts them, and there is no answer from %s."
+    return "%s: none of the members that answer is the primary, and there is no answer from %s."
         .formatted(
             areStopped
                 ? "Clients probably CANNOT write"

@@ -57,7 +57,7 @@ public final class DataFolder {
       throw new PostgresException(
           directory
               + " is not empty and has no file PG_VERSION, so it is not a PostgreSQL data"
-              + " directory: empty it, or correct regent.postgres.data-directory");
+              + " directory: correct regent.postgres.data-directory, or move its contents away");
     }
     String version = VersionFile.text(directory);
     String installed = binariesVersion();

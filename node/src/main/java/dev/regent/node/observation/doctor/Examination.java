@@ -1,5 +1,6 @@
 package dev.regent.node.observation.doctor;
 
+import dev.regent.core.report.Remedies;
 import dev.regent.node.api.Check;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
@@ -60,7 +61,8 @@ public final class Examination {
       return Finding.warning(
               ProblemCode.CHECK_FAILED,
               "cannot check %s: %s".formatted(check.name(), reason),
-              "check that this member's PostgreSQL, disk and DNS server respond")
+              Remedies.forMachine(reason)
+                  .orElse("check that this member's PostgreSQL, disk and DNS server respond"))
           .withDetails(Map.of("check", check.name()));
     }
   }

@@ -264,7 +264,7 @@ record NoPrimary(ClusterStatus status) {
       return Optional.empty();
     }
     MemberRow first = eligible.getFirst();
-    return obstacle(first).map(why -> repeated(why, first, "could be the primary"));
+    return obstacle(first).map(why -> repeated(why, first, "is needed as the primary"));
   }
 
   /** Reports that a majority of the voters answers, but too few of them can record a vote. */

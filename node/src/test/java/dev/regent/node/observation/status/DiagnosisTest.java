@@ -128,7 +128,7 @@ class DiagnosisTest {
 
     assertThat(lines(status))
         .contains(
-            "What now: p could be the primary, but its data is missing; on p, mount the disk");
+            "What now: p is needed as the primary, but its data is missing; on p, mount the disk");
   }
 
   /** Each commit was confirmed by s or t, so s alone may lack the last one (S4). */
