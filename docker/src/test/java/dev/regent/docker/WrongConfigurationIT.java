@@ -76,10 +76,12 @@ final class WrongConfigurationIT {
       cluster.awaitFirstProblem(ProblemCode.POSTGRES_START_FAILED, standby);
       assertThat(cluster.tryExec(standby, "regent", "doctor").toString())
           .contains("the data directory belongs to another cluster");
+      cluster.stop(standby);
       assertThat(fingerprint(cluster, "data")).isEqualTo(foreign);
     } finally {
       cluster.stop(standby);
       cluster.oneOff().onVolumeOf(standby, "rm -r data; mv own data");
+      before = fingerprint(cluster, "."); // The running node has written to its witness directory.
     }
   }
 
