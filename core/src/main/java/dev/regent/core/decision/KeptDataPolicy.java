@@ -45,7 +45,7 @@ final class KeptDataPolicy {
       case UNKNOWN_TIMELINE ->
           state.history().stream().allMatch(it -> it.timeline() > timelineOf(facts.data()))
               ? Optional.of(FORGOTTEN)
-              : Optional.of(FORCED).filter(it -> state.epoch().generation() > 0);
+              : ifForced(state.epoch().generation() > 0);
       case OTHER_SYSTEM ->
           ifForcedAfter(timelineOf(facts.data()), state.history())
               .or(() -> ofOtherSystem(facts, state, me));
@@ -76,7 +76,7 @@ final class KeptDataPolicy {
     if (doubt.isPresent()) {
       return new Retention(Scope.DIVERGED, history, doubt);
     }
-    // The saved WAL is kept for good unless the history attributes it to verified failovers.
+    // The saved WAL is never deleted unless the history attributes it to verified failovers.
     Optional<String> ofWal =
         own.flatMap(it -> HistoryPolicy.mismatch(facts, it, me))
             .filter(it -> !it.rewindable())
@@ -153,19 +153,18 @@ final class KeptDataPolicy {
 
   private static Optional<String> ifForcedSinceOwnPromotion(Facts.Data data, ClusterState state) {
     Epoch own = ownPromotion(data).orElseThrow().epoch();
-    return Optional.of(FORCED)
-        .filter(
-            forced ->
-                state.history().stream()
-                    .anyMatch(it -> it.epoch().generation() > own.generation()));
+    return ifForced(
+        state.history().stream().anyMatch(it -> it.epoch().generation() > own.generation()));
   }
 
   private static Optional<String> ifForcedAfter(int timeline, List<PromotionRecord> history) {
-    return Optional.of(FORCED)
-        .filter(
-            it ->
-                IntStream.range(0, history.size())
-                    .anyMatch(i -> history.get(i).timeline() > timeline && isForced(history, i)));
+    return ifForced(
+        IntStream.range(0, history.size())
+            .anyMatch(i -> history.get(i).timeline() > timeline && isForced(history, i)));
+  }
+
+  private static Optional<String> ifForced(boolean forced) {
+    return forced ? Optional.of(FORCED) : Optional.empty();
   }
 
   private static Optional<String> ifUnverifiedAfter(int timeline, List<PromotionRecord> history) {

@@ -9,8 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 
 /**
@@ -27,7 +25,7 @@ final class Writers implements AutoCloseable {
   final Ledger ledger = new Ledger();
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final ReadWriteLock gate = new ReentrantReadWriteLock(true);
+  private final WriteGate gate = new WriteGate(ledger, "");
   private final Set<Long> timelines = new HashSet<>();
   private volatile String password = "";
   private volatile boolean isClosed;
@@ -54,7 +52,8 @@ final class Writers implements AutoCloseable {
           "the writers are closed",
           UNLIMITED,
           () -> {
-            Optional<Write> write = write(member, client);
+            Optional<Write> write =
+                gate.write(client, (id, server) -> new Write(id, member, server));
             if (logsInEachTime && write.isPresent()) {
               record(write.get());
               logOut.run();
@@ -62,33 +61,6 @@ final class Writers implements AutoCloseable {
             return isClosed;
           });
     }
-  }
-
-  private Optional<Write> write(Machine member, Client client) {
-    if (!client.answer("select pg_is_in_recovery()").equals(Optional.of("f"))) {
-      return Optional.empty();
-    }
-    gate.readLock().lock();
-    try {
-      int id = ledger.begin();
-      Optional<Ledger.Server> server =
-          client
-              .answer(insert(id))
-              .map(answer -> answer.split(" "))
-              .map(it -> new Ledger.Server(Long.parseLong(it[0]), Long.parseLong(it[1], 16)));
-      server.ifPresent(it -> ledger.acknowledge(id, it));
-      return server.map(it -> new Write(id, member, it));
-    } finally {
-      gate.readLock().unlock();
-    }
-  }
-
-  private static String insert(int id) {
-    return """
-      with added as (insert into ledger values (%d))
-      select system_identifier || ' ' || left(pg_walfile_name(pg_current_wal_lsn()), 8)
-      from pg_control_system()"""
-        .formatted(id);
   }
 
   private synchronized void record(Write write) {
@@ -130,12 +102,7 @@ final class Writers implements AutoCloseable {
 
   /** Runs a query while no write is in progress. */
   <T> T betweenWrites(Supplier<T> query) {
-    gate.writeLock().lock();
-    try {
-      return query.get();
-    } finally {
-      gate.writeLock().unlock();
-    }
+    return gate.betweenWrites(query);
   }
 
   @Override

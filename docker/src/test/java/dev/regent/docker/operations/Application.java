@@ -15,8 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -45,7 +43,7 @@ final class Application implements AutoCloseable {
   record Write(int id, Member member, long system) {}
 
   private final Ledger ledger;
-  private final ReadWriteLock gate = new ReentrantReadWriteLock(true);
+  private final WriteGate gate;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<Future<?>> clients = new ArrayList<>();
   private volatile Optional<Write> last = Optional.empty();
@@ -55,6 +53,7 @@ final class Application implements AutoCloseable {
 
   Application(Ledger ledger) {
     this.ledger = ledger;
+    this.gate = new WriteGate(ledger, ", counted as (update total set n = n + 1)");
   }
 
   void start() {
@@ -90,35 +89,13 @@ final class Application implements AutoCloseable {
   }
 
   private boolean write(Member member, Client client) {
-    if (!client.answer("select pg_is_in_recovery()").equals(Optional.of("f"))) {
-      return false;
-    }
-    gate.readLock().lock();
-    try {
-      int id = ledger.begin();
-      Optional<Ledger.Server> server =
-          client
-              .answer(insert(id))
-              .map(answer -> answer.split(" "))
-              .map(
-                  words ->
-                      new Ledger.Server(Long.parseLong(words[0]), Long.parseLong(words[1], 16)));
-      if (server.isPresent()) {
-        ledger.acknowledge(id, server.get());
-        last = Optional.of(new Write(id, member, server.get().system()));
-      }
-      return server.isPresent();
-    } finally {
-      gate.readLock().unlock();
-    }
+    return gate.write(client, (id, server) -> record(new Write(id, member, server.system())))
+        .isPresent();
   }
 
-  private static String insert(int id) {
-    return """
-      with added as (insert into ledger values (%d)), counted as (update total set n = n + 1)
-      select system_identifier || ' ' || left(pg_walfile_name(pg_current_wal_lsn()), 8)
-      from pg_control_system()"""
-        .formatted(id);
+  private Write record(Write write) {
+    last = Optional.of(write);
+    return write;
   }
 
   private boolean report(Client client) {
@@ -163,12 +140,7 @@ final class Application implements AutoCloseable {
 
   /** Runs a query while the clients wait between two writes. */
   <T> T betweenWrites(Supplier<T> query) {
-    gate.writeLock().lock();
-    try {
-      return query.get();
-    } finally {
-      gate.writeLock().unlock();
-    }
+    return gate.betweenWrites(query);
   }
 
   @Override
