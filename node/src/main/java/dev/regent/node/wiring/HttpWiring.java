@@ -118,7 +118,7 @@ final class HttpWiring {
 
   private void open(ActorSystem<?> system, int port, Supplier<Route> routes) {
     Supplier<Function<HttpRequest, CompletionStage<HttpResponse>>> answers =
-        () -> routes.get().handler(system);
+        () -> HttpPort.handler(routes.get(), system);
     ProcessServices services = node.services();
     var unused =
         ManagementServer.open(

@@ -50,7 +50,7 @@ public final class Pages implements AutoCloseable {
                 .withFallback(ConfigFactory.load()));
     return new Pages(
         system,
-        new HttpPort(system, routes.handler(system), tls, patience)
+        new HttpPort(system, HttpPort.handler(routes, system), tls, patience)
             .bind(system, "127.0.0.1", 0)
             .toCompletableFuture()
             .get(20, TimeUnit.SECONDS)

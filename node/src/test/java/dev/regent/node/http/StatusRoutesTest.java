@@ -8,8 +8,11 @@ import dev.regent.node.observation.status.Statuses;
 import dev.regent.node.settings.NodeSettings;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,5 +77,32 @@ class StatusRoutesTest {
 
   private static HttpResponse<String> get(String path) throws Exception {
     return pages.get(path);
+  }
+
+  @Test
+  void thousandsOfClientsShareCollectionsThatBeginAfterTheirRequests() {
+    NodeSettings settings = Statuses.settings(7626);
+    AtomicInteger collections = new AtomicInteger();
+    StatusRoutes routes =
+        new StatusRoutes(
+            () -> settings,
+            Statuses.currentMembers(settings),
+            () -> {
+              collections.incrementAndGet();
+              return answers;
+            });
+    long start = System.nanoTime();
+
+    Stream.generate(routes::document)
+        .limit(5000)
+        .toList()
+        .forEach(it -> it.toCompletableFuture().join());
+
+    long intervals =
+        Duration.ofNanos(System.nanoTime() - start).dividedBy(StatusRoutes.MIN_INTERVAL);
+    assertThat(collections.get()).isLessThanOrEqualTo((int) intervals + 1);
+    int before = collections.get();
+    routes.document().toCompletableFuture().join();
+    assertThat(collections).as("no result is reused").hasValue(before + 1);
   }
 }

@@ -3,6 +3,7 @@ package dev.regent.node.cli.view;
 import dev.regent.node.cli.command.FindingText;
 import dev.regent.node.cli.command.Table;
 import dev.regent.node.disk.Bytes;
+import dev.regent.node.observation.status.SlotLimit;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
@@ -124,7 +125,10 @@ final class StatusTable {
     shown.addAll(more > 0 ? rows.subList(0, SLOTS) : rows);
     lines.addAll(Table.lines(shown));
     if (more > 0) {
-      lines.add("and %d more".formatted(more));
+      boolean isCut =
+          status.members().stream()
+              .anyMatch(it -> it.slots().orElse(List.of()).size() == SlotLimit.MAX_SLOTS);
+      lines.add("and %s%d more".formatted(isCut ? "at least " : "", more));
     }
     return lines;
   }

@@ -15,6 +15,8 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.Attributes;
@@ -67,6 +69,17 @@ public final class HttpPort {
     this.answer = answer;
     this.tls = tls;
     this.requestTimeout = requestTimeout;
+  }
+
+  /**
+   * Turns routes into the function that answers requests. By default, Pekko would complete a route
+   * that has waited for a result on the event loop, which must stay free for the heartbeats.
+   */
+  public static Function<HttpRequest, CompletionStage<HttpResponse>> handler(
+      Route routes, ClassicActorSystemProvider system) {
+    return Directives.withExecutionContext(
+            system.classicSystem().dispatchers().lookup(THREAD), () -> routes)
+        .handler(system);
   }
 
   /**

@@ -24,6 +24,7 @@ public final class DatabaseStatus {
   private final Postgres postgres;
   private final Fence fence;
   private final String version;
+  private final SlotLimit slots = new SlotLimit();
   private volatile List<Finding> caveats = List.of();
   private volatile List<Finding> pendingRestart = List.of();
   private volatile WalUsage wal = WalUsage.NONE;
@@ -67,7 +68,7 @@ public final class DatabaseStatus {
         .starts(running.starts())
         .synchronousCommit(postgres.replication().synchronousCommit())
         .lastBackup(lastBackup().map(Instant::toString).orElse(""))
-        .slots(postgres.diagnostics().logicalSlots())
+        .slots(slots.first(postgres.diagnostics().logicalSlots()))
         .build()
         .withFindings(loginProblem(status).stream().toList())
         .withFindings(postgres.diagnostics().settingsProblem().stream().toList())

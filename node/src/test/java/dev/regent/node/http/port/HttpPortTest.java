@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.unmarshalling.Unmarshaller;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -174,5 +177,19 @@ class HttpPortTest {
     long begin = System.nanoTime();
     assertThat(pages.get("/").body()).isEqualTo("well");
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(5));
+  }
+
+  @Test
+  void aRouteThatHasWaitedDoesNotContinueOnTheThreadOfTheActors() throws Exception {
+    Route slow =
+        Directives.get(
+            () ->
+                Directives.onSuccess(
+                    new CompletableFuture<String>()
+                        .completeOnTimeout("", 200, TimeUnit.MILLISECONDS),
+                    result -> Directives.complete(Thread.currentThread().getName())));
+    try (Pages member = Pages.open(slow)) {
+      assertThat(member.get("/").body()).contains("management-dispatcher");
+    }
   }
 }

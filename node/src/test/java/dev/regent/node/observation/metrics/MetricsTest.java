@@ -12,6 +12,7 @@ import dev.regent.node.http.Observations;
 import dev.regent.node.http.Pages;
 import dev.regent.node.observation.status.Incident;
 import dev.regent.node.observation.status.Statuses;
+import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ReplayStatus;
 import dev.regent.protocol.values.Epoch;
 import java.net.http.HttpResponse;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MetricsTest {
@@ -178,5 +180,32 @@ class MetricsTest {
     assertThat(metrics.scrape("").toCompletableFuture())
         .succeedsWithin(Duration.ofSeconds(10))
         .satisfies(page -> assertThat(page.content()).contains("regent_ready 1.0"));
+  }
+
+  @Test
+  void theMetricsCoverAThousandSlotsInLessThanHalfAMegabyte() {
+    List<WalUsage.Slot> slots =
+        IntStream.range(0, 1000)
+            .mapToObj("%063d"::formatted)
+            .map(
+                name ->
+                    new WalUsage.Slot(
+                        name,
+                        true,
+                        1,
+                        Optional.of(
+                            new MemberStatus.Slot(name, "", 1, MemberStatus.SlotState.FAILOVER))))
+            .toList();
+    WalUsage usage = new WalUsage(slots, Optional.empty());
+    Metrics metrics =
+        new Metrics(
+            () -> Observations.primary(true),
+            () -> CompletableFuture.completedFuture(usage),
+            tally);
+
+    String page = metrics.scrape("").toCompletableFuture().join().content();
+
+    assertThat(page.lines().filter(it -> it.startsWith("regent_replication_slot_"))).hasSize(3000);
+    assertThat(page.length()).isLessThan(500_000);
   }
 }

@@ -10,6 +10,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.respondWithHeaders
 import dev.regent.node.api.MemberContext;
 import dev.regent.node.runtime.BoundedMap;
 import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.OncePerMinute;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
@@ -20,6 +21,8 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * {@code /pooler}: poolers poll this several times a second to learn whether they may send
@@ -55,11 +58,19 @@ public final class PoolerRoutes {
   /** A handover may be waiting for the repetition of a pause. */
   private static final Duration PAUSE_REPEAT_INTERVAL = Duration.ofMillis(100);
 
+  /** The failover logic copies its table of poolers for each report, on the event loop. */
+  static final int MAX_REPORTED = 256;
+
+  /** After this time, the failover logic has forgotten a pooler. */
+  private static final Duration GONE_AFTER = Duration.ofSeconds(2);
+
+  private static final Logger LOG = LoggerFactory.getLogger(PoolerRoutes.class);
   private static final String NAME = "[\\w.:-]{1,80}";
 
   private final MemberContext member;
   private final KnownPoolers known;
-  private final BoundedMap<String, Report> last = new BoundedMap<>(KnownPoolers.MAX_POOLERS);
+  private final BoundedMap<String, Report> last = new BoundedMap<>(MAX_REPORTED);
+  private final OncePerMinute<String> logLimit = new OncePerMinute<>();
 
   private record Report(boolean paused, Deadline repeat) {}
 
@@ -117,10 +128,20 @@ public final class PoolerRoutes {
         .formatted(member.hostInAddress(), member.postgresPort(), member.managementPort());
   }
 
-  private void report(String name, boolean paused) {
+  void report(String name, boolean paused) {
     synchronized (last) {
       Report before = last.get(name);
       if (before != null && before.paused() == paused && !before.repeat().hasPassed()) {
+        return;
+      }
+      if (before == null
+          && last.size() == MAX_REPORTED
+          && !last.firstEntry().getValue().repeat().hasPassedWithLimit(GONE_AFTER)) {
+        if (logLimit.tryAcquire("")) {
+          LOG.warn(
+              "more than {} poolers poll this member, so a switchover does not wait for the others to pause: use fewer poolers",
+              MAX_REPORTED);
+        }
         return;
       }
       last.putLast(

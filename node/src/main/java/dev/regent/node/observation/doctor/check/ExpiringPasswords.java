@@ -4,6 +4,7 @@ import dev.regent.node.api.Check;
 import dev.regent.node.observation.doctor.Queries;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.text.Names;
 import java.util.List;
 
 /**
@@ -19,7 +20,16 @@ public record ExpiringPasswords(Queries postgres) implements Check {
 
   @Override
   public List<Finding> findings() {
-    return postgres.rows(ROLES).stream().map(role -> finding(role.get(0), role.get(1))).toList();
+    List<List<String>> roles = postgres.rows(ROLES);
+    Names names = Names.of(roles.stream().map(List::getFirst).toList());
+    return names.first().size() == roles.size()
+        ? roles.stream().map(role -> finding(role.get(0), role.get(1))).toList()
+        : List.of(
+            Finding.warning(
+                ProblemCode.PASSWORD_EXPIRING,
+                "the passwords of these roles expire within 30 days, or have recently expired: "
+                    + names,
+                "check rolvaliduntil in pg_roles, and set later dates with ALTER ROLE on the primary"));
   }
 
   private static Finding finding(String role, String end) {

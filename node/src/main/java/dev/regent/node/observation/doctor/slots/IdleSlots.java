@@ -5,6 +5,7 @@ import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.database.values.WalUsage.Slot;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.text.Names;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -18,11 +19,20 @@ public record IdleSlots(Supplier<CompletionStage<WalUsage>> wal) implements Chec
 
   @Override
   public List<Finding> findings() {
-    return wal.get().toCompletableFuture().join().slots().stream()
-        .filter(slot -> !slot.active() && slot.retainedBytes() > MAX_RETAINED_BYTES)
-        .filter(slot -> !slot.name().startsWith(MEMBER_SLOT_PREFIX))
-        .map(IdleSlots::finding)
-        .toList();
+    List<Slot> idle =
+        wal.get().toCompletableFuture().join().slots().stream()
+            .filter(slot -> !slot.active() && slot.retainedBytes() > MAX_RETAINED_BYTES)
+            .filter(slot -> !slot.name().startsWith(MEMBER_SLOT_PREFIX))
+            .toList();
+    Names names = Names.of(idle.stream().map(Slot::name).toList());
+    return names.first().size() == idle.size()
+        ? idle.stream().map(IdleSlots::finding).toList()
+        : List.of(
+            Finding.warning(
+                ProblemCode.SLOT_RETAINS_WAL,
+                "these replication slots each retain more than %d MB of WAL, and no consumer is connected: %s"
+                    .formatted(MAX_RETAINED_BYTES >> 20, names),
+                "start their consumers. " + dropping(names.first())));
   }
 
   private static Finding finding(Slot slot) {

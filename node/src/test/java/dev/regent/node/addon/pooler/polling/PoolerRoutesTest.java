@@ -60,4 +60,16 @@ class PoolerRoutesTest {
     assertThat(seen).last().isEqualTo("web-1 true");
     assertThat(seen).allMatch(report -> report.startsWith("web-1 "));
   }
+
+  @Test
+  void theFailoverLogicLearnsOfALimitedNumberOfPoolers() {
+    PoolerRoutes routes = new PoolerRoutes(member(), new KnownPoolers(() -> true, Duration.ZERO));
+
+    for (int pooler = 0; pooler < 1000; pooler++) {
+      routes.report("web-" + pooler, false);
+    }
+    routes.report("web-0", true);
+
+    assertThat(seen).hasSize(PoolerRoutes.MAX_REPORTED + 1).endsWith("web-0 true");
+  }
 }

@@ -2,7 +2,12 @@ package dev.regent.node.observation.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.observation.doctor.slots.IdleSlots;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,5 +22,17 @@ class IdleSlotsTest {
   void anInactiveSlotThatRetainsMuchWalIsReported(
       String slot, boolean active, int megabytes, int findings) {
     assertThat(new IdleSlots(Wal.keptFor(slot, active, megabytes)).findings()).hasSize(findings);
+  }
+
+  @Test
+  void aThousandIdleSlotsAreOneFinding() {
+    List<WalUsage.Slot> slots =
+        IntStream.range(0, 1000)
+            .mapToObj(n -> new WalUsage.Slot("cdc_" + n, false, 1 << 30, Optional.empty()))
+            .toList();
+
+    assertThat(new IdleSlots(Wal.answer(new WalUsage(slots, Optional.empty()))).findings())
+        .singleElement()
+        .satisfies(it -> assertThat(it.problem()).endsWith("cdc_9 and 990 more"));
   }
 }
