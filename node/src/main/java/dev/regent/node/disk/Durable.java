@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -154,6 +155,13 @@ public final class Durable {
     AtomicLong bytes = new AtomicLong();
     walk(root, entry -> bytes.addAndGet(Files.isRegularFile(entry) ? entry.toFile().length() : 0));
     return bytes.get();
+  }
+
+  /** Whether this process may read all {@link #contents} of a directory. */
+  public static boolean isReadable(Path root) throws IOException {
+    AtomicBoolean isReadable = new AtomicBoolean(true);
+    walk(root, entry -> isReadable.compareAndSet(true, Files.isReadable(entry)));
+    return isReadable.get();
   }
 
   /**

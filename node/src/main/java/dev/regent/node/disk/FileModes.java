@@ -12,8 +12,8 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,11 +49,11 @@ public final class FileModes {
       if (found.isDirectory()) {
         wanted.add(OWNER_EXECUTE);
       }
-      boolean changed = change(path, found.permissions(), wanted);
-      for (Path entry : found.isDirectory() && depth > 0 ? Folders.list(path) : List.<Path>of()) {
-        changed |= restore(entry, depth - 1);
+      AtomicBoolean changed = new AtomicBoolean(change(path, found.permissions(), wanted));
+      if (found.isDirectory() && depth > 0) {
+        Folders.forEach(path, entry -> changed.compareAndSet(false, restore(entry, depth - 1)));
       }
-      return changed;
+      return changed.get();
     } catch (IOException e) {
       LOG.debug("cannot restore the mode of {}", path, e);
       return false;

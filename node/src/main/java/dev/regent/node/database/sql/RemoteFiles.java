@@ -3,6 +3,7 @@ package dev.regent.node.database.sql;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -11,6 +12,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +31,10 @@ public final class RemoteFiles {
   private static final String LIST =
       "select name, stat.size, stat.isdir from pg_ls_dir(?, true, false) as name,"
           + " pg_stat_file(?::text || name, true) as stat"
-          + " where stat.size is not null order by name";
+          + " where coalesce(substring(name from '[0-9]+')::numeric, 0) % ?::int = ?::int"
+          + " and stat.size is not null order by name";
+
+  private static final Pattern NUMBER = Pattern.compile("[0-9]+");
 
   /** Computes the digests of chunks. Empty if the file no longer exists. */
   private static final String DIGESTS =
@@ -54,8 +61,42 @@ public final class RemoteFiles {
     void run() throws SQLException, IOException;
   }
 
+  /**
+   * One of several parts of a folder that may be too large for the heap. The first number in a name
+   * decides, so all files of a relation are in the same part.
+   */
+  public record Part(int index, int count) {
+    public boolean contains(String name) {
+      Matcher number = NUMBER.matcher(name);
+      return index
+          == (number.find()
+              ? new BigInteger(number.group()).mod(BigInteger.valueOf(count)).intValue()
+              : 0);
+    }
+  }
+
+  /** Divides a folder into parts of about this many entries. */
+  public List<Part> parts(String folder, int entries) throws SQLException {
+    long all =
+        Long.parseLong(
+            session.ask(
+                "select count(*) from pg_ls_dir(?, true, false)",
+                Session.Reader::text,
+                folder.isEmpty() ? "." : folder));
+    // Tables of the same shape get their numbers at regular intervals, which a prime spreads
+    // evenly.
+    int count =
+        all <= entries ? 1 : BigInteger.valueOf(all / entries).nextProbablePrime().intValue();
+    return IntStream.range(0, count).mapToObj(index -> new Part(index, count)).toList();
+  }
+
   /** Lists a folder. The empty path is the data directory itself. */
   public List<Entry> list(String folder) throws SQLException {
+    return list(folder, new Part(0, 1));
+  }
+
+  /** Lists one part of a folder. */
+  public List<Entry> list(String folder, Part part) throws SQLException {
     return session.ask(
         LIST,
         rows -> {
@@ -66,7 +107,9 @@ public final class RemoteFiles {
           return entries;
         },
         folder.isEmpty() ? "." : folder,
-        inside(folder));
+        inside(folder),
+        part.count(),
+        part.index());
   }
 
   /**

@@ -159,8 +159,7 @@ public final class Cloning {
 
   private static boolean isReadable(Path copy) {
     try {
-      return !Files.isDirectory(copy)
-          || Durable.contents(copy).stream().allMatch(Files::isReadable);
+      return !Files.isDirectory(copy) || Durable.isReadable(copy);
     } catch (IOException | UncheckedIOException e) {
       return false;
     }

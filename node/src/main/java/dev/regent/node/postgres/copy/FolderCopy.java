@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
  * Copies the files of a base backup from a server's data directory.
  *
  * @param files copies each file
+ * @param partSize about how many names of a folder are in memory at a time
  */
-record FolderCopy(RemoteFiles remote, FileCopy files) {
+record FolderCopy(RemoteFiles remote, FileCopy files, int partSize) {
 
   /**
    * Copies a folder with its content. The empty path is the data directory itself.
@@ -34,7 +35,14 @@ record FolderCopy(RemoteFiles remote, FileCopy files) {
     if (!BackupContents.hasContentOf(folder)) {
       return;
     }
-    List<RemoteFiles.Entry> entries = remote.list(folder);
+    for (RemoteFiles.Part part : remote.parts(folder, partSize)) {
+      copy(folder, part, to, old);
+    }
+  }
+
+  private void copy(String folder, RemoteFiles.Part part, Path to, Path old)
+      throws SQLException, IOException {
+    List<RemoteFiles.Entry> entries = remote.list(folder, part);
     Set<String> names = entries.stream().map(RemoteFiles.Entry::name).collect(Collectors.toSet());
     Set<String> copied = new HashSet<>();
     for (RemoteFiles.Entry entry : entries) {
@@ -50,15 +58,13 @@ record FolderCopy(RemoteFiles remote, FileCopy files) {
         files.run(path, entry.size(), here, old.resolve(entry.name()));
       }
     }
-    clear(to, copied);
-  }
-
-  /** Deletes all files except these. */
-  private static void clear(Path folder, Set<String> wanted) throws IOException {
-    for (Path each : Folders.list(folder)) {
-      if (!wanted.contains(each.toFile().getName())) {
-        Durable.deleteTree(each);
-      }
-    }
+    Folders.forEach(
+        to,
+        each -> {
+          String name = each.toFile().getName();
+          if (part.contains(name) && !copied.contains(name)) {
+            Durable.deleteTree(each);
+          }
+        });
   }
 }

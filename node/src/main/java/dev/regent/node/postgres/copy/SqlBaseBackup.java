@@ -39,6 +39,9 @@ public final class SqlBaseBackup implements BaseBackup {
   /** The timeout for the checkpoint at the beginning of a backup, which may have much to write. */
   private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(15);
 
+  /** A list of this many files takes about 15 MB of the heap. */
+  private static final int PART_SIZE = 50_000;
+
   static final String DAMAGED = "{} has damaged pages, which were copied to this member: {}";
 
   private final Sessions sessions;
@@ -123,7 +126,7 @@ public final class SqlBaseBackup implements BaseBackup {
               slowDown(remote.sent(), begin);
             },
             reused::addAndGet);
-    new FolderCopy(remote, files).run("", side, to.old());
+    new FolderCopy(remote, files, PART_SIZE).run("", side, to.old());
     LOG.info(
         "reused {} MB of an earlier copy, received {} MB from the source",
         reused.get() >> 20,
