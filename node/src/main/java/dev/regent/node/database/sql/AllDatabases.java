@@ -1,15 +1,19 @@
 package dev.regent.node.database.sql;
 
+import dev.regent.protocol.text.Names;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 /** Runs a query in every database of the local server that accepts connections. */
 public record AllDatabases(Sessions sessions) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** More statements than this do not fit into a {@link PsqlLine}. */
+  private static final int MAX_STATEMENTS = 100;
 
   /** A connection limit of -2 marks a database whose {@code DROP DATABASE} was interrupted. */
   private static final String NAMES =
@@ -38,20 +42,27 @@ public record AllDatabases(Sessions sessions) {
     return values;
   }
 
-  /**
-   * Runs a query whose columns are the name of an object and the statement that repairs it.
-   *
-   * @return the statements by name, in the order of the rows
-   */
-  public Map<String, PsqlLine.Statement> repairs(String query) throws SQLException {
-    Map<String, PsqlLine.Statement> repairs = new LinkedHashMap<>();
+  /** The names of the objects that need a repair, and the statements for the first of them. */
+  public record Repairs(Names names, List<PsqlLine.Statement> statements) {}
+
+  /** Runs a query whose columns are the name of an object and the statement that repairs it. */
+  public Repairs repairs(String query, Predicate<String> isWanted) throws SQLException {
+    AtomicReference<Names> objects = new AtomicReference<>(Names.NONE);
+    List<PsqlLine.Statement> statements = new ArrayList<>();
     for (String database : names()) {
       try (Session session = sessions.open(database, TIMEOUT)) {
-        session
-            .rows(query)
-            .forEach(row -> repairs.put(row.get(0), new PsqlLine.Statement(database, row.get(1))));
+        session.forEachRow(
+            query,
+            row -> {
+              if (isWanted.test(row.get(0))) {
+                objects.set(objects.get().and(row.get(0)));
+                if (statements.size() < MAX_STATEMENTS) {
+                  statements.add(new PsqlLine.Statement(database, row.get(1)));
+                }
+              }
+            });
       }
     }
-    return repairs;
+    return new Repairs(objects.get(), statements);
   }
 }

@@ -106,6 +106,28 @@ public final class Session implements AutoCloseable {
     return ask(sql, Reader::texts);
   }
 
+  /** An action for each row, which may use the session. */
+  @FunctionalInterface
+  public interface RowVisitor {
+    void visit(List<String> row) throws SQLException;
+  }
+
+  /**
+   * Visits the rows of a result that may be too large for the heap. The server stores the result,
+   * so no transaction stays open. After a failure, close the session.
+   */
+  public void forEachRow(String sql, RowVisitor visitor) throws SQLException {
+    run("declare regent_rows no scroll cursor with hold for " + sql);
+    List<List<String>> batch;
+    do {
+      batch = rows("fetch 1000 from regent_rows");
+      for (List<String> row : batch) {
+        visitor.visit(row);
+      }
+    } while (!batch.isEmpty());
+    run("close regent_rows");
+  }
+
   /** Returns the first column of all rows. */
   public List<String> column(String sql) throws SQLException {
     return rows(sql).stream().map(List::getFirst).toList();

@@ -10,7 +10,6 @@ import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.disk.Durable;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
-import dev.regent.protocol.text.Names;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -143,28 +141,24 @@ public final class RemainingWork {
           findings,
           ProblemCode.UPGRADE_NEEDS_ANALYZE,
           "these tables have had no planner statistics since the upgrade: ",
-          databases.repairs(WITHOUT_STATISTICS + isOld),
-          hasFailed);
+          databases.repairs(WITHOUT_STATISTICS + isOld, hasFailed));
       add(
           findings,
           ProblemCode.UPGRADE_NEEDS_EXTENSION_UPDATE,
           "these extensions were not updated after the upgrade: ",
-          databases.repairs(OUTDATED_EXTENSIONS),
-          hasFailed);
+          databases.repairs(OUTDATED_EXTENSIONS, hasFailed));
       add(
           findings,
           ProblemCode.UPGRADE_NEEDS_EXTENSION_UPDATE,
           "the functions of PostGIS are still those for the old version in these databases: ",
-          databases.repairs(OUTDATED_POSTGIS),
-          name -> true);
+          databases.repairs(OUTDATED_POSTGIS, name -> true));
     }
     if (changesSearch(Integer.parseInt(lines.get(0)), Integer.parseInt(lines.get(1)))) {
       add(
           findings,
           ProblemCode.UPGRADE_NEEDS_REINDEX,
           "these text search indexes may miss rows since the upgrade: ",
-          databases.repairs(SEARCH_INDEXES + isOld),
-          name -> true);
+          databases.repairs(SEARCH_INDEXES + isOld, name -> true));
     }
     if (lacksBackupSince(Instant.parse(lines.get(3)))) {
       findings.add(
@@ -202,18 +196,13 @@ public final class RemainingWork {
   }
 
   private static void add(
-      List<Finding> findings,
-      ProblemCode code,
-      String problem,
-      Map<String, PsqlLine.Statement> repairs,
-      Predicate<String> isReported) {
-    repairs.keySet().removeIf(isReported.negate());
-    if (!repairs.isEmpty()) {
+      List<Finding> findings, ProblemCode code, String problem, AllDatabases.Repairs repairs) {
+    if (!repairs.names().isEmpty()) {
       findings.add(
           Finding.warning(
               code,
-              problem + Names.of(repairs.keySet()),
-              "run in psql on the primary: " + PsqlLine.of(List.copyOf(repairs.values()))));
+              problem + repairs.names(),
+              "run in psql on the primary: " + PsqlLine.of(repairs.statements())));
     }
   }
 }

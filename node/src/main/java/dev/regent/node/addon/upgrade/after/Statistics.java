@@ -32,12 +32,12 @@ final class Statistics {
   /** Quickly gives rough statistics to tables that have none. Never replaces better statistics. */
   static void collectRough(Session session, String database) throws SQLException {
     session.run("set default_statistics_target = 1; set vacuum_cost_delay = 0");
-    analyze(session, database, tables(session, WITHOUT_STATISTICS), "100ms");
+    analyzeAll(session, database, WITHOUT_STATISTICS);
   }
 
   /** Analyzes every table that is not locked, with the configured statistics target. */
   void collectFull(Session session, String database) throws SQLException {
-    locked.put(database, analyze(session, database, tables(session, "true"), "100ms"));
+    locked.put(database, analyzeAll(session, database, "true"));
   }
 
   /**
@@ -45,48 +45,57 @@ final class Statistics {
    * table's lock.
    */
   void collectLocked(Session session, String database) throws SQLException {
-    for (String table :
-        analyze(session, database, locked.getOrDefault(database, List.of()), "1min")) {
-      warn(table, database, "another session holds a lock on it");
+    prepare(session, "1min");
+    for (String table : locked.getOrDefault(database, List.of())) {
+      if (!analyze(session, database, table)) {
+        warn(table, database, "another session holds a lock on it");
+      }
     }
   }
 
   /**
-   * Lists the tables that meet the condition, smallest first. Partitioned tables come last, because
-   * analyzing one samples all its partitions.
+   * Analyzes the tables that meet the condition, smallest first, and returns those that are locked.
+   * Partitioned tables come last, because analyzing one samples all its partitions.
    */
-  private static List<String> tables(Session session, String condition) throws SQLException {
+  private static List<String> analyzeAll(Session session, String database, String condition)
+      throws SQLException {
     String query =
         """
         select oid::regclass from pg_class
           where relkind in ('r', 'm', 'p') and relpersistence <> 't' and %s
           order by relkind = 'p', relpages"""
             .formatted(condition);
-    return session.column(query);
+    prepare(session, "100ms");
+    List<String> skipped = new ArrayList<>();
+    session.forEachRow(
+        query,
+        row -> {
+          if (!analyze(session, database, row.getFirst())) {
+            skipped.add(row.getFirst());
+          }
+        });
+    return skipped;
   }
 
-  /** Analyzes the tables, and returns those that could not be locked in time. */
-  private static List<String> analyze(
-      Session session, String database, List<String> tables, String lockTimeout)
-      throws SQLException {
+  private static void prepare(Session session, String lockTimeout) throws SQLException {
     session.timeout(Duration.ZERO);
     session.run("set lock_timeout = '%s'".formatted(lockTimeout));
-    List<String> skipped = new ArrayList<>();
-    for (String table : tables) {
-      try {
-        session.run("analyze " + table);
-      } catch (SQLException e) {
-        if (PersistentSession.hasEnded(e)) {
-          throw e;
-        }
-        if (LOCKED.equals(e.getSQLState())) {
-          skipped.add(table);
-        } else {
-          warn(table, database, Session.reason(e));
-        }
+  }
+
+  /** Returns false if the table could not be locked in time. */
+  private static boolean analyze(Session session, String database, String table)
+      throws SQLException {
+    try {
+      session.run("analyze " + table);
+    } catch (SQLException e) {
+      if (PersistentSession.hasEnded(e)) {
+        throw e;
+      } else if (LOCKED.equals(e.getSQLState())) {
+        return false;
       }
+      warn(table, database, Session.reason(e));
     }
-    return skipped;
+    return true;
   }
 
   private static void warn(String table, String database, String reason) {

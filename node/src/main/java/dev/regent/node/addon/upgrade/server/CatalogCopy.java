@@ -46,11 +46,16 @@ final class CatalogCopy {
   /** Other files, such as configuration files, are copied up to this size. */
   private static final long SMALL_FILE = 1L << 20;
 
-  /** Selects the catalogs' files, except those with the contents of large objects. */
-  private static final String CATALOGS =
+  /**
+   * Selects the files of the catalogs, except those with the contents of large objects. A thousand
+   * databases have too many, so the files that {@link #isNeeded} recognizes by their low numbers
+   * are left out too.
+   */
+  static final String CATALOGS =
       """
       select pg_relation_filepath(oid) from pg_class
-        where oid < 16384 and relname not in ('pg_largeobject', 'pg_largeobject_loid_pn_index')""";
+        where oid < 16384 and relname not in ('pg_largeobject', 'pg_largeobject_loid_pn_index')
+        and pg_relation_filenode(oid) >= 16000""";
 
   private static final Pattern RELATION =
       Pattern.compile("((?:base|pg_tblspc/\\d+/[^/]+)/\\d+/\\d+)(_fsm|_vm)?(\\.\\d+)?");
