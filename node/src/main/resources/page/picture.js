@@ -37,7 +37,8 @@ function readers(member) {
   const slots = (member.slots ?? []).filter(slot => member.role === 'primary' || slot.state === 'former');
   const named = slots.slice(0, 10).map(slot =>
     `${slot.slot}: ${slot.reader ?? 'no consumer'}, retains ${bytes(slot.retainedBytes)}, ${slot.state.replaceAll('-', ' ')}`);
-  return named.join('; ') + (slots.length > 10 ? ` and ${member.slots.length >= 100 ? 'at least ' : ''}${slots.length - 10} more` : '');
+  const atLeast = member.slots?.length >= 100 ? 'at least ' : ''; // The status lists only 100 slots.
+  return named.join('; ') + (slots.length > 10 ? ` and ${atLeast}${slots.length - 10} more` : '');
 }
 
 /** Lists a member's lapses, late renewals and delays of more than half a lease, as regent status does. */

@@ -5,7 +5,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /** Runs a query in every database of the local server that accepts connections. */
@@ -47,7 +46,7 @@ public record AllDatabases(Sessions sessions) {
 
   /** Runs a query whose columns are the name of an object and the statement that repairs it. */
   public Repairs repairs(String query, Predicate<String> isWanted) throws SQLException {
-    AtomicReference<Names> objects = new AtomicReference<>(Names.NONE);
+    Names[] objects = {Names.NONE};
     List<PsqlLine.Statement> statements = new ArrayList<>();
     for (String database : names()) {
       try (Session session = sessions.open(database, TIMEOUT)) {
@@ -55,7 +54,7 @@ public record AllDatabases(Sessions sessions) {
             query,
             row -> {
               if (isWanted.test(row.get(0))) {
-                objects.set(objects.get().and(row.get(0)));
+                objects[0] = objects[0].and(row.get(0));
                 if (statements.size() < MAX_STATEMENTS) {
                   statements.add(new PsqlLine.Statement(database, row.get(1)));
                 }
@@ -63,6 +62,6 @@ public record AllDatabases(Sessions sessions) {
             });
       }
     }
-    return new Repairs(objects.get(), statements);
+    return new Repairs(objects[0], statements);
   }
 }

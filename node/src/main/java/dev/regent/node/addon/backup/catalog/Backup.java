@@ -46,6 +46,24 @@ public record Backup(
    */
   public record Verification(Instant time, Duration took, Optional<String> failure) {}
 
+  Backup withSystem(DatabaseSystem other) {
+    return new Backup(
+        label,
+        type,
+        other,
+        archiveId,
+        start,
+        stop,
+        timeline,
+        startLsn,
+        stopLsn,
+        bytes,
+        storedBytes,
+        hasPageErrors,
+        verification,
+        tablespaceCreated);
+  }
+
   public boolean isFull() {
     return type.equals("full");
   }

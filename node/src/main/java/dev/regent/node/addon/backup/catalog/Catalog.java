@@ -30,6 +30,12 @@ public final class Catalog {
   /** Ordered by period, and within a period by backup. */
   private final List<Window> windows = new ArrayList<>();
 
+  /** When the first tablespace was created that a backup lacks, if there is one. */
+  private final Map<Backup, Instant> newTablespaces = new HashMap<>();
+
+  /** Computed once, because each status needs them on the event loop. */
+  private final List<Range> ranges;
+
   /** A time range that can be restored, including both ends. */
   public record Range(Instant from, Instant until) {
     public boolean contains(Instant time) {
@@ -52,6 +58,14 @@ public final class Catalog {
   public Catalog(Stanza stanza, Map<DatabaseSystem, WalFiles> files, WalArchive archive)
       throws IOException, InterruptedException {
     this.stanza = stanza;
+    Map<DatabaseSystem, Instant> earliest = new HashMap<>();
+    for (Backup backup : stanza.backups().reversed()) {
+      backup
+          .tablespaceCreated()
+          .ifPresent(
+              time -> earliest.merge(backup.system(), time, (a, b) -> a.isBefore(b) ? a : b));
+      newTablespaces.compute(backup, (key, none) -> earliest.get(backup.system()));
+    }
     for (Map.Entry<DatabaseSystem, WalFiles> each : files.entrySet()) {
       SystemWal wal = new SystemWal(each.getKey(), each.getValue(), archive, stanza.segmentSize());
       systems.put(each.getKey(), wal);
@@ -64,6 +78,7 @@ public final class Catalog {
         addWindow(periods.get(i), backup, next);
       }
     }
+    ranges = List.copyOf(ranges(windows.stream()));
   }
 
   private void addWindow(Period period, Backup backup, Instant nextPeriod)
@@ -91,13 +106,8 @@ public final class Catalog {
    * commit gets its timestamp shortly before its place in the WAL, so a second is subtracted.
    */
   private Instant beforeNewTablespace(Backup backup) {
-    return backups().stream()
-        .dropWhile(it -> !it.equals(backup))
-        .filter(it -> it.system().equals(backup.system()))
-        .flatMap(it -> it.tablespaceCreated().stream())
-        .min(Comparator.naturalOrder())
-        .map(created -> created.minusSeconds(1))
-        .orElse(Instant.MAX);
+    Instant created = newTablespaces.get(backup);
+    return created == null ? Instant.MAX : created.minusSeconds(1);
   }
 
   public Stanza stanza() {
@@ -111,7 +121,7 @@ public final class Catalog {
 
   /** Returns the ranges that can be restored, oldest first. Between two ranges is a gap. */
   public List<Range> ranges() {
-    return ranges(windows.stream());
+    return ranges;
   }
 
   private static List<Range> ranges(Stream<Window> windows) {
@@ -240,7 +250,7 @@ public final class Catalog {
   }
 
   private String obstacle(Instant time) {
-    List<Range> ranges = ranges();
+
     Optional<Range> before =
         ranges.reversed().stream().filter(range -> range.until().isBefore(time)).findFirst();
     Optional<Range> after = ranges.stream().filter(range -> range.from().isAfter(time)).findFirst();

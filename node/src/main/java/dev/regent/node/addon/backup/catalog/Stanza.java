@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What {@code pgbackrest info} reports about the cluster's part of the repository.
@@ -93,29 +94,38 @@ public record Stanza(
         .max(Comparator.comparing(Backup.Verification::time));
   }
 
-  /** Parses one element of the output of {@code pgbackrest info --output=json}. */
-  public static Stanza parse(JsonNode stanza) {
-    NavigableMap<Integer, DatabaseSystem> systems = new TreeMap<>();
-    for (JsonNode db : stanza.path("db")) {
-      if (isInFirstRepository(db)) {
-        systems.put(
-            db.path("id").asInt(),
-            new DatabaseSystem(db.path("system-id").asText(), db.path("version").asInt()));
-      }
-    }
-    List<Backup> backups = new ArrayList<>();
-    int segmentSize = USUAL_SEGMENT_SIZE;
-    for (JsonNode backup : stanza.path("backup")) {
-      DatabaseSystem system = systems.get(backup.at("/database/id").asInt());
+  /** Builds a stanza from the output of {@code pgbackrest info}, one backup at a time. */
+  public static final class Parser {
+    /** pgBackRest lists the systems after the backups, so a backup gets its system later. */
+    private static final DatabaseSystem UNKNOWN = new DatabaseSystem("", 0);
+
+    private final List<Backup> backups = new ArrayList<>();
+    private int segmentSize = USUAL_SEGMENT_SIZE;
+
+    public void add(JsonNode backup) {
       // An offline backup has no WAL position, so it cannot be the base of a recovery.
-      if (system != null
-          && isInFirstRepository(backup.path("database"))
-          && backup.at("/lsn/start").isTextual()) {
-        backups.add(backup(backup, system));
+      if (isInFirstRepository(backup.path("database")) && backup.at("/lsn/start").isTextual()) {
+        backups.add(backup(backup, UNKNOWN));
         segmentSize = segmentSize(backup.at("/archive/start").asText(), backups.getLast());
       }
     }
-    return new Stanza(systems, List.copyOf(backups), segmentSize);
+
+    /** Completes the stanza with the other fields of the output. */
+    public Stanza finish(JsonNode stanza) {
+      NavigableMap<Integer, DatabaseSystem> systems = new TreeMap<>();
+      for (JsonNode db : stanza.path("db")) {
+        if (isInFirstRepository(db)) {
+          systems.put(
+              db.path("id").asInt(),
+              new DatabaseSystem(db.path("system-id").asText(), db.path("version").asInt()));
+        }
+      }
+      List<Backup> known =
+          backups.stream()
+              .flatMap(it -> Stream.ofNullable(systems.get(it.archiveId())).map(it::withSystem))
+              .toList();
+      return new Stanza(systems, known, segmentSize);
+    }
   }
 
   private static boolean isInFirstRepository(JsonNode node) {

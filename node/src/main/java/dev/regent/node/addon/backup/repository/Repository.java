@@ -14,7 +14,6 @@ import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Lines;
 import dev.regent.protocol.text.BoundedText;
-import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,18 +22,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The cluster's pgBackRest repository. Using it requires neither a node nor a data directory. */
 public final class Repository {
-  private static final int MAX_INFO_BYTES = 8 << 20;
+
   private static final int UPLOAD_CHECKS = 10;
   private static final Duration UPLOAD_CHECK_INTERVAL = Duration.ofSeconds(2);
-
-  /** The status code of {@code pgbackrest info} for a repository that it cannot read. */
-  private static final int UNREADABLE = 99;
 
   /** Matches a history file or a complete segment in the listing of the archive. */
   private static final Pattern ARCHIVED =
@@ -142,27 +138,23 @@ public final class Repository {
 
   /** Lists the backups. Fails if the repository cannot be reached. */
   public Stanza stanza() throws IOException, InterruptedException {
-    return Stanza.parse(info("--io-timeout=15"));
+    Stanza.Parser parser = new Stanza.Parser();
+    return parser.finish(info("--io-timeout=15", parser::add));
   }
 
-  private JsonNode info(String option) throws IOException, InterruptedException {
-    AtomicReference<String> json = new AtomicReference<>("");
+  private JsonNode info(String option, Consumer<JsonNode> backups)
+      throws IOException, InterruptedException {
+    InfoReader info = new InfoReader(backups);
     try {
-      pgBackRest.run(
-          List.of("info", "--output=json", option),
-          in -> json.set(BoundedText.readAll(in, MAX_INFO_BYTES)));
+      pgBackRest.run(List.of("info", "--output=json", option), info);
     } catch (BackupException e) {
       throw new BackupException(
           unreadable() + PgBackRest.oneLine(String.valueOf(e.getMessage())), e);
     }
-    // With a wrong passphrase, pgBackRest quotes binary data without escaping it.
-    String text = String.valueOf(json.get()).replaceAll("\\p{Cntrl}", " ");
-    JsonNode info = PlainJson.mapper().readTree(text).path(0);
-    if (info.at("/repo/0/status/code").asInt(UNREADABLE) == UNREADABLE) {
-      String reason = info.at("/repo/0/status/message").asText("pgbackrest info gave no result");
-      throw BackupException.reported(unreadable(), PgBackRest.oneLine(reason));
+    if (info.failure().isPresent()) {
+      throw BackupException.reported(unreadable(), PgBackRest.oneLine(info.failure().get()));
     }
-    return info;
+    return info.stanza();
   }
 
   private String unreadable() {
@@ -241,7 +233,9 @@ public final class Repository {
   /** Returns the original location of each tablespace in a backup, by its OID. */
   public Map<String, Path> tablespaces(Backup backup) throws IOException, InterruptedException {
     Map<String, Path> locations = new HashMap<>();
-    for (JsonNode each : info("--set=" + backup.label()).at("/backup/0/tablespace")) {
+    List<JsonNode> listed = new ArrayList<>();
+    info("--set=" + backup.label(), it -> it.path("tablespace").forEach(listed::add));
+    for (JsonNode each : listed) {
       locations.put(each.path("oid").asText(), Path.of(each.path("destination").asText()));
     }
     return locations;

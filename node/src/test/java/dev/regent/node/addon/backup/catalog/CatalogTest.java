@@ -33,6 +33,7 @@ class CatalogTest {
   private final List<Backup> backups = new ArrayList<>();
   private int archiveId = 1;
   private int reads;
+  private Optional<Instant> tablespaceCreated = Optional.empty();
 
   @Test
   void anElectionLeavesNoGapAndTheOutageRestoresTheOldTimelinesLastRecord() throws Exception {
@@ -181,6 +182,22 @@ class CatalogTest {
   }
 
   @Test
+  void theRangesOfFiveThousandBackupsAndAMillionSegmentsAreComputedOnce() throws Exception {
+    Timeline only = new Timeline(OLD, 2, 0).archive(0, 1_000_000).commit(100_000_010, 9000);
+    for (int backup = 1; backup <= 5000; backup++) {
+      tablespaceCreated =
+          backup == 1000 ? Optional.of(Instant.ofEpochSecond(1001)) : Optional.empty();
+      only.backup(backup * 20_000L, backup);
+    }
+
+    Catalog catalog = catalog();
+
+    assertThat(catalog.ranges())
+        .containsExactly(range(2, 1000), range(1002, 9000))
+        .isSameAs(catalog.ranges());
+  }
+
+  @Test
   void aMissingSegmentIsLostOnlyIfPostgresConsidersItArchived() throws Exception {
     Timeline only = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).archive(0, 1);
     assertThat(reachesPresent(200)).isTrue();
@@ -281,7 +298,7 @@ class CatalogTest {
               0,
               false,
               Optional.empty(),
-              Optional.empty()));
+              tablespaceCreated));
       return this;
     }
 
