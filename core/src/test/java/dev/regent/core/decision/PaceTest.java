@@ -14,10 +14,13 @@ import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Pace;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.values.Health;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -35,6 +38,31 @@ class PaceTest {
   void thePaceIsCalmInAHealthyCluster() {
     assertThat(primary.pace()).isEqualTo(Pace.CALM);
     assertThat(standby.pace()).isEqualTo(Pace.CALM);
+  }
+
+  @Test
+  void aPrimaryIsIdleUntilAPollShowsNewWalOrAProblem() {
+    Event poll = primarySees("0/7000000", streaming(SLAVES, "0/7000000"));
+    assertThat(primary.paceAfter(Pace.IDLE, poll)).isEqualTo(Pace.CALM);
+    assertThat(primary.paceAfter(Pace.CALM, new Event.Ticked())).isEqualTo(Pace.CALM);
+    assertThat(primary.paceAfter(Pace.CALM, poll)).isEqualTo(Pace.IDLE);
+    assertThat(primary.paceAfter(Pace.IDLE, new Event.Ticked())).isEqualTo(Pace.IDLE);
+    assertThat(primary.paceAfter(Pace.IDLE, primarySees("0/7000000"))).isEqualTo(Pace.BRISK);
+  }
+
+  @Test
+  void aStandbyIsIdleOnlyAfterReplayingItsWalAndWhileItHasAPrimary() {
+    Lsn end = Lsn.parse("0/7000000");
+    Event behind = replayed(end, Lsn.parse("0/6000000"));
+    assertThat(standby.on(behind).paceAfter(Pace.CALM, behind)).isEqualTo(Pace.CALM);
+    assertThat(standby.paceAfter(Pace.CALM, replayed(end, end))).isEqualTo(Pace.IDLE);
+    standby.later(SOME_SECONDS.multipliedBy(3));
+    assertThat(standby.paceAfter(Pace.IDLE, replayed(end, end))).isEqualTo(Pace.CALM);
+  }
+
+  private static Event replayed(Lsn received, Lsn replayed) {
+    return new Event.ReplicationSeen(
+        new ReplicationView(true, 2, received, List.of(), true, received, replayed));
   }
 
   @Test

@@ -287,6 +287,6 @@ final class DirectoryOperations implements Directory {
 
   @Override
   public CompletionStage<Optional<String>> shortage() {
-    return Calls.call("checking free disk space", Timeouts.SHORT, diskSpace::shortage);
+    return Calls.repeat("checking free disk space", Timeouts.SHORT, diskSpace::shortage);
   }
 }

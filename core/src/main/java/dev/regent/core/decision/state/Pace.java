@@ -2,6 +2,7 @@ package dev.regent.core.decision.state;
 
 import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.Phase.Standby;
+import dev.regent.core.values.ReplicationView;
 import dev.regent.protocol.values.InSyncSet;
 import java.time.Duration;
 
@@ -22,6 +23,8 @@ public enum Pace {
   BRISK(Duration.ofMillis(20), Duration.ofMillis(50)),
   /** Nothing is expected to happen. */
   CALM(Duration.ofMillis(280), Duration.ofMillis(280)),
+  /** The cluster is calm, and the last poll has shown no new WAL. */
+  IDLE(Duration.ofMillis(280), Duration.ofMillis(840)),
   /**
    * The pace of an arbiter, whose only timed task is to query the other members when heartbeats
    * stop.
@@ -64,6 +67,20 @@ public enum Pace {
   /** The time between two polls of PostgreSQL's replication. */
   public Duration replication() {
     return replication;
+  }
+
+  /** Returns the pace that follows this one after a decision. */
+  public Pace after(Rules rules, State before, Event event, State state, Moment now) {
+    Pace needed = of(rules, state, now);
+    if (needed != CALM || isLongWithoutPrimary(state, now, rules.lease())) {
+      return needed;
+    }
+    boolean isIdle =
+        event instanceof Event.ReplicationSeen(ReplicationView view)
+            ? before.facts().data().position().equals(state.facts().data().position())
+                && !(view.inRecovery() && view.lsn().isAfter(view.replayed()))
+            : this == IDLE;
+    return isIdle ? IDLE : CALM;
   }
 
   /** The pace that a member in this state needs. */

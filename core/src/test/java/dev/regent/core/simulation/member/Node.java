@@ -142,9 +142,10 @@ public final class Node {
   /** Runs the decision, and then executes its effects in order, each after a short delay. */
   public void tell(Event event) {
     Transition transition = environment.core().decide(member.rules(), state, event, now());
+    State before = state;
     state = transition.next();
     environment.decided(this, event, transition);
-    at(Pace.of(member.rules(), state, new Moment(now())));
+    at(pace.after(member.rules(), before, event, state, new Moment(now())));
     for (Effect effect : transition.effects()) {
       if (!(effect instanceof Effect.Log)) {
         lastEffectAt = Math.max(lastEffectAt, scheduler.now()) + scheduler.between(0, 20_000);

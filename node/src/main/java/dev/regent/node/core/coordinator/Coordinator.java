@@ -108,7 +108,7 @@ public final class Coordinator {
                 Transition transition = FailoverPolicy.decide(rules, state, event, new Moment(now));
                 transition.effects().forEach(this::perform);
                 observer.decided(state, event, transition.next(), now);
-                Pace next = Pace.of(rules, transition.next(), new Moment(now));
+                Pace next = pace.after(rules, state, event, transition.next(), new Moment(now));
                 yield (next == pace ? this : at(next)).in(transition.next(), next);
               }
               case SetTiming(Rules.Timing timing) ->

@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Runs all of a member's checks in parallel, on request. Concurrent requests share one run. */
+/** Runs all of a member's checks on request. Concurrent requests share one run. */
 public final class Examination {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
@@ -27,27 +28,33 @@ public final class Examination {
    */
   private static final Executor THREADS = Threads.platformPerTask("doctor");
 
+  /** Dozens of running checks would take the CPU from the threads that renew the lease. */
+  static final int CONCURRENCY = 2;
+
+  /** A check starts after this wait even if too many are running, because those may hang. */
+  private static final Duration PATIENCE = Duration.ofMillis(40);
+
   private final List<Check> checks;
+  private final Duration patience;
   private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
   private CompletableFuture<Void> answerable = ended;
   private List<Running> running = List.of();
   private final Deadline cacheExpiry = Deadline.expired(CACHE_LIFETIME);
 
   public Examination(List<Check> checks) {
+    this(checks, PATIENCE);
+  }
+
+  Examination(List<Check> checks, Duration patience) {
     this.checks = List.copyOf(checks);
+    this.patience = patience;
   }
 
   private record Running(Check check, CompletableFuture<List<Finding>> findings) {
-    static Running start(Check check) {
-      return new Running(
-          check, CompletableFuture.supplyAsync(() -> Running.findings(check), THREADS));
-    }
-
     private static List<Finding> findings(Check check) {
       try {
         return check.findings();
       } catch (Exception e) {
-
         return List.of(unknown(check, Failures.describe(e)));
       }
     }
@@ -72,7 +79,10 @@ public final class Examination {
     if (ended.isDone() && cacheExpiry.hasPassed()) {
       cacheExpiry.renew();
       Deadline limit = Deadline.after(DEADLINE);
-      running = checks.stream().map(Running::start).toList();
+      List<Running> next =
+          checks.stream().map(check -> new Running(check, new CompletableFuture<>())).toList();
+      THREADS.execute(() -> startInTurn(next));
+      running = next;
       ended =
           CompletableFuture.allOf(
                   running.stream().map(Running::findings).toArray(CompletableFuture[]::new))
@@ -87,5 +97,20 @@ public final class Examination {
     List<Running> all = running;
     return answerable.thenApply(
         done -> all.stream().flatMap(each -> each.soFar().stream()).distinct().toList());
+  }
+
+  private void startInTurn(List<Running> all) {
+    Semaphore turns = new Semaphore(CONCURRENCY);
+    try {
+      for (Running each : all) {
+        int taken = turns.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS) ? 1 : 0;
+        var unused =
+            each.findings()
+                .completeAsync(() -> Running.findings(each.check()), THREADS)
+                .whenComplete((findings, failure) -> turns.release(taken));
+      }
+    } catch (InterruptedException | OutOfMemoryError e) { // Also if no thread can be created.
+      all.forEach(each -> each.findings().completeExceptionally(e));
+    }
   }
 }

@@ -28,7 +28,9 @@ public record DiskSpace(Path data) {
         : Optional.empty();
   }
 
+  /** A file store reads the table of all mounts, but only it tells an error from a full disk. */
   private static long usable(Path where) throws IOException {
-    return Files.getFileStore(where).getUsableSpace();
+    long bytes = where.toFile().getUsableSpace();
+    return bytes > 0 ? bytes : Files.getFileStore(where).getUsableSpace();
   }
 }

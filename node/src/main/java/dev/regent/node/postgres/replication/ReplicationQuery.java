@@ -176,7 +176,7 @@ public final class ReplicationQuery {
     boolean isNew = question == null || question.isDone();
     if (question == null || isNew) {
       question =
-          Calls.call("asking for the state of replication", timeout, () -> ask(readsArchive));
+          Calls.repeat("asking for the state of replication", timeout, () -> ask(readsArchive));
       unanswered = question;
     }
     try {

@@ -9,6 +9,7 @@ import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -87,6 +88,23 @@ class ExaminationTest {
 
     assertThat(new Examination(List.of(hindered, hindered)).findings().join())
         .containsExactly(FOUND);
+  }
+
+  @Test
+  void onlyAFewChecksRunAtATime() {
+    AtomicInteger running = new AtomicInteger();
+    AtomicInteger most = new AtomicInteger();
+    Check busy =
+        () -> {
+          most.accumulateAndGet(running.incrementAndGet(), Math::max);
+          Thread.sleep(10); // This is the check's work, during which other checks could start.
+          running.decrementAndGet();
+          return List.of(FOUND);
+        };
+    Examination examination = new Examination(Collections.nCopies(20, busy), Duration.ofMinutes(1));
+
+    assertThat(examination.findings().join()).containsExactly(FOUND);
+    assertThat(most).hasValueLessThanOrEqualTo(Examination.CONCURRENCY);
   }
 
   @Test
