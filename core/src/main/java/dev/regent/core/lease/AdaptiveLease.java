@@ -16,7 +16,7 @@ public final class AdaptiveLease {
   private static final long LONGEST = Rules.LONGEST_ADAPTED_LEASE.toNanos();
 
   /** Pressure says that a delay is likely, but not how long it will be. */
-  private static final long UNDER_PRESSURE = 4 * SECOND;
+  private static final long UNDER_PRESSURE = 3 * SECOND;
 
   /** After a delay, the lease covers this many times that delay. */
   private static final int DELAY_FACTOR = 3;

@@ -50,10 +50,10 @@ class AdaptiveLeaseTest {
   @Test
   void pressureLengthensTheFirstHeartbeatAndCalmRestoresTheLease() {
     assertThat(run(100, CALM)).isEqualTo(900);
-    assertThat(grant(send(250, BUSY))).isEqualTo(4000);
-    assertThat(lease.longer(now)).contains(new LongerLease(4000, "many processes wait for a CPU"));
-    assertThat(run(60, CALM)).isEqualTo(4000);
-    assertThat(run(2, CALM)).isEqualTo(3000);
+    assertThat(grant(send(250, BUSY))).isEqualTo(3000);
+    assertThat(lease.longer(now)).contains(new LongerLease(3000, "many processes wait for a CPU"));
+    assertThat(run(60, CALM)).isEqualTo(3000);
+    assertThat(run(2, CALM)).isEqualTo(2000);
     assertThat(run(5, CALM)).isEqualTo(900);
     assertThat(lease.longer(now)).isEmpty();
   }
@@ -114,18 +114,18 @@ class AdaptiveLeaseTest {
   void saturatedDisksKeepALongerLeaseButDoNotCauseOne() {
     assertThat(run(100, DISK)).isEqualTo(900);
     run(1, BUSY);
-    assertThat(run(300, DISK)).isGreaterThan(3000);
+    assertThat(run(300, DISK)).isGreaterThan(2000);
     assertThat(run(70, CALM)).isEqualTo(900);
   }
 
   @Test
   void aLeaseThatNoMajorityCanStoreIsAbandonedForTenMinutes() {
     for (int i = 0; i < 10; i++) {
-      assertThat(send(250, BUSY)).isEqualTo(4000);
+      assertThat(send(250, BUSY)).isEqualTo(3000);
     }
     assertThat(send(250, BUSY)).isEqualTo(900);
     assertThat(run(590, BUSY)).isEqualTo(900);
-    assertThat(run(20, BUSY)).isEqualTo(4000);
+    assertThat(run(20, BUSY)).isEqualTo(3000);
   }
 
   @Test
@@ -133,7 +133,7 @@ class AdaptiveLeaseTest {
     for (int i = 0; i < 11; i++) {
       send(250, BUSY);
     }
-    grant(4000);
-    assertThat(send(250, BUSY)).isEqualTo(4000);
+    grant(3000);
+    assertThat(send(250, BUSY)).isEqualTo(3000);
   }
 }

@@ -27,7 +27,7 @@ class LoadTest {
     primary.load(BUSY, adapts);
     for (int i = 0; i < 10; i++) {
       cluster.simulation().pass(cluster.millis(300, 600));
-      long pause = cluster.millis(1500, 3000);
+      long pause = cluster.millis(1500, 2500);
       cluster.world().faults().injection().freezeNode(primary, cluster.world().now() + pause);
       cluster.simulation().pass(pause);
     }
@@ -37,7 +37,7 @@ class LoadTest {
 
   @Test
   void aFailoverWaitsForTheLongerLeaseOnlyUntilTheLoadHasEnded() {
-    assertThat(failoverAfterCalm(0)).isBetween(Duration.ofMillis(3500), Duration.ofMillis(4500));
+    assertThat(failoverAfterCalm(0)).isBetween(Duration.ofMillis(2500), Duration.ofMillis(3500));
     assertThat(failoverAfterCalm(70)).isLessThan(Duration.ofMillis(1300));
   }
 

@@ -6,6 +6,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the control groups of this process, in versions 1 and 2; see cgroups(7).
@@ -13,6 +17,8 @@ import java.util.Optional;
  * @param root the directory that contains {@code proc} and {@code sys}
  */
 public record ControlGroups(Path root) {
+  private static final Pattern QUOTA_AND_PERIOD = Pattern.compile("\\s*(\\d+)\\s+(\\d+)\\s*");
+
   private static final String UNIFIED = "";
 
   /** Returns the directories that may limit this process, beginning with the innermost. */
@@ -27,6 +33,21 @@ public record ControlGroups(Path root) {
       }
     }
     return groups.stream().filter(Files::isDirectory).toList();
+  }
+
+  /** Returns the lowest CPU limit of this process's groups, in CPUs; infinity if there is none. */
+  public double cpuLimit() {
+    return of("cpu").stream()
+        .map(
+            group ->
+                Stream.of("cpu.max", "cpu.cfs_quota_us", "cpu.cfs_period_us")
+                    .map(name -> read(group.resolve(name)))
+                    .collect(Collectors.joining(" ")))
+        .map(QUOTA_AND_PERIOD::matcher)
+        .filter(Matcher::matches)
+        .mapToDouble(it -> Double.parseDouble(it.group(1)) / Double.parseDouble(it.group(2)))
+        .min()
+        .orElse(Double.POSITIVE_INFINITY);
   }
 
   /** Whether the scheduler treats the service or container of this process as one group. */

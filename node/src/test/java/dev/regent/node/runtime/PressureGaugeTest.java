@@ -59,6 +59,19 @@ class PressureGaugeTest {
     assertThat(gauge.read(3 * SECOND)).isEmpty();
   }
 
+  @Test
+  void theCpuLimitIsTheLowestOfAllGroups() throws IOException {
+    write("proc/self/cgroup", "1:cpu,cpuacct:/docker\n0::/pod/container");
+    write("sys/fs/cgroup/pod/container/cpu.max", "max 100000");
+    write("sys/fs/cgroup/cpu/docker/cpu.cfs_quota_us", "-1");
+    write("sys/fs/cgroup/cpu/docker/cpu.cfs_period_us", "100000");
+    assertThat(new ControlGroups(root).cpuLimit()).isInfinite();
+    write("sys/fs/cgroup/pod/cpu.max", "200000 100000");
+    assertThat(new ControlGroups(root).cpuLimit()).isEqualTo(2);
+    write("sys/fs/cgroup/cpu/docker/cpu.cfs_quota_us", "50000");
+    assertThat(new ControlGroups(root).cpuLimit()).isEqualTo(0.5);
+  }
+
   @ParameterizedTest
   @CsvSource({"memory, MEMORY", "io, DISK"})
   void longStallsArePressure(String resource, Pressure expected) throws IOException {

@@ -1,9 +1,12 @@
 package dev.regent.node.postgres.process;
 
+import dev.regent.core.values.Pressure;
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.runtime.ControlGroups;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.PressureGauge;
 import dev.regent.node.runtime.Program;
 import dev.regent.node.runtime.RunningProgram;
 import dev.regent.node.runtime.Threads;
@@ -13,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -21,11 +26,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Raises the nice value of a server with many processes, so that they cannot starve the node. It
  * does so only within a control group that the scheduler treats as a whole, where PostgreSQL loses
- * nothing against other programs. Without a privilege, the change lasts until the server exits.
+ * nothing against other programs. Without a privilege, the change lasts until the server exits. The
+ * server also gets a {@link ReservedCpu}, and {@link IdleScheduling} while the CPU is short.
  */
 final class BackendPriority {
   private static final Logger LOG = LoggerFactory.getLogger(BackendPriority.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final int MANY = 128;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** The I/O priority follows the nice value unless it is set, so the script sets the default. */
@@ -37,19 +44,31 @@ final class BackendPriority {
       Pattern.compile(
           "postgres: (.*: )?(walsender replicator|walreceiver|regent \\S+ \\[local]).*");
 
+  /** Matches the title of a session, or of a process that has not logged in yet. */
+  private static final Pattern CLIENT =
+      Pattern.compile("postgres: .*(\\(\\d+\\)| \\[local]).*|(?!postgres: ).*");
+
+  /** A connection storm comes in waves, and the processes of a wave all wake up when it ends. */
+  private static final Duration CALM_PERIOD = Duration.ofMinutes(1);
+
+  private static final Set<Pressure> SHORT_OF_CPU = Set.of(Pressure.RUN_QUEUE, Pressure.CPU_LIMIT);
+
   private final RunningProgram server;
+  private final ControlGroups groups;
   private int nice;
 
-  private BackendPriority(RunningProgram server) {
+  private BackendPriority(RunningProgram server, ControlGroups groups) {
     this.server = server;
+    this.groups = groups;
   }
 
   /** Watches this postmaster until it exits. Does not block. */
   static void watch(RunningProgram server) {
     // Only the main process of a service or container knows that it has the group to itself.
     boolean isMain = ProcessHandle.current().parent().filter(it -> it.pid() != 1).isEmpty();
-    if (isMain && new ControlGroups(Path.of("/")).isScheduledAsGroup()) {
-      new BackendPriority(server).schedule();
+    ControlGroups groups = new ControlGroups(Path.of("/"));
+    if (isMain && groups.isScheduledAsGroup()) {
+      new BackendPriority(server, groups).awaitManyProcesses();
     }
   }
 
@@ -58,37 +77,72 @@ final class BackendPriority {
    * time, with up to 2,000 runnable processes. A value of 10 divides a weight by 9, and 19 by 68.
    */
   static int niceFor(int processes) {
-    return processes < 32 ? 0 : processes < 128 ? 10 : 19;
+    return processes < 32 ? 0 : processes < MANY ? 10 : 19;
   }
 
-  private void schedule() {
-    if (server.isRunning() && nice < niceFor(Integer.MAX_VALUE)) {
-      EventLoop.later(INTERVAL, this::check);
+  /** A server with few processes needs no thread. */
+  private void awaitManyProcesses() {
+    if (niceFor(children().size()) > 0) {
+      Threads.platform("PostgreSQL's priority", this::control);
+    } else if (server.isRunning()) {
+      EventLoop.later(INTERVAL, this::awaitManyProcesses);
     }
   }
 
-  private void check() {
-    int wanted = niceFor(children().size());
-    if (wanted > nice) {
-      Threads.platform("PostgreSQL's priority", () -> lower(wanted));
-    } else {
-      schedule();
-    }
-  }
-
-  /** The postmaster comes first, so that later processes inherit the value. */
-  private void lower(int wanted) {
+  /**
+   * Blocks until the server exits. The postmaster keeps its scheduling policy, so that effect of a
+   * peak ends with the sessions that were open during it.
+   */
+  private void control() {
     try {
-      renice(wanted, Stream.of(Long.toString(server.pid())));
-      renice(wanted, children().stream().filter(pid -> !isSpared(pid)));
-      LOG.info("PostgreSQL has many processes: they now have nice {} within this cgroup", wanted);
-      nice = wanted;
-      schedule();
+      lower(niceFor(children().size()));
+      ReservedCpu reserved = new ReservedCpu();
+      IdleScheduling idle = new IdleScheduling(BackendPriority::isClient);
+      PressureGauge gauge = PressureGauge.ofProcess();
+      Deadline calm = Deadline.expired(CALM_PERIOD);
+      do {
+        if (reserved.update(groups.cpuLimit(), processes())) {
+          LOG.info("PostgreSQL's CPU affinity now matches the CPU limit of this cgroup");
+        }
+        if (gauge.read(System.nanoTime()).filter(SHORT_OF_CPU::contains).isPresent()) {
+          calm.renew();
+        }
+        List<String> children = children();
+        lower(niceFor(children.size()));
+        idle.update(children, children.size() >= MANY && !calm.hasPassed());
+      } while (!server.exitsWithin(INTERVAL));
     } catch (IOException e) {
       LOG.warn("cannot give the node priority over PostgreSQL: {}", Failures.describe(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private void lower(int wanted) throws IOException, InterruptedException {
+    if (wanted > nice) {
+      renice(wanted, postmaster());
+      renice(wanted, unspared());
+      LOG.info("PostgreSQL has many processes: they now have nice {} within this cgroup", wanted);
+      nice = wanted;
+    }
+  }
+
+  /** The postmaster comes first, so that a process that starts meanwhile inherits a change. */
+  private Stream<String> processes() {
+    return Stream.<Supplier<Stream<String>>>of(this::postmaster, this::unspared)
+        .flatMap(Supplier::get);
+  }
+
+  private Stream<String> postmaster() {
+    return Stream.of(Long.toString(server.pid()));
+  }
+
+  private Stream<String> unspared() {
+    return children().stream().filter(pid -> !isSpared(pid));
+  }
+
+  static boolean isClient(String title) {
+    return CLIENT.matcher(title).matches() && !SPARED.matcher(title).matches();
   }
 
   private static boolean isSpared(String pid) {
@@ -110,7 +164,8 @@ final class BackendPriority {
   private List<String> children() {
     String pid = Long.toString(server.pid());
     try {
-      return List.of(Files.readString(Path.of("/proc", pid, "task", pid, "children")).split(" "));
+      String all = Files.readString(Path.of("/proc", pid, "task", pid, "children"));
+      return all.isEmpty() ? List.of() : List.of(all.split(" "));
     } catch (IOException e) {
       return List.of(); // The server has exited.
     }

@@ -99,9 +99,9 @@ class HeartbeatTest {
     pressure = Optional.of(Pressure.CPU_LIMIT);
     stage.passes(INTERVAL);
     assertThat(stage.envelopes(3).request())
-        .isEqualTo(new Request.Heartbeat(EPOCH, 1, 2, Duration.ofSeconds(4).toNanos()));
+        .isEqualTo(new Request.Heartbeat(EPOCH, 1, 2, Duration.ofSeconds(3).toNanos()));
     begin(1); // The status is reported after a heartbeat is sent.
-    assertThat(longer).contains(new LongerLease(4000, Pressure.CPU_LIMIT.description()));
+    assertThat(longer).contains(new LongerLease(3000, Pressure.CPU_LIMIT.description()));
   }
 
   @Test
