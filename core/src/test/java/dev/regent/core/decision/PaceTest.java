@@ -41,13 +41,9 @@ class PaceTest {
   }
 
   @Test
-  void aPrimaryIsIdleUntilAPollShowsNewWalOrAProblem() {
+  void aPrimaryIsNeverIdle() {
     Event poll = primarySees("0/7000000", streaming(SLAVES, "0/7000000"));
-    assertThat(primary.paceAfter(Pace.IDLE, poll)).isEqualTo(Pace.CALM);
-    assertThat(primary.paceAfter(Pace.CALM, new Event.Ticked())).isEqualTo(Pace.CALM);
-    assertThat(primary.paceAfter(Pace.CALM, poll)).isEqualTo(Pace.IDLE);
-    assertThat(primary.paceAfter(Pace.IDLE, new Event.Ticked())).isEqualTo(Pace.IDLE);
-    assertThat(primary.paceAfter(Pace.IDLE, primarySees("0/7000000"))).isEqualTo(Pace.BRISK);
+    assertThat(primary.on(poll).paceAfter(Pace.CALM, poll)).isEqualTo(Pace.CALM);
   }
 
   @Test
@@ -56,8 +52,11 @@ class PaceTest {
     Event behind = replayed(end, Lsn.parse("0/6000000"));
     assertThat(standby.on(behind).paceAfter(Pace.CALM, behind)).isEqualTo(Pace.CALM);
     assertThat(standby.paceAfter(Pace.CALM, replayed(end, end))).isEqualTo(Pace.IDLE);
+    assertThat(standby.paceAfter(Pace.IDLE, new Event.Ticked())).isEqualTo(Pace.IDLE);
+    Lsn more = Lsn.parse("0/8000000");
+    assertThat(standby.paceAfter(Pace.IDLE, replayed(more, more))).isEqualTo(Pace.CALM);
     standby.later(SOME_SECONDS.multipliedBy(3));
-    assertThat(standby.paceAfter(Pace.IDLE, replayed(end, end))).isEqualTo(Pace.CALM);
+    assertThat(standby.paceAfter(Pace.IDLE, replayed(more, more))).isEqualTo(Pace.CALM);
   }
 
   private static Event replayed(Lsn received, Lsn replayed) {

@@ -23,7 +23,10 @@ public enum Pace {
   BRISK(Duration.ofMillis(20), Duration.ofMillis(50)),
   /** Nothing is expected to happen. */
   CALM(Duration.ofMillis(280), Duration.ofMillis(280)),
-  /** The cluster is calm, and the last poll has shown no new WAL. */
+  /**
+   * A calm standby has replayed its WAL, and the last poll has shown no more. A primary is never
+   * idle, because its polls find new subscriptions and record the confirmed position (S18).
+   */
   IDLE(Duration.ofMillis(280), Duration.ofMillis(840)),
   /**
    * The pace of an arbiter, whose only timed task is to query the other members when heartbeats
@@ -72,13 +75,15 @@ public enum Pace {
   /** Returns the pace that follows this one after a decision. */
   public Pace after(Rules rules, State before, Event event, State state, Moment now) {
     Pace needed = of(rules, state, now);
-    if (needed != CALM || isLongWithoutPrimary(state, now, rules.lease())) {
+    if (needed != CALM
+        || !(state.phase() instanceof Standby)
+        || isLongWithoutPrimary(state, now, rules.lease())) {
       return needed;
     }
     boolean isIdle =
         event instanceof Event.ReplicationSeen(ReplicationView view)
             ? before.facts().data().position().equals(state.facts().data().position())
-                && !(view.inRecovery() && view.lsn().isAfter(view.replayed()))
+                && !view.lsn().isAfter(view.replayed())
             : this == IDLE;
     return isIdle ? IDLE : CALM;
   }

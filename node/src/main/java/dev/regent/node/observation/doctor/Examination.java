@@ -34,6 +34,9 @@ public final class Examination {
   /** A check starts after this wait even if too many are running, because those may hang. */
   private static final Duration PATIENCE = Duration.ofMillis(40);
 
+  /** After this many times the patience, all remaining checks start, to meet the deadline. */
+  private static final int MAX_WAITS = 20;
+
   private final List<Check> checks;
   private final Duration patience;
   private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
@@ -101,9 +104,11 @@ public final class Examination {
 
   private void startInTurn(List<Running> all) {
     Semaphore turns = new Semaphore(CONCURRENCY);
+    Deadline allStarted = Deadline.after(patience.multipliedBy(MAX_WAITS));
     try {
       for (Running each : all) {
-        int taken = turns.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS) ? 1 : 0;
+        long wait = Math.min(patience.toNanos(), allStarted.remaining().toNanos());
+        int taken = turns.tryAcquire(wait, TimeUnit.NANOSECONDS) ? 1 : 0;
         var unused =
             each.findings()
                 .completeAsync(() -> Running.findings(each.check()), THREADS)

@@ -7,7 +7,9 @@ import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -16,6 +18,9 @@ import java.util.function.Predicate;
  * 19, and yield to any other thread of their control group that wakes up. Not thread-safe.
  */
 final class IdleScheduling {
+  /** A process is judged in this update, because it gets its title only during the login. */
+  static final int JUDGED_AT = 4;
+
   private static final long SCHED_IDLE = 5;
 
   /** A {@code sched_param} with the priority 0, as this policy requires. */
@@ -24,7 +29,7 @@ final class IdleScheduling {
   private final MethodHandle setScheduler;
   private final long parameters;
   private final Predicate<String> isWanted;
-  private final Set<String> known = new HashSet<>();
+  private final Map<String, Integer> sightings = new HashMap<>();
   private final Set<String> pending = new HashSet<>();
 
   /**
@@ -47,10 +52,10 @@ final class IdleScheduling {
    */
   void update(Collection<String> pids, boolean isNeeded) throws IOException {
     Set<String> current = new HashSet<>(pids);
-    known.retainAll(current);
+    sightings.keySet().retainAll(current);
     pending.retainAll(current);
     for (String pid : pids) {
-      if (known.add(pid) && hasWantedTitle(pid)) {
+      if (sightings.merge(pid, 1, Integer::sum) == JUDGED_AT && hasWantedTitle(pid)) {
         pending.add(pid);
       }
       if (isNeeded && pending.remove(pid)) {

@@ -39,6 +39,10 @@ class IdleSchedulingTest {
 
       IdleScheduling idle = new IdleScheduling(BackendPriority::isClient);
 
+      for (int i = 1; i < IdleScheduling.JUDGED_AT; i++) {
+        idle.update(List.of(pid), true);
+      }
+      assertThat(policyOf(pid)).as("while it may be logging in").isEqualTo("0");
       idle.update(List.of(pid), false);
       assertThat(policyOf(pid)).as("without pressure").isEqualTo("0");
       idle.update(List.of(pid), true);
