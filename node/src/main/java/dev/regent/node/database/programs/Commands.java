@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
@@ -33,6 +34,7 @@ public final class Commands {
   private final Optional<Path> workingDirectory;
   private final Map<String, String> environment;
   private final Set<RunningProgram> running = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger cancellations = new AtomicInteger();
 
   public Commands(Path binaries) {
     this(() -> binaries);
@@ -87,10 +89,14 @@ public final class Commands {
             .input(input.getBytes(StandardCharsets.UTF_8))
             .output(in -> in.transferTo(output))
             .errorsToOutput();
+    int before = cancellations.get();
     RunningProgram process =
         (WITHOUT_WORKERS.contains(command.getFirst()) ? program : program.withWorkers()).start();
     running.add(process);
     try (process) {
+      if (cancellations.get() != before) { // The program runs before it is in the set.
+        process.killWithDescendants();
+      }
       if (!process.await(limit)) {
         throw new PostgresException(
             command.getFirst() + " did not finish within " + limit.toSeconds() + " s");
@@ -113,6 +119,7 @@ public final class Commands {
 
   /** Kills the running programs; their callers get exceptions. */
   public void cancel() {
+    cancellations.incrementAndGet();
     running.forEach(RunningProgram::killWithDescendants);
   }
 
