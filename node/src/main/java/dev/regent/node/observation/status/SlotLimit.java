@@ -20,7 +20,7 @@ public final class SlotLimit {
   List<MemberStatus.Slot> first(List<MemberStatus.Slot> all) {
     if (all.size() > MAX_SLOTS && !hasWarned.getAndSet(true)) {
       LOG.warn(
-          "the status lists only the first {} of {} logical replication slots: use regent doctor or the metrics to check all of them",
+          "the status lists only the first {} of {} logical replication slots: use the metrics to check all of them",
           MAX_SLOTS,
           all.size());
     }

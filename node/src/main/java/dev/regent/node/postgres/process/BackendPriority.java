@@ -42,7 +42,7 @@ final class BackendPriority {
   /** Commits and the health check wait for these processes, so they keep their priority. */
   private static final Pattern SPARED =
       Pattern.compile(
-          "postgres: (.*: )?(walsender replicator|walreceiver|regent \\S+ \\[local]).*");
+          "postgres: (.*: )?(walsender replicator|walreceiver|startup( recovering| waiting|$)|regent \\S+ \\[local]).*");
 
   /** Matches the title of a session, or of a process that has not logged in yet. */
   private static final Pattern CLIENT =
@@ -96,7 +96,16 @@ final class BackendPriority {
   private void control() {
     try {
       lower(niceFor(children().size()));
-      ReservedCpu reserved = new ReservedCpu();
+      followLoad();
+    } catch (IOException e) {
+      LOG.warn("cannot give the node priority over PostgreSQL: {}", Failures.describe(e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void followLoad() throws IOException, InterruptedException {
+    try (ReservedCpu reserved = new ReservedCpu()) {
       IdleScheduling idle = new IdleScheduling(BackendPriority::isClient);
       PressureGauge gauge = PressureGauge.ofProcess();
       Deadline calm = Deadline.expired(CALM_PERIOD);
@@ -107,14 +116,11 @@ final class BackendPriority {
         if (gauge.read(System.nanoTime()).filter(SHORT_OF_CPU::contains).isPresent()) {
           calm.renew();
         }
+        reserved.bindNode(!calm.hasPassed());
         List<String> children = children();
         lower(niceFor(children.size()));
         idle.update(children, children.size() >= MANY && !calm.hasPassed());
       } while (!server.exitsWithin(INTERVAL));
-    } catch (IOException e) {
-      LOG.warn("cannot give the node priority over PostgreSQL: {}", Failures.describe(e));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 

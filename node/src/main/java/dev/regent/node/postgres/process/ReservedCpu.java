@@ -4,6 +4,8 @@ import dev.regent.node.runtime.Libc;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
@@ -13,20 +15,27 @@ import java.util.stream.Stream;
  * others anyway. In a throttled group, Linux can starve a thread for minutes behind hundreds of
  * runnable processes on the same CPU, whatever their priority. Not thread-safe.
  */
-final class ReservedCpu {
+final class ReservedCpu implements AutoCloseable {
   private static final int MASK_BYTES = 1024;
 
-  private final MethodHandle getAffinity = Libc.function("sched_getaffinity");
   private final MethodHandle setAffinity = Libc.function("sched_setaffinity");
   private final ByteBuffer mask = ByteBuffer.allocateDirect(MASK_BYTES);
+  private final long address = Libc.addressOf(mask);
 
   /** The choice is random, so that the servers of one machine do not all avoid the same CPU. */
   private final int choice = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
 
-  private BitSet applied;
+  private final BitSet all;
+  private BitSet ofServer;
+  private BitSet ofNode;
 
   ReservedCpu() throws IOException {
-    applied = own();
+    if ((int) Libc.call(Libc.function("sched_getaffinity"), 0, MASK_BYTES, address) != 0) {
+      throw new IOException("the kernel rejects sched_getaffinity");
+    }
+    all = BitSet.valueOf(mask);
+    ofServer = all;
+    ofNode = all;
   }
 
   /**
@@ -35,26 +44,46 @@ final class ReservedCpu {
    * @param pids the server's processes. They are read only after a change
    */
   boolean update(double limit, Stream<String> pids) throws IOException {
-    BitSet wanted = own();
-    if (limit <= wanted.cardinality() - 1) {
-      wanted.clear(wanted.stream().toArray()[choice % wanted.cardinality()]);
+    BitSet wanted = (BitSet) all.clone();
+    if (limit <= all.cardinality() - 1) {
+      wanted.clear(all.stream().toArray()[choice % all.cardinality()]);
     }
-    if (wanted.equals(applied)) {
+    if (wanted.equals(ofServer)) {
       return false;
     }
-    mask.put(0, new byte[MASK_BYTES]).put(0, wanted.toByteArray());
-    long address = Libc.addressOf(mask);
-    for (String pid : (Iterable<String>) pids::iterator) {
-      var unused = Libc.call(setAffinity, Long.parseLong(pid), MASK_BYTES, address);
-    }
-    applied = wanted;
+    apply(wanted, pids);
+    ofServer = wanted;
     return true;
   }
 
-  private BitSet own() throws IOException {
-    if ((int) Libc.call(getAffinity, 0, MASK_BYTES, Libc.addressOf(mask)) != 0) {
-      throw new IOException("the kernel rejects sched_getaffinity");
+  /**
+   * Binds the node's threads to the reserved CPU, if there is one, or releases them. The kernel
+   * would otherwise move them to PostgreSQL's CPUs when other programs are busy. The node's new
+   * programs inherit the binding, so release the threads when the peak or the server has ended.
+   */
+  void bindNode(boolean isBound) throws IOException {
+    BitSet wanted = (BitSet) all.clone();
+    if (isBound && !ofServer.equals(all)) {
+      wanted.andNot(ofServer);
     }
-    return BitSet.valueOf(mask);
+    // The second pass finds the threads that have inherited the old value during the first.
+    for (int pass = 0; pass < 2 && !wanted.equals(ofNode); pass++) {
+      try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
+        apply(wanted, threads.map(thread -> thread.toFile().getName()));
+      }
+    }
+    ofNode = wanted;
+  }
+
+  @Override
+  public void close() throws IOException {
+    bindNode(false);
+  }
+
+  private void apply(BitSet cpus, Stream<String> ids) throws IOException {
+    mask.put(0, new byte[MASK_BYTES]).put(0, cpus.toByteArray());
+    for (String id : (Iterable<String>) ids::iterator) {
+      var unused = Libc.call(setAffinity, Long.parseLong(id), MASK_BYTES, address);
+    }
   }
 }

@@ -8,15 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated // It changes the CPU affinity of this JVM.
 class ReservedCpuTest {
   @Test
   void aCpuIsReservedOnlyWhileTheLimitLeavesItUnused() throws IOException {
     Process process = new ProcessBuilder("cat").start();
-    try {
+    try (ReservedCpu reserved = new ReservedCpu()) {
       String pid = Long.toString(process.pid());
       int all = allowedCpus(pid);
-      ReservedCpu reserved = new ReservedCpu();
 
       assertThat(reserved.update(all - 0.5, Stream.of(pid))).isFalse();
       assertThat(allowedCpus(pid)).isEqualTo(all);
@@ -25,7 +26,14 @@ class ReservedCpuTest {
       assertThat(allowedCpus(pid)).isEqualTo(Math.max(1, all - 1));
       assertThat(reserved.update(0.5, Stream.of(pid))).isFalse();
 
+      reserved.bindNode(true);
+      assertThat(allowedCpus("thread-self")).isEqualTo(1);
+      reserved.bindNode(false);
+      assertThat(allowedCpus("thread-self")).isEqualTo(all);
+
       reserved.update(Double.POSITIVE_INFINITY, Stream.of(pid));
+      reserved.bindNode(true);
+      assertThat(allowedCpus("thread-self")).isEqualTo(all);
       assertThat(allowedCpus(pid)).isEqualTo(all);
     } finally {
       process.destroyForcibly();
