@@ -111,7 +111,8 @@ class RewindIT {
     try (TestMember one = rewindable("one");
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       diverge(one, two);
-      String table = two.appText("select pg_relation_filepath('t')");
+      // A copy that has the lost file would be set aside instead of rewound.
+      String table = two.appText("select pg_relation_filepath('t')") + "0";
       new LossMark(two.settings.dataDirectory()).add(table);
 
       one.rewindTo(two);
