@@ -126,7 +126,8 @@ final class ReplicationOperations implements Replication {
     replayConflicts =
         new ReplayConflicts(postmaster, watch, sql.questions(), process.lowerLimits());
     checkpointer =
-        new Checkpointer(sql.urgent(), new ProcessWatch(postmaster::children, "checkpointer"));
+        new Checkpointer(
+            sql.urgent(), new ProcessWatch(postmaster::backgroundProcesses, "checkpointer"));
     walsenders = new Walsenders(postmaster, query::sender);
     synchronousStandbys =
         new SynchronousStandbys(

@@ -45,6 +45,10 @@ public final class ProcessStat {
     return isAlive() ? fields[19] : "";
   }
 
+  public boolean isChildOf(long parent) {
+    return isAlive() && Long.parseLong(fields[1]) == parent;
+  }
+
   boolean isAliveInSession(long session) {
     return isAlive() && Long.parseLong(fields[3]) == session;
   }

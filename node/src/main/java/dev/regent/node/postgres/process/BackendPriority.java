@@ -2,6 +2,7 @@ package dev.regent.node.postgres.process;
 
 import dev.regent.core.values.Pressure;
 import dev.regent.node.database.programs.Processes;
+import dev.regent.node.postgres.process.ClientScheduling.Level;
 import dev.regent.node.runtime.ControlGroups;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.EventLoop;
@@ -27,26 +28,32 @@ import org.slf4j.LoggerFactory;
  * Raises the nice value of a server with many processes, so that they cannot starve the node. It
  * does so only within a control group that the scheduler treats as a whole, where PostgreSQL loses
  * nothing against other programs. Without a privilege, the change lasts until the server exits. The
- * server also gets a {@link ReservedCpu}, and {@link IdleScheduling} while the CPU is short.
+ * server also gets a {@link ReservedCpu}, and its clients get {@link ClientScheduling}.
  */
 final class BackendPriority {
   private static final Logger LOG = LoggerFactory.getLogger(BackendPriority.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final int SEVERAL = 32;
   private static final int MANY = 128;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** The I/O priority follows the nice value unless it is set, so the script sets the default. */
+  /**
+   * Nice 10 divides a weight by 9. With 19, the postmaster would be too slow for a promotion or a
+   * login beside busy clients. The I/O priority follows the CPU priority unless it is set, so the
+   * script sets the default.
+   */
   private static final String RENICE =
-      "renice \"$0\" -p \"$@\"; case $(ionice) in none*) ionice -c 2 -n 4 -p \"$@\"; esac";
+      "renice 10 -p \"$@\"; case $(ionice) in none*) ionice -c 2 -n 4 -p \"$@\"; esac";
 
   /** Commits and the health check wait for these processes, so they keep their priority. */
   private static final Pattern SPARED =
       Pattern.compile(
           "postgres: (.*: )?(walsender replicator|walreceiver|startup( recovering| waiting|$)|regent \\S+ \\[local]).*");
 
-  /** Matches the title of a session, or of a process that has not logged in yet. */
+  /** Matches the title of a session, a worker, or a process that has not logged in yet. */
   private static final Pattern CLIENT =
-      Pattern.compile("postgres: .*(\\(\\d+\\)| \\[local]).*|(?!postgres: ).*");
+      Pattern.compile(
+          "postgres: .*(\\(\\d+\\)| \\[local]|(parallel|autovacuum) worker).*|(?!postgres: ).*");
 
   /** A connection storm comes in waves, and the processes of a wave all wake up when it ends. */
   private static final Duration CALM_PERIOD = Duration.ofMinutes(1);
@@ -55,7 +62,6 @@ final class BackendPriority {
 
   private final RunningProgram server;
   private final ControlGroups groups;
-  private int nice;
 
   private BackendPriority(RunningProgram server, ControlGroups groups) {
     this.server = server;
@@ -72,17 +78,9 @@ final class BackendPriority {
     }
   }
 
-  /**
-   * Returns the nice value that leaves each thread of the node at least 3 % of the group's CPU
-   * time, with up to 2,000 runnable processes. A value of 10 divides a weight by 9, and 19 by 68.
-   */
-  static int niceFor(int processes) {
-    return processes < 32 ? 0 : processes < MANY ? 10 : 19;
-  }
-
   /** A server with few processes needs no thread. */
   private void awaitManyProcesses() {
-    if (niceFor(children().size()) > 0) {
+    if (children().size() >= SEVERAL) {
       Threads.platform("PostgreSQL's priority", this::control);
     } else if (server.isRunning()) {
       EventLoop.later(INTERVAL, this::awaitManyProcesses);
@@ -90,12 +88,14 @@ final class BackendPriority {
   }
 
   /**
-   * Blocks until the server exits. The postmaster keeps its scheduling policy, so that effect of a
-   * peak ends with the sessions that were open during it.
+   * Blocks until the server exits. The postmaster stays at nice 10, so any further effect of a peak
+   * ends with the sessions that were open during it.
    */
   private void control() {
     try {
-      lower(niceFor(children().size()));
+      renice(postmaster());
+      renice(unspared());
+      LOG.info("PostgreSQL has many processes: they now have nice 10 within this cgroup");
       followLoad();
     } catch (IOException e) {
       LOG.warn("cannot give the node priority over PostgreSQL: {}", Failures.describe(e));
@@ -106,7 +106,7 @@ final class BackendPriority {
 
   private void followLoad() throws IOException, InterruptedException {
     try (ReservedCpu reserved = new ReservedCpu()) {
-      IdleScheduling idle = new IdleScheduling(BackendPriority::isClient);
+      ClientScheduling clients = new ClientScheduling(BackendPriority::isClient);
       PressureGauge gauge = PressureGauge.ofProcess();
       Deadline calm = Deadline.expired(CALM_PERIOD);
       do {
@@ -118,18 +118,9 @@ final class BackendPriority {
         }
         reserved.bindNode(!calm.hasPassed());
         List<String> children = children();
-        lower(niceFor(children.size()));
-        idle.update(children, children.size() >= MANY && !calm.hasPassed());
+        Level amongMany = calm.hasPassed() ? Level.NICE_19 : Level.IDLE;
+        clients.update(children, children.size() < MANY ? Level.INHERITED : amongMany);
       } while (!server.exitsWithin(INTERVAL));
-    }
-  }
-
-  private void lower(int wanted) throws IOException, InterruptedException {
-    if (wanted > nice) {
-      renice(wanted, postmaster());
-      renice(wanted, unspared());
-      LOG.info("PostgreSQL has many processes: they now have nice {} within this cgroup", wanted);
-      nice = wanted;
     }
   }
 
@@ -156,9 +147,8 @@ final class BackendPriority {
   }
 
   /** The exit status is ignored, because some processes have always exited in the meantime. */
-  private static void renice(int value, Stream<String> pids)
-      throws IOException, InterruptedException {
-    Stream<String> shell = Stream.of("/bin/sh", "-c", RENICE, Integer.toString(value));
+  private static void renice(Stream<String> pids) throws IOException, InterruptedException {
+    Stream<String> shell = Stream.of("/bin/sh", "-c", RENICE, "renice");
     var unused =
         Program.of(Stream.concat(shell, pids).toList())
             .output(Redirect.DISCARD)

@@ -44,7 +44,7 @@ public final class Postmaster {
   private static final Logger LOG = LoggerFactory.getLogger("postgresql");
 
   /** The prefix of every child's process title, once the child has set one. */
-  private static final String TITLE = "postgres: ";
+  static final String TITLE = "postgres: ";
 
   private static final String HOT = "standby";
   private static final String READY = "ready";
@@ -58,6 +58,7 @@ public final class Postmaster {
   private final Set<Long> announced = new HashSet<>();
   private volatile Calls.Action beforeReload = () -> {};
   private volatile @Nullable RunningProgram process;
+  private volatile BackgroundProcesses background = new BackgroundProcesses();
   private volatile @Nullable SignalShell signals;
   private volatile @Nullable ServerLog log;
 
@@ -231,6 +232,14 @@ public final class Postmaster {
     return current == null ? Stream.empty() : current.children();
   }
 
+  /** The children that serve no connection, and new ones that may turn out to do so. */
+  public Stream<ProcessHandle> backgroundProcesses() {
+    RunningProgram current = process;
+    return current == null || !current.isRunning()
+        ? Stream.empty()
+        : background.of(current.pid()).stream();
+  }
+
   /**
    * Starts the server. It does not accept sessions yet when this returns.
    *
@@ -276,6 +285,7 @@ public final class Postmaster {
       announced.remove(started.pid());
     }
     log = next;
+    background = new BackgroundProcesses();
     process = started;
     prepareSignals();
     next.follow(started);

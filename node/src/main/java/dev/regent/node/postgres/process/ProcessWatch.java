@@ -61,12 +61,16 @@ public final class ProcessWatch {
     return children
         .get()
         .filter(
-            child -> {
-              String shown = Processes.title(child).orElse("");
-              return title.matcher(shown).matches()
-                  || (!shown.isEmpty() && !shown.startsWith("postgres: "));
-            })
+            child ->
+                Processes.title(child)
+                    .filter(it -> title.matcher(it).matches() || !it.startsWith(Postmaster.TITLE))
+                    .isPresent())
         .toList();
+  }
+
+  /** Whether the title of this process shows that it is of this type. */
+  public boolean isTitled(ProcessHandle child) {
+    return Processes.title(child).filter(title.asMatchPredicate()).isPresent();
   }
 
   /** What the process does, according to its title; empty if there is no such process. */

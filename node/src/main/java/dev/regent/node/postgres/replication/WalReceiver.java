@@ -12,6 +12,7 @@ import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.postgres.process.Calls;
+import dev.regent.node.postgres.process.ProcessWatch;
 import dev.regent.node.postgres.server.Reload;
 import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.runtime.Deadline;
@@ -21,6 +22,8 @@ import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -336,31 +339,37 @@ public final class WalReceiver {
 
   /**
    * Waits until two consecutive checks find no WAL receiver. A single check could fall between the
-   * exit of one WAL receiver and the start of the next.
+   * exit of one WAL receiver and the start of the next. A check waits for the titles of the
+   * processes that it has found, but not for later ones, because clients may connect continuously.
    */
   private void awaitReceiverEnd() throws InterruptedException {
     Deadline limit = Deadline.after(LIMIT);
     Deadline grace = Deadline.after(GRACE);
+    ProcessWatch receiver = watch.receiver();
+    List<ProcessHandle> untitled = List.of();
     int silent = 0;
-    while (silent < 2) {
+    while (true) {
       // The clock is read first, so that a slow check does not count against the receiver.
       boolean isLate = limit.hasPassed();
       boolean isGraceOver = grace.hasPassed();
-      if (watch.receives()) {
-        silent = 0;
-        if (isLate) {
-          throw new PostgresException(
-              "the WAL receiver has not stopped within " + LIMIT.toSeconds() + " s");
-        }
-        if (isGraceOver) {
-          watch.endReceiver();
-        }
-      } else {
-        silent++;
+      List<ProcessHandle> found = new ArrayList<>(receiver.candidates());
+      boolean receives = found.stream().anyMatch(receiver::isTitled);
+      if (!receives && !untitled.isEmpty()) {
+        found.retainAll(untitled);
       }
-      if (silent < 2) {
-        Deadline.pause(POLL_INTERVAL);
+      untitled = receives ? List.of() : found;
+      silent = receives ? 0 : silent;
+      if (found.isEmpty() && ++silent == 2) {
+        return;
       }
+      if (isLate && !found.isEmpty()) {
+        throw new PostgresException(
+            "the WAL receiver has not stopped within " + LIMIT.toSeconds() + " s");
+      }
+      if (isGraceOver) {
+        found.forEach(ProcessHandle::destroy);
+      }
+      Deadline.pause(POLL_INTERVAL);
     }
   }
 }

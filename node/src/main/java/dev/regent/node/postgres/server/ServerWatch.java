@@ -3,6 +3,7 @@ package dev.regent.node.postgres.server;
 import dev.regent.core.values.ReplicationView;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.values.MissingWalException;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.wal.WalSegment;
@@ -40,15 +41,15 @@ public final class ServerWatch {
   public ServerWatch(DataFolder folder, Postmaster postmaster) {
     this.folder = folder;
     this.postmaster = postmaster;
-    this.startup = new ProcessWatch(postmaster::children, "startup");
-    this.receiver = new ProcessWatch(postmaster::children, "walreceiver");
+    this.startup = new ProcessWatch(postmaster::backgroundProcesses, "startup");
+    this.receiver = new ProcessWatch(postmaster::backgroundProcesses, "walreceiver");
   }
 
   /** Called at each start to forget the state of the previous server. */
   public void forget() {
     known = Position.NONE;
-    startup = new ProcessWatch(postmaster::children, "startup");
-    receiver = new ProcessWatch(postmaster::children, "walreceiver");
+    startup = new ProcessWatch(postmaster::backgroundProcesses, "startup");
+    receiver = new ProcessWatch(postmaster::backgroundProcesses, "walreceiver");
   }
 
   /** Whether the running server was promoted. */
@@ -120,9 +121,9 @@ public final class ServerWatch {
     return !receiver.candidates().isEmpty();
   }
 
-  /** Terminates the WAL receiver. PostgreSQL starts another one as long as an upstream is set. */
-  public void endReceiver() {
-    receiver.candidates().forEach(ProcessHandle::destroy);
+  /** The WAL receiver's process. */
+  public ProcessWatch receiver() {
+    return receiver;
   }
 
   /**
@@ -130,7 +131,10 @@ public final class ServerWatch {
    * and a promotion would wait for the worker.
    */
   public void endSlotCopying() {
-    postmaster.childrenTitled(SLOT_COPYING).forEach(ProcessHandle::destroy);
+    postmaster
+        .backgroundProcesses()
+        .filter(child -> Processes.title(child).filter(SLOT_COPYING.asMatchPredicate()).isPresent())
+        .forEach(ProcessHandle::destroy);
   }
 
   /**

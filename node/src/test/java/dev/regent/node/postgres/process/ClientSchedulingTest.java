@@ -1,0 +1,53 @@
+package dev.regent.node.postgres.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.postgres.process.ClientScheduling.Level;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClientSchedulingTest {
+  private static final int NICE_AFTER_NAME = 16;
+  private static final int POLICY_AFTER_NAME = 38;
+
+  @ParameterizedTest
+  @CsvSource({
+    "postgres: pg-1: app app 10.0.0.7(40112) SELECT, true",
+    "postgres: app app [local] idle, true",
+    "postgres: pg-1: parallel worker for PID 81, true",
+    "/usr/lib/postgresql/17/bin/postgres -D data, true",
+    "postgres: pg-1: regent postgres [local] SELECT, false",
+    "postgres: pg-1: walsender replicator 10.0.0.2(512) streaming, false",
+    "postgres: pg-1: checkpointer, false",
+    "postgres: pg-1: startup recovering 000000020000000000000006, false"
+  })
+  void onlyTheProcessesOfClientsLosePriority(String title, boolean isLowered)
+      throws IOException, InterruptedException {
+    try (TitledProcess process = TitledProcess.start(title)) {
+      List<String> pids = List.of(Long.toString(process.handle().pid()));
+      ClientScheduling clients = new ClientScheduling(BackendPriority::isClient);
+      String nice = field(process, NICE_AFTER_NAME);
+
+      for (int i = 1; i < ClientScheduling.JUDGED_AT; i++) {
+        clients.update(pids, Level.IDLE);
+      }
+      assertThat(field(process, POLICY_AFTER_NAME)).as("during the login").isEqualTo("0");
+      clients.update(pids, Level.INHERITED);
+      assertThat(field(process, NICE_AFTER_NAME)).isEqualTo(nice);
+      clients.update(pids, Level.NICE_19);
+      assertThat(field(process, NICE_AFTER_NAME)).isEqualTo(isLowered ? "19" : nice);
+      assertThat(field(process, POLICY_AFTER_NAME)).isEqualTo("0");
+      clients.update(pids, Level.IDLE);
+      assertThat(field(process, POLICY_AFTER_NAME)).isEqualTo(isLowered ? "5" : "0");
+    }
+  }
+
+  private static String field(TitledProcess process, int index) throws IOException {
+    String stat = Files.readString(Path.of("/proc/" + process.handle().pid() + "/stat"));
+    return stat.substring(stat.lastIndexOf(") ") + 2).split(" ", -1)[index];
+  }
+}
