@@ -24,6 +24,11 @@ interface Mode<O extends Mode.Kind> extends AutoCloseable {
   /** Saves the members' logs, and writes their state to the journal. */
   void keepEvidence(Path log, PrintStream journal);
 
+  /** Tries to repair the cluster after a failed step, and returns whether it is healthy again. */
+  default boolean recover(Consumer<String> journal) {
+    return false;
+  }
+
   /** Returns the command that runs these steps on a cluster like this one. */
   String replayCommand(String steps);
 

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -20,7 +22,7 @@ import java.util.stream.Stream;
 
 /** One sequence on a new cluster. Its journal and logs go to {@code target/operations}. */
 record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
-  /** Whether a run goes on after a failed step, unless the next step fails too. */
+  /** Whether a run goes on after a failed step, unless it is the second one without a recovery. */
   private static final boolean CONTINUES = Boolean.getBoolean("operations.continue");
 
   /**
@@ -70,21 +72,36 @@ record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
         PrintStream file = new PrintStream(journal().toFile(), StandardCharsets.UTF_8)) {
       Consumer<String> journal =
           line -> file.println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + line);
+      progress("starting");
       try {
         mode.start(journal);
       } catch (AssertionError | RuntimeException e) {
+        progress("FAILED to start: " + e);
+        print(e, file);
         mode.keepEvidence(Output.file("operations", name + "-0.log"), file);
         throw e;
       }
       List<Failure> failures = new ArrayList<>();
       for (int number = 1; number <= steps.size(); number++) {
-        Optional<Failure> failure = executeStep(mode, number, steps.get(number - 1), journal);
+        Step<O> step = steps.get(number - 1);
+        Instant begin = Instant.now();
+        Optional<Failure> failure = executeStep(mode, number, step, journal);
+        progress(
+            "%d/%d %s %d s %s"
+                .formatted(
+                    number,
+                    steps.size(),
+                    step,
+                    Duration.between(begin, Instant.now()).toSeconds(),
+                    failure
+                        .map(it -> "FAILED " + it.check() + ": " + it.cause())
+                        .orElse("passed")));
         if (failure.isPresent()) {
           boolean isRepeated = !failures.isEmpty() && failures.getLast().number() == number - 1;
           failures.add(failure.get());
           print(failure.get().cause(), file);
           mode.keepEvidence(Output.file("operations", "%s-%d.log".formatted(name, number)), file);
-          if (!CONTINUES || isRepeated) {
+          if (!CONTINUES || number == steps.size() || (!mode.recover(journal) && isRepeated)) {
             break;
           }
         }
@@ -113,8 +130,20 @@ record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
     return Optional.empty();
   }
 
+  /** Appends a line to the file that all runs share. */
+  private void progress(String text) throws IOException {
+    Files.writeString(
+        Output.file("operations", "progress.txt"),
+        "%s %s %.400s%n"
+            .formatted(
+                Instant.now().truncatedTo(ChronoUnit.SECONDS), name, text.replaceAll("\\s+", " ")),
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
+  }
+
   private static void print(Throwable failure, PrintStream journal) {
     journal.println(failure);
+    Stream.of(failure.getSuppressed()).forEach(also -> journal.println("Also: " + also));
     Stream.of(failure.getStackTrace())
         .filter(frame -> frame.getClassName().startsWith("dev.regent."))
         .forEach(frame -> journal.println("\tat " + frame));
