@@ -2,6 +2,7 @@ package dev.regent.docker.operations;
 
 import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.sql;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.docker.Await;
 import dev.regent.docker.Machine;
@@ -22,7 +23,7 @@ final class MachineFaults {
   private static final Duration REPLAY = Duration.ofSeconds(20);
 
   private static final String BULK =
-      "create table bulk as select n, repeat('x', 200) from generate_series(1, 1500000) n";
+      "insert into bulk select n, repeat('x', 200) from generate_series(1, 1500000) n";
 
   private static final List<String> DAMAGES =
       List.of(
@@ -30,7 +31,7 @@ final class MachineFaults {
           "rm global/pg_filenode.map",
           "rm PG_VERSION",
           "rm -r pg_xact",
-          "chmod -R g+rwX .");
+          "chmod -R g+rwX . || true" /* PostgreSQL may rename a file meanwhile. */);
 
   private MachineFaults() {}
 
@@ -50,7 +51,7 @@ final class MachineFaults {
     victim.kill();
     operator.during(
         () -> {
-          operator.writers.awaitWrite();
+          operator.awaitWrite();
           operator.awaitFirstProblem(
               Servers.membersExcept(victim), List.of(victim), ProblemCode.MEMBER_UNREACHABLE);
         },
@@ -58,11 +59,7 @@ final class MachineFaults {
   }
 
   static void cutPowerOfAll(MachineOperator operator) {
-    operator.withoutPrimary(
-        () -> {
-          Servers.MEMBERS.parallelStream().forEach(Machine::kill);
-          Servers.MEMBERS.forEach(Machine::start);
-        });
+    operator.withoutPrimary(Servers::powerCycle);
     operator.explainOutage(START);
   }
 
@@ -75,18 +72,20 @@ final class MachineFaults {
         operator.standby(),
         """
       echo 'select count(*) from generate_series(1, 300000)' >busy.sql
-      PGPASSWORD=$(cat /etc/regent/secrets/app) pgbench -n -f busy.sql -c 80 -T 30 -h %s -U app app"""
+      PGPASSWORD=$(cat /etc/regent/secrets/app) pgbench -n -f busy.sql -c 80 -T 20 -h %s -U app app"""
             .formatted(operator.primary().address()));
   }
 
   static void cutPowerDuringBulkWrite(MachineOperator operator) {
     Machine primary = operator.primary();
-    CompletableFuture<?> write = CompletableFuture.runAsync(() -> sql(primary, BULK));
+    // A crash would leave the files of an uncommitted table behind, in every later clone too.
+    sql(primary, "drop table if exists bulk; create table bulk (n int, filler text)");
+    CompletableFuture<?> write = Servers.inBackground(() -> sql(primary, BULK));
     Await.elapse(Duration.ofMillis(500 + operator.random.nextLong(3000)));
     operator.explainOutage(REPLAY);
     whilePoweredOff(operator, primary);
     write.exceptionally(killed -> null).join();
-    sql(operator.primary(), "drop table if exists bulk");
+    sql(operator.primary(), "drop table bulk");
   }
 
   /** The server is killed too, because a running one may not read the file for a long time. */
@@ -104,9 +103,11 @@ final class MachineFaults {
   static void deleteSharedMemory(MachineOperator operator) {
     Machine victim = operator.anyDataMember();
     operator.explainLossOf(victim);
-    operator.explainOutage(UNRESPONSIVE_AFTER);
+    if (victim.equals(operator.primary())) {
+      operator.explainOutage(UNRESPONSIVE_AFTER);
+    }
     operator.type(victim, "rm /dev/shm/PostgreSQL.*");
-    MachineOperator.eventually(() -> sql(victim, "select 1"));
+    operator.within(UNRESPONSIVE_AFTER.plus(START), () -> sql(victim, "select 1"));
   }
 
   /** The repository's disk is no longer mounted, so only its empty directory remains. */
@@ -121,7 +122,18 @@ final class MachineFaults {
               ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE,
               ProblemCode.ARCHIVING_FAILED);
           MachineTasks.switchOver(operator);
+          operator.awaitRedundancy();
+          assertThat(ARBITER.type("find %s -name archive.info".formatted(Servers.REPOSITORY)))
+              .as("a new repository in place of the lost one")
+              .isEmpty();
+          operator.awaitFirstProblem(
+              List.of(ARBITER), List.of(), ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE);
         },
-        () -> operator.type(ARBITER, "mv lost/* %s; rmdir lost".formatted(Servers.REPOSITORY)));
+        () -> {
+          operator.type(
+              ARBITER, "rm -rf %1$s/*; mv lost/* %1$s; rmdir lost".formatted(Servers.REPOSITORY));
+          // The archiver would otherwise try again only after a minute.
+          sql(operator.primary(), "select pg_switch_wal()");
+        });
   }
 }

@@ -2,32 +2,35 @@ package dev.regent.docker.operations;
 
 import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
+import static dev.regent.docker.MachineCluster.WEB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.docker.Client;
 import dev.regent.docker.Machine;
-import dev.regent.docker.MachineCluster;
 import dev.regent.docker.Release;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Runs operations on the package with its default settings, and checks the availability too. */
 final class MachineMode implements Mode<MachineOperation> {
   private static final String TABLES =
       "create table ledger (id int primary key); grant all on ledger to app";
 
-  private static final Set<String> KEPT_DATA = Set.of("WAL_KEPT", "DATA_SET_ASIDE");
-  private static final Pattern KEPT_FOLDER = Pattern.compile("/\\S+\\.kept/[\\w.:+-]*\\w");
+  private static final String EVIDENCE =
+      """
+      ip address; nft list ruleset || true; df -h /; ps -ef || true
+      journalctl --output=short-iso-precise --no-pager
+      tail --lines=20000 /var/log/postgresql/*.log""";
 
   private final Servers.Origin origin;
   private final Optional<Release> release;
@@ -42,11 +45,41 @@ final class MachineMode implements Mode<MachineOperation> {
   public void start(Consumer<String> journal) {
     journal.accept("origin: " + origin);
     Servers.create(origin, release);
-    MachineOperator.eventually(() -> Servers.query(FIRST, TABLES));
-    writers.start(FIRST.type("cat /etc/regent/secrets/app").strip());
+    Servers.retry(() -> Servers.query(FIRST, TABLES));
+    writers.start(FIRST.type("cat /etc/regent/secrets/app").strip(), journal);
+    awaitHealth(journal);
+    if (origin != Servers.Origin.PATRONI) {
+      // A fault during the first restore test would be reported until its repetition in 10 min.
+      Servers.retry(() -> assertThat(ARBITER.type("regent status")).contains("last verified"));
+    }
+  }
+
+  private void awaitHealth(Consumer<String> journal) {
     MachineOperator operator = new MachineOperator(writers, 0, journal);
-    operator.awaitRedundancy();
-    awaitSilence(operator);
+    operator.withoutPrimary(
+        () -> {
+          operator.awaitRedundancy();
+          operator.awaitSilence();
+        });
+  }
+
+  /** A reboot ends dead connections, and replaces deleted shared memory. */
+  @Override
+  public boolean recover(Consumer<String> journal) {
+    Servers.atOnce(Servers.MEMBERS, each -> each.tryToType("timeout 30 systemctl start regent"));
+    try {
+      writers.awaitWrite(Duration.ofSeconds(10), () -> {});
+    } catch (AssertionError e) {
+      journal.accept("  rebooting all members");
+      Servers.powerCycle();
+    }
+    try {
+      awaitHealth(journal);
+      return true;
+    } catch (AssertionError e) {
+      journal.accept("  the cluster has not recovered: " + e);
+      return false;
+    }
   }
 
   @Override
@@ -56,7 +89,7 @@ final class MachineMode implements Mode<MachineOperation> {
     parts.put("procedure", () -> step.operation().run(operator));
     parts.put("replication", operator::awaitRedundancy);
     parts.put("ledger", () -> verifyRows(operator));
-    parts.put("doctor", () -> awaitSilence(operator));
+    parts.put("doctor", operator::awaitSilence);
     parts.put("virtual IP", () -> verifyVirtualAddress(operator));
     parts.put("availability", operator::verifyAvailability);
     parts.put("promotions", operator::verifyPromotions);
@@ -64,7 +97,7 @@ final class MachineMode implements Mode<MachineOperation> {
   }
 
   private void verifyRows(MachineOperator operator) {
-    Writers.Write write = writers.awaitWrite();
+    Writers.Write write = operator.awaitWrite();
     List<String> problems =
         writers.betweenWrites(
             () ->
@@ -73,31 +106,11 @@ final class MachineMode implements Mode<MachineOperation> {
                     Ledger.parse(Servers.query(write.member(), "table ledger"))));
     assertThat(problems).isEmpty();
     String rows = "select count(*), sum(id) from ledger where id <= " + write.id();
-    MachineOperator.eventually(
+    operator.eventually(
         () ->
             assertThat(Servers.query(operator.standby(), rows))
                 .as("the standby's rows")
                 .isEqualTo(Servers.query(operator.primary(), rows)));
-  }
-
-  /** The only work that a step may leave is to delete the data that Regent has set aside. */
-  private static void awaitSilence(MachineOperator operator) {
-    MachineOperator.eventually(
-        () -> {
-          List<MachineOperator.Problem> problems = operator.problems(ARBITER);
-          problems.stream()
-              .filter(each -> KEPT_DATA.contains(each.code()))
-              .forEach(each -> deleteKeptData(operator, each));
-          assertThat(problems).as("the doctor is silent").isEmpty();
-        });
-  }
-
-  private static void deleteKeptData(MachineOperator operator, MachineOperator.Problem problem) {
-    Machine machine = MachineCluster.named(problem.members().getFirst());
-    KEPT_FOLDER
-        .matcher(problem.text())
-        .results()
-        .forEach(folder -> operator.type(machine, "rm -rf " + folder.group()));
   }
 
   private void verifyVirtualAddress(MachineOperator operator) {
@@ -113,10 +126,16 @@ final class MachineMode implements Mode<MachineOperation> {
 
   @Override
   public void keepEvidence(Path log, PrintStream journal) {
-    try (PrintStream file = new PrintStream(log.toFile(), StandardCharsets.UTF_8)) {
-      for (Machine each : Machine.running(Servers.MEMBERS).toList()) {
-        journal.println(each.tryToType("hostname; regent status || true; regent doctor").output());
-        file.println(each.tryToType("journalctl --unit=regent --output=short-precise").output());
+    Servers.atOnce(
+        Servers.MEMBERS,
+        each ->
+            journal.println(
+                each.tryToType("hostname; regent status || true; regent doctor").output()));
+    try {
+      for (Machine each : Stream.concat(Servers.MEMBERS.stream(), Stream.of(WEB)).toList()) {
+        Files.writeString(
+            Path.of(log.toString().replaceFirst("log$", each.name() + ".log")),
+            each.tryToType(EVIDENCE).output());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

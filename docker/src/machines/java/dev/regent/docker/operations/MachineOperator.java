@@ -9,14 +9,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.docker.Await;
 import dev.regent.docker.Machine;
+import dev.regent.docker.MachineCluster;
 import dev.regent.docker.Program;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Carries out one step on the machines, and records what its faults explain. */
@@ -27,8 +30,21 @@ final class MachineOperator {
    */
   private static final Duration MARGIN = Duration.ofSeconds(10);
 
+  /** A step ends at once if an outage exceeds its limit by this much. */
+  private static final Duration CLEAR_EXCESS = Duration.ofSeconds(5);
+
   /** Some of Regent's checks run once a minute. */
-  private static final Duration PATIENCE = Duration.ofSeconds(150);
+  static final Duration PATIENCE = Duration.ofSeconds(150);
+
+  /** The time to report a fault. The slowest check for one reads the repository every 30 s. */
+  private static final Duration DIAGNOSIS = Duration.ofSeconds(60);
+
+  /** The time to boot a machine, and to rewind or clone a small database. */
+  private static final Duration RECOVERY = Duration.ofSeconds(90);
+
+  private static final Await AWAIT = new Await(Duration.ofMillis(500));
+  private static final Set<String> KEPT_DATA = Set.of("WAL_KEPT", "DATA_SET_ASIDE");
+  private static final Pattern KEPT_FOLDER = Pattern.compile("/\\S+\\.kept/[\\w.:+-]*\\w");
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -40,21 +56,25 @@ final class MachineOperator {
 
   private final Consumer<String> journal;
   private final int earlierPromotions;
-  private Duration explainedOutage = Duration.ZERO;
+  private volatile Duration explainedOutage = Duration.ZERO;
+  private volatile boolean isPrimaryPossible = true;
   private int explainedPromotions;
 
   MachineOperator(Writers writers, int seed, Consumer<String> journal) {
     this.writers = writers;
     this.random = new SplittableRandom(seed);
     this.journal = journal;
-    writers.awaitWrite();
     this.earlierPromotions = writers.promotions();
     writers.resetOutage();
   }
 
   /** The member that acknowledges writes, whatever Regent reports. */
   Machine primary() {
-    return writers.awaitWrite().member();
+    return awaitWrite().member();
+  }
+
+  Writers.Write awaitWrite() {
+    return writers.awaitWrite(PATIENCE, this::abortIfUnavailable);
   }
 
   Machine standby() {
@@ -85,9 +105,23 @@ final class MachineOperator {
   void during(Runnable action, Runnable repair) {
     try {
       action.run();
-    } finally {
-      repair.run();
+    } catch (AssertionError | RuntimeException e) {
+      note("failed before the repair: " + e);
+      noteStatus();
+      try {
+        repair.run();
+      } catch (AssertionError | RuntimeException second) {
+        e.addSuppressed(second);
+      }
+      throw e;
     }
+    repair.run();
+  }
+
+  private void noteStatus() {
+    Servers.atOnce(
+        Servers.MEMBERS,
+        each -> note(each.tryToType("hostname; timeout 10 regent status").output()));
   }
 
   /** Allows one more promotion in this step. */
@@ -103,7 +137,7 @@ final class MachineOperator {
     }
   }
 
-  void explainOutage(Duration time) {
+  synchronized void explainOutage(Duration time) {
     explainedOutage = explainedOutage.plus(time);
   }
 
@@ -111,12 +145,25 @@ final class MachineOperator {
   void withoutPrimary(Runnable action) {
     Instant begin = Instant.now();
     explainPromotion();
+    isPrimaryPossible = false;
     action.run();
     explainOutage(Duration.between(begin, Instant.now()));
+    isPrimaryPossible = true;
+  }
+
+  /** Throws no {@link AssertionError}, because a wait would ignore that and try again. */
+  private void abortIfUnavailable() {
+    Duration outage = writers.longestOutage();
+    Duration limit = explainedOutage.plus(MARGIN);
+    if (isPrimaryPossible && outage.compareTo(limit.plus(CLEAR_EXCESS)) > 0) {
+      throw new IllegalStateException(
+          "no new session could commit for %d s, but the limit is %d s"
+              .formatted(outage.toSeconds(), limit.toSeconds()));
+    }
   }
 
   void verifyAvailability() {
-    writers.awaitWrite();
+    awaitWrite();
     Duration outage = writers.longestOutage();
     note("the longest outage was %d ms".formatted(outage.toMillis()));
     assertThat(outage)
@@ -133,23 +180,48 @@ final class MachineOperator {
   /**
    * Waits until the doctor on each of these members reports one of these problems first.
    *
-   * @param affected the members that the problem must name
+   * @param affected the members that the problems of that kind must name; empty for any
    */
   void awaitFirstProblem(List<Machine> asked, List<Machine> affected, ProblemCode... codes) {
-    for (Machine each : asked) {
-      eventually(
-          () -> {
-            List<Problem> problems = problems(each);
-            assertThat(problems).as("the problems that %s reports", each.name()).isNotEmpty();
-            assertThat(problems.getFirst().code())
-                .as("the first of %s on %s", problems, each.name())
-                .isIn(Stream.of(codes).map(ProblemCode::name).toList());
-            assertThat(problems.getFirst().members())
-                .as("the members of the first of %s on %s", problems, each.name())
-                .containsAll(affected.stream().map(Machine::name).toList());
-          });
+    Servers.atOnce(asked, each -> within(DIAGNOSIS, () -> assertFirst(each, affected, codes)));
+  }
+
+  /** The doctor lists two silent members separately if their errors differ. */
+  private void assertFirst(Machine asked, List<Machine> affected, ProblemCode... codes) {
+    List<Problem> problems = problemsAfterCleanup(asked);
+    assertThat(problems).as("the problems that %s reports", asked.name()).isNotEmpty();
+    Problem first = problems.getFirst();
+    assertThat(first.code())
+        .as("the first of %s on %s", problems, asked.name())
+        .isIn(Stream.of(codes).map(ProblemCode::name).toList());
+    if (!affected.isEmpty()) {
+      assertThat(problems.stream().filter(it -> it.code().equals(first.code())))
+          .as("the members of %s in %s on %s", first.code(), problems, asked.name())
+          .flatMap(Problem::members)
+          .hasSameElementsAs(affected.stream().map(Machine::name).toList());
     }
-    note("the first problem is " + problems(asked.getFirst()).stream().findFirst());
+    note("the first problem on %s is %s".formatted(asked.name(), first));
+  }
+
+  void awaitSilence() {
+    within(
+        PATIENCE,
+        () -> assertThat(problemsAfterCleanup(ARBITER)).as("the doctor is silent").isEmpty());
+  }
+
+  /** The only work that a fault may leave is to delete the data that Regent has set aside. */
+  private List<Problem> problemsAfterCleanup(Machine asked) {
+    List<Problem> problems = problems(asked);
+    for (Problem each : problems) {
+      if (KEPT_DATA.contains(each.code())) {
+        Machine machine = MachineCluster.named(each.members().getFirst());
+        KEPT_FOLDER
+            .matcher(each.text())
+            .results()
+            .forEach(folder -> type(machine, "rm -rf " + folder.group()));
+      }
+    }
+    return problems;
   }
 
   List<Problem> problems(Machine asked) {
@@ -184,8 +256,23 @@ final class MachineOperator {
         });
   }
 
-  /** Repeats assertions until they hold, and otherwise throws their last failure. */
-  static void eventually(Runnable assertions) {
-    new Await(Duration.ofSeconds(1)).untilAsserted(PATIENCE, assertions);
+  /** Repeats assertions until the cluster must have recovered. */
+  void eventually(Runnable assertions) {
+    within(RECOVERY, assertions);
+  }
+
+  /** Repeats assertions until they hold, unless the clients' outage becomes too long. */
+  void within(Duration limit, Runnable assertions) {
+    AWAIT.untilAsserted(
+        limit,
+        () -> {
+          abortIfUnavailable();
+          assertions.run();
+        });
+  }
+
+  /** Lets a fault last until this time. */
+  void waitUntil(Instant end) {
+    within(PATIENCE, () -> assertThat(Instant.now()).isAfter(end));
   }
 }

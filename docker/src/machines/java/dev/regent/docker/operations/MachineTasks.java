@@ -41,7 +41,9 @@ final class MachineTasks {
   }
 
   static void rebuildStandby(MachineOperator operator) {
-    operator.type(operator.anyMember(), "regent reinit --force --yes " + operator.standby().name());
+    operator.type(
+        operator.anyMember(),
+        "regent reinit --force --yes --timeout 150 " + operator.standby().name());
   }
 
   static void failOverManually(MachineOperator operator) {
@@ -56,7 +58,7 @@ final class MachineTasks {
                     Servers.membersExcept(primary),
                     List.of(primary),
                     ProblemCode.MEMBER_UNREACHABLE);
-                MachineOperator.eventually(
+                operator.eventually(
                     () ->
                         assertThat(operator.problems(ARBITER))
                             .map(MachineOperator.Problem::code)
@@ -91,7 +93,8 @@ final class MachineTasks {
     }
     List<String> commands =
         MachineCluster.page("administration/tablespaces.md").blocks("Create a tablespace");
-    Servers.DATA.forEach(each -> operator.type(each, commands.getFirst()));
+    // The manual asks for an empty directory, but clones and set-aside data leave folders there.
+    Servers.DATA.forEach(each -> operator.type(each, "rm -rf /ssd/fast; " + commands.getFirst()));
     operator.type(
         primary, commands.getLast().replace("sudo -u postgres", "runuser -u postgres --"));
     Servers.query(primary, "alter table ledger set tablespace fast");
@@ -120,21 +123,25 @@ final class MachineTasks {
   /** The standby returns under its name at another address, and then at its former one. */
   static void moveStandby(MachineOperator operator) {
     Machine standby = operator.standby();
-    for (String address : List.of("10.0.7.2" + standby.number(), standby.address())) {
-      operator.type(standby, "systemctl stop regent");
-      operator.type(
-          standby,
-          """
-      ip -4 address flush dev eth0
-      ip address add %s/24 dev eth0
-      ip route add default via %s"""
-              .formatted(address, Machine.GATEWAY));
-      Servers.publish(standby, address);
-      operator.type(standby, "systemctl start regent");
-      operator.awaitRedundancy();
-      assertThat(sql(operator.primary(), "select client_addr from pg_stat_replication"))
-          .isEqualTo(address);
-    }
+    operator.during(
+        () -> move(operator, standby, "10.0.7.2" + standby.number()),
+        () -> move(operator, standby, standby.address()));
+  }
+
+  private static void move(MachineOperator operator, Machine standby, String address) {
+    operator.type(standby, "systemctl stop regent");
+    operator.type(
+        standby,
+        """
+        ip -4 address flush dev eth0
+        ip address add %s/24 dev eth0
+        ip route add default via %s"""
+            .formatted(address, Machine.GATEWAY));
+    Servers.publish(standby, address);
+    operator.type(standby, "systemctl start regent");
+    operator.awaitRedundancy();
+    assertThat(sql(operator.primary(), "select client_addr from pg_stat_replication"))
+        .isEqualTo(address);
   }
 
   /** Adds a second arbiter, switches over, and removes that arbiter again. */
@@ -144,7 +151,7 @@ final class MachineTasks {
     operator.type(FIRST, "regent setup --add arbiter-2=%s --role arbiter".formatted(WEB.address()));
     operator.type(FIRST, "scp regent/arbiter-2.bundle web:");
     operator.type(WEB, "regent arbiter add arbiter-2.bundle");
-    MachineOperator.eventually(() -> WEB.type("regent status --all | grep ' pg-.*safe'"));
+    operator.eventually(() -> WEB.type("regent status --all | grep ' pg-.*safe'"));
     operator.awaitRedundancy();
     switchOver(operator);
     operator.awaitRedundancy();

@@ -6,13 +6,19 @@ import dev.regent.docker.Await;
 import dev.regent.docker.Machine;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** Faults of the network between the members. The clients still reach every member. */
 final class NetworkFaults {
   /** After this time, the kernel waits about a minute before it retransmits. */
   private static final Duration LONG_OUTAGE = Duration.ofSeconds(60);
+
+  /** This is longer than the longest lease plus the time for which a primary holds sessions. */
+  private static final Duration SHORT_OUTAGE = Duration.ofSeconds(16);
+
+  /** Within this time, every node begins a new lookup of each name. */
+  private static final Duration NAME_REFRESH = Duration.ofSeconds(5);
 
   /** The time for the members to replace their silent connections, which is a few leases. */
   private static final Duration RECONNECTION = Duration.ofSeconds(10);
@@ -59,15 +65,17 @@ final class NetworkFaults {
 
   static void isolate(MachineOperator operator) {
     Machine victim = operator.anyDataMember();
+    Duration length = operator.random.nextInt(3) == 0 ? LONG_OUTAGE : SHORT_OUTAGE;
     operator.explainLossOf(victim);
     withRules(
         operator,
         CUT,
         List.of(victim),
         () -> {
-          Await.elapse(LONG_OUTAGE);
+          Instant end = Instant.now().plus(length);
           operator.awaitFirstProblem(
               Servers.membersExcept(victim), List.of(victim), ProblemCode.MEMBER_UNREACHABLE);
+          operator.waitUntil(end);
         });
   }
 
@@ -79,13 +87,15 @@ final class NetworkFaults {
                 CUT,
                 Servers.DATA,
                 () -> {
-                  CompletableFuture<?> outage =
-                      CompletableFuture.runAsync(() -> Await.elapse(LONG_OUTAGE));
-                  for (Machine each : Servers.MEMBERS) {
-                    operator.awaitFirstProblem(
-                        List.of(each), Servers.membersExcept(each), ProblemCode.MEMBER_UNREACHABLE);
-                  }
-                  outage.join();
+                  Instant end = Instant.now().plus(LONG_OUTAGE);
+                  Servers.atOnce(
+                      Servers.MEMBERS,
+                      each ->
+                          operator.awaitFirstProblem(
+                              List.of(each),
+                              Servers.membersExcept(each),
+                              ProblemCode.MEMBER_UNREACHABLE));
+                  operator.waitUntil(end);
                 }));
   }
 
@@ -94,12 +104,13 @@ final class NetworkFaults {
     operator.type(WEB, "systemctl kill --signal=STOP dnsmasq");
     operator.during(
         () -> {
-          operator.awaitFirstProblem(Servers.MEMBERS, List.of(), ProblemCode.HOST_NOT_RESOLVED);
+          Await.elapse(NAME_REFRESH);
           Machine primary = operator.primary();
           operator.explainLossOf(primary);
           primary.kill();
-          operator.during(operator.writers::awaitWrite, primary::start);
+          operator.during(operator::awaitWrite, primary::start);
           operator.awaitRedundancy();
+          operator.awaitFirstProblem(Servers.MEMBERS, List.of(), ProblemCode.HOST_NOT_RESOLVED);
         },
         () -> operator.type(WEB, "systemctl kill --signal=CONT dnsmasq"));
   }
@@ -107,10 +118,11 @@ final class NetworkFaults {
   /** Runs an action while these members apply the rules to the packets of all other members. */
   private static void withRules(
       MachineOperator operator, String rules, List<Machine> members, Runnable action) {
-    members.parallelStream().forEach(each -> each.type(rules.formatted(peersOf(each))));
+    Servers.atOnce(members, each -> each.type(rules.formatted(peersOf(each))));
     operator.note("the network fault has begun");
     operator.during(
-        action, () -> members.forEach(each -> operator.type(each, "nft delete table inet chaos")));
+        action,
+        () -> Servers.atOnce(members, each -> operator.type(each, "nft delete table inet chaos")));
   }
 
   private static String peersOf(Machine member) {

@@ -7,6 +7,7 @@ import static dev.regent.docker.MachineCluster.WEB;
 import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.docker.Await;
 import dev.regent.docker.Debian;
 import dev.regent.docker.Machine;
 import dev.regent.docker.MachineCluster;
@@ -15,8 +16,12 @@ import dev.regent.docker.Release;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 
 /** Machines with systemd on which the package is installed as the manual says. */
 final class Servers {
@@ -60,6 +65,7 @@ final class Servers {
   static void create(Origin origin, Optional<Release> release) {
     try {
       if (origin == Origin.PATRONI) {
+        assertThat(release).as("only the checkout can migrate from Patroni").isEmpty();
         migrate();
       } else {
         Path file =
@@ -102,8 +108,7 @@ final class Servers {
                                 "setup --data",
                                 "setup --backup arbiter:%s --data".formatted(REPOSITORY))));
     if (origin == Origin.ADOPTION) {
-      MachineOperator.eventually(
-          () -> assertThat(sql(FIRST, "table kept")).as("the adopted table").isEqualTo("1"));
+      retry(() -> assertThat(sql(FIRST, "table kept")).as("the adopted table").isEqualTo("1"));
     }
   }
 
@@ -111,7 +116,35 @@ final class Servers {
     PatroniMachines.begin("");
     PatroniMachines.keepPassword();
     new MachineCluster().type(PatroniMachines.PAGE, "Migrate");
-    ARBITER.type("regent config set failover automatic");
+    retry(() -> ARBITER.type("regent config set failover automatic"));
+  }
+
+  /** Repeats a command that needs the new cluster's first primary. */
+  static void retry(Runnable command) {
+    new Await(Duration.ofSeconds(1)).untilAsserted(MachineOperator.PATIENCE, command);
+  }
+
+  /** Acts on all machines at the same time, whereas a parallel stream has one thread per core. */
+  static void atOnce(List<Machine> machines, Consumer<Machine> action) {
+    try {
+      CompletableFuture.allOf(
+              machines.stream()
+                  .map(each -> inBackground(() -> action.accept(each)))
+                  .toArray(CompletableFuture[]::new))
+          .join();
+    } catch (CompletionException e) {
+      throw new AssertionError(e.getMessage(), e);
+    }
+  }
+
+  static CompletableFuture<?> inBackground(Runnable action) {
+    return CompletableFuture.runAsync(action, Thread::startVirtualThread);
+  }
+
+  /** Cuts the power of all members, and restores it. */
+  static void powerCycle() {
+    atOnce(Machine.running(MEMBERS).toList(), Machine::kill);
+    atOnce(MEMBERS, Machine::start);
   }
 
   static String host(Machine machine) {

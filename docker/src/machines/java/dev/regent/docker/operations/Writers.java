@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -28,12 +29,14 @@ final class Writers implements AutoCloseable {
   private final WriteGate gate = new WriteGate(ledger, "");
   private final Set<Long> timelines = new HashSet<>();
   private volatile String password = "";
+  private volatile Consumer<String> journal = line -> {};
   private volatile boolean isClosed;
   private Optional<Write> last = Optional.empty();
   private long lastNanos = System.nanoTime();
   private long longestGapNanos;
 
-  void start(String appPassword) {
+  void start(String appPassword, Consumer<String> gaps) {
+    journal = gaps;
     password = appPassword;
     for (Machine member : Servers.DATA) {
       threads.execute(() -> run(member, false));
@@ -66,6 +69,10 @@ final class Writers implements AutoCloseable {
   private synchronized void record(Write write) {
     long now = System.nanoTime();
     longestGapNanos = Math.max(longestGapNanos, now - lastNanos);
+    long millis = Duration.ofNanos(now - lastNanos).toMillis();
+    if (millis >= 1000) {
+      journal.accept("  a gap of %d ms ends with %s".formatted(millis, write));
+    }
     lastNanos = now;
     timelines.add(write.server().timeline());
     last = Optional.of(write);
@@ -90,14 +97,21 @@ final class Writers implements AutoCloseable {
     return last;
   }
 
-  /** Waits until a new session has committed a write that began after this call. */
-  Write awaitWrite() {
+  /**
+   * Waits until a new session has committed a write that began after this call.
+   *
+   * @param abort throws if the wait must end early
+   */
+  Write awaitWrite(Duration limit, Runnable abort) {
     int begun = ledger.lastId();
     return new Await()
         .present(
             "a new session commits",
-            Deployment.PATIENCE,
-            () -> last().filter(write -> write.id() > begun));
+            limit,
+            () -> {
+              abort.run();
+              return last().filter(write -> write.id() > begun);
+            });
   }
 
   /** Runs a query while no write is in progress. */
