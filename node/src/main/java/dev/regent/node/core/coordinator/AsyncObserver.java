@@ -1,6 +1,8 @@
 package dev.regent.node.core.coordinator;
 
 import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Moment;
+import dev.regent.core.decision.state.Pace;
 import dev.regent.core.decision.state.State;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
@@ -41,7 +43,7 @@ public final class AsyncObserver implements Coordinator.Observer {
   public void decided(State before, Event event, State after, long now) {
     waiting.offer(new Decision(before, event, after, now));
     boolean routine =
-        isRoutine(event)
+        (isRoutine(event) || isRenewal(event, after, now))
             && before.phase().getClass() == after.phase().getClass()
             && before.facts().health().since().equals(after.facts().health().since());
     if (routine && dueLate.compareAndSet(false, true)) {
@@ -57,6 +59,13 @@ public final class AsyncObserver implements Coordinator.Observer {
         || event instanceof Event.LeaseExtended
         || event instanceof Event.Probed
         || event instanceof Event.ReplicationSeen;
+  }
+
+  /** The fence reports every renewal. A new primary's first write must be recorded promptly. */
+  private static boolean isRenewal(Event event, State after, long now) {
+    return event instanceof Event.ClientAccessChanged(boolean open)
+        && open
+        && after.facts().fence().since().isOlderThan(Pace.FIRST_WRITE_PERIOD, new Moment(now));
   }
 
   private void deliverDeferred() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.State;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,18 @@ class AsyncObserverTest {
     observer.decided(STATE, new Event.Ticked(), STATE, 4);
     lateTasks.remove().run();
     assertThat(seen).containsExactly(1L, 2L, 3L, 4L);
+  }
+
+  @Test
+  void aRenewalOfTheFenceIsDeliveredLaterUnlessClientsWereJustAdmitted() {
+    Event opened = new Event.ClientAccessChanged(true);
+    State open = new State(STATE.facts().learn(opened, new Moment(1)), STATE.phase());
+    observer.decided(STATE, opened, open, 1);
+    tasks.remove().run();
+
+    observer.decided(open, opened, open, Duration.ofSeconds(3).toNanos());
+    assertThat(tasks).isEmpty();
+    assertThat(lateTasks).hasSize(1);
   }
 
   @Test
