@@ -74,10 +74,11 @@ public enum Pace {
 
   /** Returns the pace that follows this one after a decision. */
   public Pace after(Rules rules, State before, Event event, State state, Moment now) {
+    if (isLongWithoutPrimary(state, now, rules.lease())) {
+      return CALM;
+    }
     Pace needed = of(rules, state, now);
-    if (needed != CALM
-        || !(state.phase() instanceof Standby)
-        || isLongWithoutPrimary(state, now, rules.lease())) {
+    if (needed != CALM || !(state.phase() instanceof Standby)) {
       return needed;
     }
     boolean isIdle =
@@ -89,11 +90,8 @@ public enum Pace {
   }
 
   /** The pace that a member in this state needs. */
-  public static Pace of(Rules configured, State state, Moment now) {
+  private static Pace of(Rules configured, State state, Moment now) {
     Facts facts = state.facts();
-    if (isLongWithoutPrimary(state, now, configured.lease())) {
-      return CALM;
-    }
     boolean vacant = facts.clusterState().filter(it -> facts.hasResigned(it.epoch())).isPresent();
     if (state.phase() instanceof Phase.Promoting
         || (vacant && state.phase() instanceof Phase.Candidate)) {

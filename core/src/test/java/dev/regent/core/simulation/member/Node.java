@@ -130,12 +130,13 @@ public final class Node {
   }
 
   private void at(Pace next) {
-    if (next != pace) {
-      pace = next;
+    Pace before = pace;
+    pace = next;
+    if (!next.deadlines().equals(before.deadlines())) {
       awaitTick();
-      if (!member.rules().isArbiter()) {
-        database.lookEvery(next.replication());
-      }
+    }
+    if (!next.replication().equals(before.replication()) && !member.rules().isArbiter()) {
+      database.lookEvery(next.replication());
     }
   }
 

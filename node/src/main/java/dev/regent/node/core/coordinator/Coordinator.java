@@ -91,10 +91,9 @@ public final class Coordinator {
                   context.setLoggerName(Coordinator.class);
                   ActorRef<Event> events = context.messageAdapter(Event.class, Happened::new);
                   Consumer<Effect.ToActuator> actuators = actors.spawn(context, events);
-                  Coordinator coordinator =
-                      new Coordinator(rules, observer, actuators, context, timers);
-                  return coordinator
-                      .at(Pace.BRISK)
+                  timers.startTimerWithFixedDelay(TICK, Pace.BRISK.deadlines());
+                  actuators.accept(new Effect.PollReplication(Pace.BRISK.replication()));
+                  return new Coordinator(rules, observer, actuators, context, timers)
                       .in(State.initial(new Moment(System.nanoTime())), Pace.BRISK);
                 }));
   }
@@ -109,7 +108,13 @@ public final class Coordinator {
                 transition.effects().forEach(this::perform);
                 observer.decided(state, event, transition.next(), now);
                 Pace next = pace.after(rules, state, event, transition.next(), new Moment(now));
-                yield (next == pace ? this : at(next)).in(transition.next(), next);
+                if (!next.deadlines().equals(pace.deadlines())) {
+                  timers.startTimerWithFixedDelay(TICK, next.deadlines());
+                }
+                if (!next.replication().equals(pace.replication())) {
+                  actuators.accept(new Effect.PollReplication(next.replication()));
+                }
+                yield in(transition.next(), next);
               }
               case SetTiming(Rules.Timing timing) ->
                   new Coordinator(rules.withTiming(timing), observer, actuators, context, timers)
@@ -119,12 +124,6 @@ public final class Coordinator {
                 yield Behaviors.same();
               }
             });
-  }
-
-  private Coordinator at(Pace pace) {
-    timers.startTimerWithFixedDelay(TICK, TICK, pace.deadlines());
-    actuators.accept(new Effect.PollReplication(pace.replication()));
-    return this;
   }
 
   private void perform(Effect effect) {
