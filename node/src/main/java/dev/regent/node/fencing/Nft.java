@@ -45,7 +45,7 @@ final class Nft {
 
   private final String program;
   private final String first;
-  private @Nullable Running running;
+  private volatile @Nullable Running running;
   private @Nullable Running successor;
   private int calls;
 
@@ -97,7 +97,7 @@ final class Nft {
     }
   }
 
-  /** Returns the id of the running process; 0 if there is none. */
+  /** Returns the id of the running process; 0 if there is none. Any thread may call this. */
   long processId() {
     Running current = running;
     return current != null && current.process().isRunning() ? current.process().pid() : 0;

@@ -1,12 +1,14 @@
 package dev.regent.node.fencing;
 
 import dev.regent.core.values.Marking;
+import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
@@ -85,7 +87,7 @@ public final class NftablesFence implements Fence {
   private boolean mayHaveOrphans = true;
 
   /** The orphaned sockets whose data the rules turn into resets. */
-  private Set<OrphanedSockets.Connection> knownOrphans = Set.of();
+  private volatile Set<OrphanedSockets.Connection> knownOrphans = Set.of();
 
   /**
    * The expected duration of the next nft call, in nanoseconds. It is subtracted from the timeout,
@@ -93,10 +95,10 @@ public final class NftablesFence implements Fence {
    */
   private long margin = SLACK.toNanos();
 
-  /** The nft process at the last check of the table. */
-  private long verifiedBy;
+  /** The nft process at the last listing of the table; 0 if that listing showed a change. */
+  private volatile long verifiedBy;
 
-  private long checks;
+  private final Deadline nextListing = Deadline.expired(Duration.ofMinutes(1));
 
   private volatile Runnable onCut = () -> {};
   private volatile Optional<Long> broken = Optional.empty();
@@ -221,11 +223,13 @@ public final class NftablesFence implements Fence {
 
   @Override
   public CompletionStage<Boolean> verify() {
+    if (isStillOwned() && knownOrphans.isEmpty()) {
+      return CompletableFuture.completedStage(true);
+    }
     return calls.call(
         "checking the firewall rules",
         () -> {
-          boolean intact = isStillOwned() || isIntact();
-          verifiedBy = nft.processId();
+          boolean intact = isStillOwned() || verifyListing();
           if (!intact) {
             broken = Optional.of(System.nanoTime());
             installRules();
@@ -242,11 +246,19 @@ public final class NftablesFence implements Fence {
   }
 
   /**
-   * No other program can change a table while its owner runs. Listing it is expensive, so only
-   * every tenth check does that.
+   * No other program can change a table while its owner runs. Listing it is expensive, so only one
+   * check a minute does that.
    */
   private boolean isStillOwned() {
-    return !removable && verifiedBy != 0 && verifiedBy == nft.processId() && ++checks % 10 != 0;
+    long owner = verifiedBy;
+    return !removable && owner != 0 && owner == nft.processId() && !nextListing.hasPassed();
+  }
+
+  private boolean verifyListing() throws IOException, InterruptedException {
+    boolean intact = isIntact();
+    verifiedBy = intact ? nft.processId() : 0;
+    nextListing.renew();
+    return intact;
   }
 
   private boolean isIntact() throws IOException, InterruptedException {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -143,6 +144,36 @@ class NftablesFenceTest {
     orphans = Set.of(new OrphanedSockets.Connection("10.0.0.1", "10.0.0.9", 40001));
     fence.verify().toCompletableFuture().join();
     assertThat(firewall.batches.getLast()).contains("orphans4").doesNotContain("add element");
+  }
+
+  @Test
+  void anOwnedTableIsListedAgainOnlyAfterItsOwnerHasChanged() {
+    AtomicLong owner = new AtomicLong(1);
+    NftablesFence.Firewall owned =
+        new NftablesFence.Firewall() {
+          @Override
+          public Nft.Outcome apply(Supplier<String> batch) {
+            return firewall.apply(batch);
+          }
+
+          @Override
+          public long processId() {
+            return owner.get();
+          }
+        };
+    Fence checked =
+        new NftablesFence(owned, () -> 0, new Ruleset(5432, 0), Set::of, List.of(), LEASE);
+    checked.install().thenCompose(done -> checked.verify()).toCompletableFuture().join();
+    firewall.batches.clear();
+
+    for (int check = 0; check < 20; check++) {
+      assertThat(checked.verify().toCompletableFuture()).isCompletedWithValue(true);
+    }
+    assertThat(firewall.batches).isEmpty();
+
+    owner.set(2);
+    checked.verify().toCompletableFuture().join();
+    assertThat(firewall.batches).singleElement().asString().startsWith("list table");
   }
 
   @Test
