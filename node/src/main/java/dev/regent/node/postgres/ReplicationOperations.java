@@ -361,13 +361,17 @@ final class ReplicationOperations implements Replication {
    */
   void correctUpstream() {
     Optional<Upstream> from = upstream;
+    if (from.isEmpty()) {
+      return;
+    }
     BooleanSupplier isCurrent = upstreamRequests.current();
     var unused =
         Calls.run(
             "changing the upstream",
             Timeouts.SHORT,
             () -> {
-              if (from.filter(walReceiver::hasWrongUpstream).isPresent()) {
+              // This test reads files, so the coordinator's thread must not run it.
+              if (walReceiver.hasWrongUpstream(from.get())) {
                 followAgain(from, isCurrent);
               }
             });
