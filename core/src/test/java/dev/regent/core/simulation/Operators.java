@@ -2,6 +2,7 @@ package dev.regent.core.simulation;
 
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Event.Directory;
 import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.RejoinAttempts;
@@ -181,10 +182,15 @@ final class Operators {
     if (kept.isEmpty()) {
       return;
     }
+    Optional<String> system = facts.data().directory().flatMap(Directory::systemId);
     // Finishing an upgrade or a restore drops the history that a member needs if it was down.
     boolean missedFinish =
-        kept.get().contains("another database system, and the promotions after its timeline")
-            && facts.clusterState().filter(it -> it.formerSystem().isEmpty()).isPresent();
+        kept.get().contains("the promotions after its timeline")
+            && facts
+                .clusterState()
+                .filter(it -> it.formerSystem().isEmpty())
+                .filter(it -> !it.systemId().equals(system))
+                .isPresent();
     if (!world.setting().scenario().leavesCommitsBehind()
         && !missedFinish
         && !world.setting().forgetsPromotions()) {
