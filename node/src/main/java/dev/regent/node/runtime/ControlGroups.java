@@ -38,16 +38,19 @@ public record ControlGroups(Path root) {
   /** Returns the lowest CPU limit of this process's groups, in CPUs; infinity if there is none. */
   public double cpuLimit() {
     return of("cpu").stream()
-        .map(
-            group ->
-                Stream.of("cpu.max", "cpu.cfs_quota_us", "cpu.cfs_period_us")
-                    .map(name -> read(group.resolve(name)))
-                    .collect(Collectors.joining(" ")))
-        .map(QUOTA_AND_PERIOD::matcher)
-        .filter(Matcher::matches)
-        .mapToDouble(it -> Double.parseDouble(it.group(1)) / Double.parseDouble(it.group(2)))
-        .min()
-        .orElse(Double.POSITIVE_INFINITY);
+        .mapToDouble(ControlGroups::cpuLimit)
+        .reduce(Double.POSITIVE_INFINITY, Math::min);
+  }
+
+  static double cpuLimit(Path group) {
+    Matcher limit =
+        QUOTA_AND_PERIOD.matcher(
+            Stream.of("cpu.max", "cpu.cfs_quota_us", "cpu.cfs_period_us")
+                .map(name -> read(group.resolve(name)))
+                .collect(Collectors.joining(" ")));
+    return limit.matches()
+        ? Double.parseDouble(limit.group(1)) / Double.parseDouble(limit.group(2))
+        : Double.POSITIVE_INFINITY;
   }
 
   /** Whether the scheduler treats the service or container of this process as one group. */

@@ -23,7 +23,6 @@ public final class PressureGauge {
   private static final Pattern SOME_STALLED = Pattern.compile("some .* total=(\\d+)");
   private static final Pattern ALL_STALLED = Pattern.compile("full .* total=(\\d+)");
   private static final Pattern ALLOWED = Pattern.compile("Cpus_allowed_list:\\s*(\\S+)");
-  private static final Pattern LIMIT = Pattern.compile("^(\\d+)");
 
   private final Path load;
   private final long crowded;
@@ -62,12 +61,7 @@ public final class PressureGauge {
   /** Prefers a group that has a limit. The innermost one may get a limit later. */
   private static Path throttling(ControlGroups groups) {
     List<Path> all = groups.of("cpu");
-    Stream<Path> limited =
-        all.stream()
-            .filter(
-                group ->
-                    Stream.of("cpu.max", "cpu.cfs_quota_us")
-                        .anyMatch(name -> number(group.resolve(name), LIMIT) > 0));
+    Stream<Path> limited = all.stream().filter(it -> Double.isFinite(ControlGroups.cpuLimit(it)));
     return Stream.concat(limited, all.stream())
         .findFirst()
         .orElse(groups.root())

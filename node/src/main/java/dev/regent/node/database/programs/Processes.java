@@ -234,6 +234,19 @@ public final class Processes {
     }
   }
 
+  /**
+   * Returns the children of the thread with this folder in {@code /proc}. Unlike {@link
+   * ProcessHandle#children}, it reads only one file, but may miss a child while another one exits.
+   */
+  public static List<String> children(Path thread) {
+    try {
+      String all = Files.readString(thread.resolve("children"));
+      return all.isEmpty() ? List.of() : List.of(all.split(" "));
+    } catch (IOException e) {
+      return List.of(); // The thread has exited.
+    }
+  }
+
   /** Sends a signal with the shell's {@code kill}, because Java can only send TERM and KILL. */
   public static void signal(String name, long pid) throws IOException, InterruptedException {
     // The shell is not killed after the wait, because on a busy machine it may just be late.

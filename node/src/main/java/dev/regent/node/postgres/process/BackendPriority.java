@@ -13,7 +13,6 @@ import dev.regent.node.runtime.RunningProgram;
 import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -105,7 +104,7 @@ final class BackendPriority {
   }
 
   private void followLoad() throws IOException, InterruptedException {
-    try (ReservedCpu reserved = new ReservedCpu()) {
+    try (ReservedCpu reserved = new ReservedCpu(server.pid())) {
       ClientScheduling clients = new ClientScheduling(BackendPriority::isClient);
       PressureGauge gauge = PressureGauge.ofProcess();
       Deadline calm = Deadline.expired(CALM_PERIOD);
@@ -156,14 +155,8 @@ final class BackendPriority {
             .run(TIMEOUT);
   }
 
-  /** {@link ProcessHandle#children} would read a file of every process on the machine. */
   private List<String> children() {
     String pid = Long.toString(server.pid());
-    try {
-      String all = Files.readString(Path.of("/proc", pid, "task", pid, "children"));
-      return all.isEmpty() ? List.of() : List.of(all.split(" "));
-    } catch (IOException e) {
-      return List.of(); // The server has exited.
-    }
+    return Processes.children(Path.of("/proc", pid, "task", pid));
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.process;
 
+import dev.regent.node.database.programs.Processes;
 import dev.regent.node.runtime.Libc;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
@@ -25,11 +26,13 @@ final class ReservedCpu implements AutoCloseable {
   /** The choice is random, so that the servers of one machine do not all avoid the same CPU. */
   private final int choice = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
 
+  private final String postmaster;
   private final BitSet all;
   private BitSet ofServer;
   private BitSet ofNode;
 
-  ReservedCpu() throws IOException {
+  ReservedCpu(long postmaster) throws IOException {
+    this.postmaster = Long.toString(postmaster);
     if ((int) Libc.call(Libc.function("sched_getaffinity"), 0, MASK_BYTES, address) != 0) {
       throw new IOException("the kernel rejects sched_getaffinity");
     }
@@ -57,8 +60,8 @@ final class ReservedCpu implements AutoCloseable {
   }
 
   /**
-   * Binds the node's threads to the reserved CPU, if there is one, or releases them. The kernel
-   * would otherwise move them to PostgreSQL's CPUs when other programs are busy. The node's new
+   * Binds the node's threads and its programs, such as {@code nft}, to the reserved CPU, if there
+   * is one, or releases them. The kernel would otherwise move them to PostgreSQL's CPUs. New
    * programs inherit the binding, so release the threads when the peak or the server has ended.
    */
   void bindNode(boolean isBound) throws IOException {
@@ -69,10 +72,15 @@ final class ReservedCpu implements AutoCloseable {
     // The second pass finds the threads that have inherited the old value during the first.
     for (int pass = 0; pass < 2 && !wanted.equals(ofNode); pass++) {
       try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
-        apply(wanted, threads.map(thread -> thread.toFile().getName()));
+        apply(wanted, threads.flatMap(this::withPrograms));
       }
     }
     ofNode = wanted;
+  }
+
+  private Stream<String> withPrograms(Path thread) {
+    return Stream.concat(Stream.of(thread.toFile().getName()), Processes.children(thread).stream())
+        .filter(id -> !id.equals(postmaster));
   }
 
   @Override

@@ -15,7 +15,8 @@ class ReservedCpuTest {
   @Test
   void aCpuIsReservedOnlyWhileTheLimitLeavesItUnused() throws IOException {
     Process process = new ProcessBuilder("cat").start();
-    try (ReservedCpu reserved = new ReservedCpu()) {
+    Process nft = new ProcessBuilder("cat").start();
+    try (ReservedCpu reserved = new ReservedCpu(process.pid())) {
       String pid = Long.toString(process.pid());
       int all = allowedCpus(pid);
 
@@ -28,7 +29,10 @@ class ReservedCpuTest {
 
       reserved.bindNode(true);
       assertThat(allowedCpus("thread-self")).isEqualTo(1);
+      assertThat(allowedCpus(Long.toString(nft.pid()))).isEqualTo(1);
       reserved.bindNode(false);
+      assertThat(allowedCpus(Long.toString(nft.pid()))).isEqualTo(all);
+      assertThat(allowedCpus(pid)).isEqualTo(Math.max(1, all - 1));
       assertThat(allowedCpus("thread-self")).isEqualTo(all);
 
       reserved.update(Double.POSITIVE_INFINITY, Stream.of(pid));
@@ -37,6 +41,7 @@ class ReservedCpuTest {
       assertThat(allowedCpus(pid)).isEqualTo(all);
     } finally {
       process.destroyForcibly();
+      nft.destroyForcibly();
     }
   }
 

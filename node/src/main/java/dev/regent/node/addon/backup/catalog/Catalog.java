@@ -250,7 +250,6 @@ public final class Catalog {
   }
 
   private String obstacle(Instant time) {
-
     Optional<Range> before =
         ranges.reversed().stream().filter(range -> range.until().isBefore(time)).findFirst();
     Optional<Range> after = ranges.stream().filter(range -> range.from().isAfter(time)).findFirst();

@@ -28,7 +28,6 @@ import java.util.regex.Pattern;
 
 /** The cluster's pgBackRest repository. Using it requires neither a node nor a data directory. */
 public final class Repository {
-
   private static final int UPLOAD_CHECKS = 10;
   private static final Duration UPLOAD_CHECK_INTERVAL = Duration.ofSeconds(2);
 
