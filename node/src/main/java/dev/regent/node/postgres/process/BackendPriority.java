@@ -105,7 +105,8 @@ final class BackendPriority {
 
   private void followLoad() throws IOException, InterruptedException {
     try (ReservedCpu reserved = new ReservedCpu(server.pid())) {
-      ClientScheduling clients = new ClientScheduling(BackendPriority::isClient);
+      PendingLogins logins = new PendingLogins(reserved);
+      ClientScheduling clients = new ClientScheduling(BackendPriority::isClient, logins);
       PressureGauge gauge = PressureGauge.ofProcess();
       Deadline calm = Deadline.expired(CALM_PERIOD);
       do {
@@ -115,8 +116,9 @@ final class BackendPriority {
         if (gauge.read(System.nanoTime()).filter(SHORT_OF_CPU::contains).isPresent()) {
           calm.renew();
         }
-        reserved.bindNode(!calm.hasPassed());
         List<String> children = children();
+        boolean isStorm = logins.update(Set.copyOf(children)) >= MANY;
+        reserved.bindNode(isStorm || (reserved.excludesServer() && !calm.hasPassed()));
         Level amongMany = calm.hasPassed() ? Level.NICE_19 : Level.IDLE;
         clients.update(children, children.size() < MANY ? Level.INHERITED : amongMany);
       } while (!server.exitsWithin(INTERVAL));

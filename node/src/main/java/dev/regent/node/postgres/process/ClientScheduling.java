@@ -34,6 +34,7 @@ final class ClientScheduling {
   private final MethodHandle setScheduler = Libc.function("sched_setscheduler");
   private final long parameters = Libc.addressOf(PARAMETERS);
   private final Predicate<String> isClient;
+  private final PendingLogins logins;
   private Map<String, Integer> sightings = Map.of();
   private final Map<String, Level> clients = new HashMap<>();
 
@@ -43,7 +44,8 @@ final class ClientScheduling {
    *
    * @param isClient selects the processes by their titles
    */
-  ClientScheduling(Predicate<String> isClient) throws IOException {
+  ClientScheduling(Predicate<String> isClient, PendingLogins logins) throws IOException {
+    this.logins = logins;
     this.isClient = isClient;
   }
 
@@ -63,9 +65,12 @@ final class ClientScheduling {
     }
     for (Map.Entry<String, Integer> seen : sightings.entrySet()) {
       String pid = seen.getKey();
-      if (seen.getValue() == JUDGED_AT
-          && Processes.title(Path.of("/proc", pid)).filter(isClient).isPresent()) {
-        clients.put(pid, lower(pid, wanted));
+      if (seen.getValue() == JUDGED_AT) {
+        String title = Processes.title(Path.of("/proc", pid)).orElse("");
+        if (isClient.test(title)) {
+          clients.put(pid, lower(pid, wanted));
+          logins.consider(pid, title);
+        }
       }
     }
   }

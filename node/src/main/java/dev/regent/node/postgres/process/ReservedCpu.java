@@ -12,9 +12,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * Keeps PostgreSQL off one CPU if the CPU limit of its control group lets it use no more than the
- * others anyway. In a throttled group, Linux can starve a thread for minutes behind hundreds of
- * runnable processes on the same CPU, whatever their priority. Not thread-safe.
+ * Keeps one CPU free for the node, where that costs PostgreSQL no throughput. Linux can starve a
+ * thread behind hundreds of runnable processes on the same CPU, whatever their priority, if their
+ * group is throttled or if they all exit. Not thread-safe.
  */
 final class ReservedCpu implements AutoCloseable {
   private static final int MASK_BYTES = 1024;
@@ -23,11 +23,10 @@ final class ReservedCpu implements AutoCloseable {
   private final ByteBuffer mask = ByteBuffer.allocateDirect(MASK_BYTES);
   private final long address = Libc.addressOf(mask);
 
-  /** The choice is random, so that the servers of one machine do not all avoid the same CPU. */
-  private final int choice = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
-
   private final String postmaster;
   private final BitSet all;
+  private final BitSet reserved = new BitSet();
+  private final BitSet others;
   private BitSet ofServer;
   private BitSet ofNode;
 
@@ -37,20 +36,24 @@ final class ReservedCpu implements AutoCloseable {
       throw new IOException("the kernel rejects sched_getaffinity");
     }
     all = BitSet.valueOf(mask);
+    // The choice is random, so that the servers of one machine do not all avoid the same CPU.
+    reserved.set(all.stream().toArray()[ThreadLocalRandom.current().nextInt(all.cardinality())]);
+    others = (BitSet) all.clone();
+    if (all.cardinality() > 1) {
+      others.andNot(reserved);
+    }
     ofServer = all;
     ofNode = all;
   }
 
   /**
-   * Follows a change of the limit, which is in CPUs, and returns whether that had an effect.
+   * Keeps the whole server off the reserved CPU while the limit, which is in CPUs, lets it use no
+   * more than the others anyway. Returns whether that has changed.
    *
    * @param pids the server's processes. They are read only after a change
    */
   boolean update(double limit, Stream<String> pids) throws IOException {
-    BitSet wanted = (BitSet) all.clone();
-    if (limit <= all.cardinality() - 1) {
-      wanted.clear(all.stream().toArray()[choice % all.cardinality()]);
-    }
+    BitSet wanted = limit <= others.cardinality() ? others : all;
     if (wanted.equals(ofServer)) {
       return false;
     }
@@ -59,16 +62,22 @@ final class ReservedCpu implements AutoCloseable {
     return true;
   }
 
+  boolean excludesServer() {
+    return !ofServer.equals(all);
+  }
+
+  /** Keeps one process off the reserved CPU, or treats it like the rest of the server again. */
+  void exclude(String pid, boolean isExcluded) throws IOException {
+    apply(isExcluded ? others : ofServer, Stream.of(pid));
+  }
+
   /**
-   * Binds the node's threads and its programs, such as {@code nft}, to the reserved CPU, if there
-   * is one, or releases them. The kernel would otherwise move them to PostgreSQL's CPUs. New
-   * programs inherit the binding, so release the threads when the peak or the server has ended.
+   * Binds the node's threads and its programs, such as {@code nft}, to the reserved CPU, or
+   * releases them. The kernel would otherwise move them to PostgreSQL's CPUs. New programs inherit
+   * the binding, so release the threads when the peak or the server has ended.
    */
   void bindNode(boolean isBound) throws IOException {
-    BitSet wanted = (BitSet) all.clone();
-    if (isBound && !ofServer.equals(all)) {
-      wanted.andNot(ofServer);
-    }
+    BitSet wanted = isBound ? reserved : all;
     // The second pass finds the threads that have inherited the old value during the first.
     for (int pass = 0; pass < 2 && !wanted.equals(ofNode); pass++) {
       try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {

@@ -29,7 +29,8 @@ class ClientSchedulingTest {
       throws IOException, InterruptedException {
     try (TitledProcess process = TitledProcess.start(title)) {
       List<String> pids = List.of(Long.toString(process.handle().pid()));
-      ClientScheduling clients = new ClientScheduling(BackendPriority::isClient);
+      ClientScheduling clients =
+          new ClientScheduling(BackendPriority::isClient, new PendingLogins(new ReservedCpu(0)));
       String nice = field(process, NICE_AFTER_NAME);
 
       for (int i = 1; i < ClientScheduling.JUDGED_AT; i++) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -36,12 +37,32 @@ class ReservedCpuTest {
       assertThat(allowedCpus("thread-self")).isEqualTo(all);
 
       reserved.update(Double.POSITIVE_INFINITY, Stream.of(pid));
-      reserved.bindNode(true);
-      assertThat(allowedCpus("thread-self")).isEqualTo(all);
+      assertThat(reserved.excludesServer()).isFalse();
       assertThat(allowedCpus(pid)).isEqualTo(all);
     } finally {
       process.destroyForcibly();
       nft.destroyForcibly();
+    }
+  }
+
+  @Test
+  void aProcessStaysOffTheReservedCpuUntilItHasLoggedIn() throws Exception {
+    try (TitledProcess waiting = TitledProcess.start("postgres -D data");
+        TitledProcess session = TitledProcess.start("postgres: app app 10.0.0.7(4011) idle");
+        ReservedCpu reserved = new ReservedCpu(0)) {
+      String first = Long.toString(waiting.handle().pid());
+      String second = Long.toString(session.handle().pid());
+      int all = allowedCpus(first);
+      PendingLogins logins = new PendingLogins(reserved);
+
+      logins.consider(first, "postgres -D data");
+      logins.consider(second, "postgres: app app 10.0.0.7(4011) authentication");
+      assertThat(allowedCpus(second)).isEqualTo(Math.max(1, all - 1));
+
+      assertThat(logins.update(Set.of(first, second))).isEqualTo(1);
+      assertThat(allowedCpus(first)).isEqualTo(Math.max(1, all - 1));
+      assertThat(allowedCpus(second)).isEqualTo(all);
+      assertThat(logins.update(Set.of(second))).isZero();
     }
   }
 
