@@ -98,7 +98,7 @@ public final class NftablesFence implements Fence {
   /** The nft process at the last listing of the table; 0 if that listing showed a change. */
   private volatile long verifiedBy;
 
-  private final Deadline nextListing = Deadline.expired(Duration.ofMinutes(1));
+  private final Deadline nextListing = Deadline.expired(Duration.ofSeconds(10));
 
   private volatile Runnable onCut = () -> {};
   private volatile Optional<Long> broken = Optional.empty();
@@ -247,7 +247,7 @@ public final class NftablesFence implements Fence {
 
   /**
    * No other program can change a table while its owner runs. Listing it is expensive, so only one
-   * check a minute does that.
+   * check in ten seconds does that.
    */
   private boolean isStillOwned() {
     long owner = verifiedBy;

@@ -370,7 +370,7 @@ final class ReplicationOperations implements Replication {
             "changing the upstream",
             Timeouts.SHORT,
             () -> {
-              // This test reads files, so the coordinator's thread must not run it.
+              // This check reads files, so the coordinator's thread must not run it.
               if (walReceiver.hasWrongUpstream(from.get())) {
                 followAgain(from, isCurrent);
               }

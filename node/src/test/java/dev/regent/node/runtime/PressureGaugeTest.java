@@ -49,6 +49,8 @@ class PressureGaugeTest {
     write("proc/self/cgroup", line);
     write("sys/fs/cgroup/pod/container/cpu.max", "max 100000");
     write("sys/fs/cgroup/%s/%s".formatted(group, file), limit);
+    write("sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000");
+    write("sys/fs/cgroup/cpu/docker/1/cpu.cfs_quota_us", "-1");
     String stat = "sys/fs/cgroup/%s/cpu.stat".formatted(group);
     write(stat, "nr_periods 900\nnr_throttled 100");
     PressureGauge gauge = new PressureGauge(root, 0);

@@ -61,11 +61,15 @@ public final class AsyncObserver implements Coordinator.Observer {
         || event instanceof Event.ReplicationSeen;
   }
 
-  /** The fence reports every renewal. A new primary's first write must be recorded promptly. */
+  /** Whether the fence has only renewed the lease, after the history has recorded the promotion. */
   private static boolean isRenewal(Event event, State after, long now) {
     return event instanceof Event.ClientAccessChanged(boolean open)
         && open
-        && after.facts().fence().since().isOlderThan(Pace.FIRST_WRITE_PERIOD, new Moment(now));
+        && after
+            .facts()
+            .fence()
+            .since()
+            .isOlderThan(Pace.FIRST_WRITE_PERIOD.multipliedBy(2), new Moment(now));
   }
 
   private void deliverDeferred() {

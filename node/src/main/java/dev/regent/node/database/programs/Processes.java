@@ -235,7 +235,7 @@ public final class Processes {
   }
 
   /**
-   * Returns the children of the thread with this folder in {@code /proc}. Unlike {@link
+   * Returns the children of the thread with this directory in {@code /proc}. Unlike {@link
    * ProcessHandle#children}, it reads only one file, but may miss a child while another one exits.
    */
   public static List<String> children(Path thread) {

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 final class BackendPriority {
   private static final Logger LOG = LoggerFactory.getLogger(BackendPriority.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
-  private static final int SEVERAL = 32;
-  private static final int MANY = 128;
+  private static final int SOME_PROCESSES = 32;
+  private static final int MANY_PROCESSES = 128;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /**
@@ -49,12 +49,11 @@ final class BackendPriority {
       Pattern.compile(
           "postgres: (.*: )?(walsender replicator|walreceiver|startup( recovering| waiting|$)|regent \\S+ \\[local]).*");
 
-  /** Matches the title of a session, a worker, or a process that has not logged in yet. */
+  /** Matches the title of a session or of a worker that competes with sessions. */
   private static final Pattern CLIENT =
-      Pattern.compile(
-          "postgres: .*(\\(\\d+\\)| \\[local]|(parallel|autovacuum) worker).*|(?!postgres: ).*");
+      Pattern.compile(".*(\\(\\d+\\)| \\[local]|(parallel|autovacuum) worker).*");
 
-  /** A connection storm comes in waves, and the processes of a wave all wake up when it ends. */
+  /** Peaks often come in waves. */
   private static final Duration CALM_PERIOD = Duration.ofMinutes(1);
 
   private static final Set<Pressure> SHORT_OF_CPU = Set.of(Pressure.RUN_QUEUE, Pressure.CPU_LIMIT);
@@ -79,7 +78,7 @@ final class BackendPriority {
 
   /** A server with few processes needs no thread. */
   private void awaitManyProcesses() {
-    if (children().size() >= SEVERAL) {
+    if (children().size() >= SOME_PROCESSES) {
       Threads.platform("PostgreSQL's priority", this::control);
     } else if (server.isRunning()) {
       EventLoop.later(INTERVAL, this::awaitManyProcesses);
@@ -117,10 +116,10 @@ final class BackendPriority {
           calm.renew();
         }
         List<String> children = children();
-        boolean isStorm = logins.update(Set.copyOf(children)) >= MANY;
-        reserved.bindNode(isStorm || (reserved.excludesServer() && !calm.hasPassed()));
-        Level amongMany = calm.hasPassed() ? Level.NICE_19 : Level.IDLE;
-        clients.update(children, children.size() < MANY ? Level.INHERITED : amongMany);
+        reserved.bindNode(
+            logins.count() >= MANY_PROCESSES || (reserved.excludesServer() && !calm.hasPassed()));
+        Level lowered = calm.hasPassed() ? Level.NICE_19 : Level.IDLE;
+        clients.update(children, children.size() < MANY_PROCESSES ? Level.INHERITED : lowered);
       } while (!server.exitsWithin(INTERVAL));
     }
   }

@@ -9,12 +9,13 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Lowers the CPU priority of the processes that work for clients. Not thread-safe. */
 final class ClientScheduling {
-  /** A process is judged in this update, because it gets its title only during the login. */
-  static final int JUDGED_AT = 3;
+  /** The title of a process is read in its third update, by which most clients have logged in. */
+  static final int UPDATES_UNTIL_TITLE = 3;
 
   private static final long PRIO_PROCESS = 0;
   private static final long SCHED_IDLE = 5;
@@ -35,7 +36,10 @@ final class ClientScheduling {
   private final long parameters = Libc.addressOf(PARAMETERS);
   private final Predicate<String> isClient;
   private final PendingLogins logins;
-  private Map<String, Integer> sightings = Map.of();
+
+  /** The number of updates that have seen each process. */
+  private final Map<String, Integer> ages = new HashMap<>();
+
   private final Map<String, Level> clients = new HashMap<>();
 
   /**
@@ -54,24 +58,30 @@ final class ClientScheduling {
    * because reading a title takes much longer than the change.
    */
   void update(Collection<String> pids, Level wanted) throws IOException {
-    Map<String, Integer> before = sightings;
-    sightings = new HashMap<>();
-    pids.forEach(pid -> sightings.put(pid, before.getOrDefault(pid, 0) + 1));
-    clients.keySet().retainAll(sightings.keySet());
+    Set<String> running = Set.copyOf(pids);
+    ages.keySet().retainAll(running);
+    clients.keySet().retainAll(running);
     for (Map.Entry<String, Level> client : clients.entrySet()) {
       if (client.getValue().compareTo(wanted) < 0) {
         client.setValue(lower(client.getKey(), wanted));
       }
     }
-    for (Map.Entry<String, Integer> seen : sightings.entrySet()) {
-      String pid = seen.getKey();
-      if (seen.getValue() == JUDGED_AT) {
-        String title = Processes.title(Path.of("/proc", pid)).orElse("");
-        if (isClient.test(title)) {
-          clients.put(pid, lower(pid, wanted));
-          logins.consider(pid, title);
-        }
+    logins.release(running).forEach(ages::remove);
+    for (String pid : running) {
+      if (ages.merge(pid, 1, Integer::sum) == UPDATES_UNTIL_TITLE) {
+        classify(pid, wanted);
       }
+    }
+  }
+
+  /** A pending login never becomes idle, because it may be that of a standby or of the node. */
+  private void classify(String pid, Level wanted) throws IOException {
+    String title = Processes.title(Path.of("/proc", pid)).orElse("");
+    if (PendingLogins.isPending(title)) {
+      lower(pid, wanted == Level.IDLE ? Level.NICE_19 : wanted);
+      logins.add(pid);
+    } else if (isClient.test(title)) {
+      clients.put(pid, lower(pid, wanted));
     }
   }
 

@@ -3,7 +3,9 @@ package dev.regent.node.postgres.process;
 import dev.regent.node.database.programs.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
 
@@ -22,29 +24,32 @@ final class PendingLogins {
     this.reserved = reserved;
   }
 
-  /** Notes a process, unless its title shows that it has logged in. */
-  void consider(String pid, String title) throws IOException {
-    if (isPending(title)) {
-      reserved.exclude(pid, true);
-      pids.add(pid);
-    }
+  void add(String pid) throws IOException {
+    reserved.exclude(pid, true);
+    pids.add(pid);
   }
 
-  /** Releases processes that have logged in, and returns the number of those that are left. */
-  int update(Set<String> running) throws IOException {
+  int count() {
+    return pids.size();
+  }
+
+  /** Releases and returns processes that have logged in, and forgets those that have exited. */
+  List<String> release(Set<String> running) throws IOException {
     pids.retainAll(running);
+    List<String> released = new ArrayList<>();
     for (int left = Math.min(pids.size(), CHECKS_PER_UPDATE); left > 0; left--) {
       String pid = pids.removeFirst();
       if (isPending(Processes.title(Path.of("/proc", pid)).orElse(""))) {
         pids.addLast(pid);
       } else {
         reserved.exclude(pid, false);
+        released.add(pid);
       }
     }
-    return pids.size();
+    return released;
   }
 
-  private static boolean isPending(String title) {
+  static boolean isPending(String title) {
     return !title.startsWith(Postmaster.TITLE) || title.endsWith(" authentication");
   }
 }

@@ -232,7 +232,7 @@ public final class Postmaster {
     return current == null ? Stream.empty() : current.children();
   }
 
-  /** The children that serve no connection, and new ones that may turn out to do so. */
+  /** The children that serve no connection, and new ones whose type is not known yet. */
   public Stream<ProcessHandle> backgroundProcesses() {
     RunningProgram current = process;
     return current == null || !current.isRunning()

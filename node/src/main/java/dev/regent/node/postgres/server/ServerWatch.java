@@ -121,7 +121,6 @@ public final class ServerWatch {
     return !receiver.candidates().isEmpty();
   }
 
-  /** The WAL receiver's process. */
   public ProcessWatch receiver() {
     return receiver;
   }

@@ -68,7 +68,7 @@ class AsyncObserverTest {
     observer.decided(STATE, opened, open, 1);
     tasks.remove().run();
 
-    observer.decided(open, opened, open, Duration.ofSeconds(3).toNanos());
+    observer.decided(open, opened, open, Duration.ofSeconds(5).toNanos());
     assertThat(tasks).isEmpty();
     assertThat(lateTasks).hasSize(1);
   }

@@ -31,6 +31,20 @@ class BackgroundProcessesTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "500, 499, 500, true",
+    "500, 500, 510, false",
+    "500, 500, 500, false",
+    "310, 32760, 320, true",
+    "32765, 32760, 320, true",
+    "500, 32760, 320, false"
+  })
+  void aPidThatTheKernelHasPassedSinceTheLastCallMayBeReused(
+      long pid, long after, long until, boolean isAssigned) {
+    assertThat(BackgroundProcesses.isAssigned(pid, after, until)).isEqualTo(isAssigned);
+  }
+
   @Test
   void theProcessesOfAnotherServerAreNotListed() throws IOException, InterruptedException {
     try (TitledProcess process = TitledProcess.start("postgres: pg-1: walreceiver")) {

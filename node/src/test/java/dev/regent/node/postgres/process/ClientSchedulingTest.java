@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientSchedulingTest {
   private static final int NICE_AFTER_NAME = 16;
@@ -19,7 +20,6 @@ class ClientSchedulingTest {
     "postgres: pg-1: app app 10.0.0.7(40112) SELECT, true",
     "postgres: app app [local] idle, true",
     "postgres: pg-1: parallel worker for PID 81, true",
-    "/usr/lib/postgresql/17/bin/postgres -D data, true",
     "postgres: pg-1: regent postgres [local] SELECT, false",
     "postgres: pg-1: walsender replicator 10.0.0.2(512) streaming, false",
     "postgres: pg-1: checkpointer, false",
@@ -33,7 +33,7 @@ class ClientSchedulingTest {
           new ClientScheduling(BackendPriority::isClient, new PendingLogins(new ReservedCpu(0)));
       String nice = field(process, NICE_AFTER_NAME);
 
-      for (int i = 1; i < ClientScheduling.JUDGED_AT; i++) {
+      for (int i = 1; i < ClientScheduling.UPDATES_UNTIL_TITLE; i++) {
         clients.update(pids, Level.IDLE);
       }
       assertThat(field(process, POLICY_AFTER_NAME)).as("during the login").isEqualTo("0");
@@ -44,6 +44,23 @@ class ClientSchedulingTest {
       assertThat(field(process, POLICY_AFTER_NAME)).isEqualTo("0");
       clients.update(pids, Level.IDLE);
       assertThat(field(process, POLICY_AFTER_NAME)).isEqualTo(isLowered ? "5" : "0");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"postgres -D data", "postgres: app app 10.0.0.7(4011) authentication"})
+  void aPendingLoginGetsNice19ButNeverTheIdlePolicy(String title) throws Exception {
+    try (TitledProcess process = TitledProcess.start(title)) {
+      PendingLogins logins = new PendingLogins(new ReservedCpu(0));
+      ClientScheduling clients = new ClientScheduling(BackendPriority::isClient, logins);
+
+      for (int i = 0; i < 3 * ClientScheduling.UPDATES_UNTIL_TITLE; i++) {
+        clients.update(List.of(Long.toString(process.handle().pid())), Level.IDLE);
+      }
+
+      assertThat(field(process, NICE_AFTER_NAME)).isEqualTo("19");
+      assertThat(field(process, POLICY_AFTER_NAME)).isEqualTo("0");
+      assertThat(logins.count()).isEqualTo(1);
     }
   }
 

@@ -55,14 +55,15 @@ class ReservedCpuTest {
       int all = allowedCpus(first);
       PendingLogins logins = new PendingLogins(reserved);
 
-      logins.consider(first, "postgres -D data");
-      logins.consider(second, "postgres: app app 10.0.0.7(4011) authentication");
+      logins.add(first);
+      logins.add(second);
       assertThat(allowedCpus(second)).isEqualTo(Math.max(1, all - 1));
 
-      assertThat(logins.update(Set.of(first, second))).isEqualTo(1);
+      assertThat(logins.release(Set.of(first, second))).containsExactly(second);
       assertThat(allowedCpus(first)).isEqualTo(Math.max(1, all - 1));
       assertThat(allowedCpus(second)).isEqualTo(all);
-      assertThat(logins.update(Set.of(second))).isZero();
+      assertThat(logins.release(Set.of(second))).isEmpty();
+      assertThat(logins.count()).isZero();
     }
   }
 

@@ -21,6 +21,8 @@ import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -93,6 +95,19 @@ class NoLoginIT {
       two.ask("caveats", two.postgres.diagnostics().caveats());
       assertThat(two.postgres.diagnostics().loginProblem()).isEmpty();
       assertThat(two.postgres.diagnostics().refusesLogins()).isFalse();
+    }
+  }
+
+  @Test
+  void connectionsThatSendNothingAreNotMistakenForAWalReceiver() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one);
+        Socket client = new Socket(InetAddress.getLoopbackAddress(), two.settings.port())) {
+      two.ask("detach", two.postgres.replication().detach());
+
+      byte[] sslRequest = {0, 0, 0, 8, 0x04, (byte) 0xD2, 0x16, 0x2F};
+      client.getOutputStream().write(sslRequest);
+      assertThat(client.getInputStream().read()).isIn((int) 'S', (int) 'N');
     }
   }
 
