@@ -17,9 +17,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +34,7 @@ final class BackendPriority {
   private static final int SOME_PROCESSES = 32;
   private static final int MANY_PROCESSES = 128;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * Nice 10 divides a weight by 9. With 19, the postmaster would be too slow for a promotion or a
@@ -44,15 +44,6 @@ final class BackendPriority {
   private static final String RENICE =
       "renice 10 -p \"$@\"; case $(ionice) in none*) ionice -c 2 -n 4 -p \"$@\"; esac";
 
-  /** Commits and the health check wait for these processes, so they keep their priority. */
-  private static final Pattern SPARED =
-      Pattern.compile(
-          "postgres: (.*: )?(walsender replicator|walreceiver|startup( recovering| waiting|$)|regent \\S+ \\[local]).*");
-
-  /** Matches the title of a session or of a worker that competes with sessions. */
-  private static final Pattern CLIENT =
-      Pattern.compile(".*(\\(\\d+\\)| \\[local]|(parallel|autovacuum) worker).*");
-
   /** Peaks often come in waves. */
   private static final Duration CALM_PERIOD = Duration.ofMinutes(1);
 
@@ -60,6 +51,7 @@ final class BackendPriority {
 
   private final RunningProgram server;
   private final ControlGroups groups;
+  private volatile @Nullable Thread thread;
 
   private BackendPriority(RunningProgram server, ControlGroups groups) {
     this.server = server;
@@ -67,19 +59,31 @@ final class BackendPriority {
   }
 
   /** Watches this postmaster until it exits. Does not block. */
-  static void watch(RunningProgram server) {
+  static BackendPriority watch(RunningProgram server) {
     // Only the main process of a service or container knows that it has the group to itself.
     boolean isMain = ProcessHandle.current().parent().filter(it -> it.pid() != 1).isEmpty();
-    ControlGroups groups = new ControlGroups(Path.of("/"));
-    if (isMain && groups.isScheduledAsGroup()) {
-      new BackendPriority(server, groups).awaitManyProcesses();
+    BackendPriority priority = new BackendPriority(server, new ControlGroups(Path.of("/")));
+    if (isMain && priority.groups.isScheduledAsGroup()) {
+      priority.awaitManyProcesses();
+    }
+    return priority;
+  }
+
+  /**
+   * Waits until the node has all its CPUs again after the server's exit. The next server would
+   * otherwise inherit a single CPU.
+   */
+  void awaitEnd() throws InterruptedException {
+    Thread current = thread;
+    if (current != null && !server.isRunning()) {
+      current.join(END_TIMEOUT);
     }
   }
 
   /** A server with few processes needs no thread. */
   private void awaitManyProcesses() {
     if (children().size() >= SOME_PROCESSES) {
-      Threads.platform("PostgreSQL's priority", this::control);
+      thread = Threads.platform("PostgreSQL's priority", this::control);
     } else if (server.isRunning()) {
       EventLoop.later(INTERVAL, this::awaitManyProcesses);
     }
@@ -91,7 +95,7 @@ final class BackendPriority {
    */
   private void control() {
     try {
-      renice(postmaster());
+      renice(Stream.of(Long.toString(server.pid()))); // New processes inherit the value.
       renice(unspared());
       LOG.info("PostgreSQL has many processes: they now have nice 10 within this cgroup");
       followLoad();
@@ -104,46 +108,35 @@ final class BackendPriority {
 
   private void followLoad() throws IOException, InterruptedException {
     try (ReservedCpu reserved = new ReservedCpu(server.pid())) {
-      PendingLogins logins = new PendingLogins(reserved);
-      ClientScheduling clients = new ClientScheduling(BackendPriority::isClient, logins);
+      ClientScheduling clients = new ClientScheduling(reserved);
       PressureGauge gauge = PressureGauge.ofProcess();
       Deadline calm = Deadline.expired(CALM_PERIOD);
       do {
-        if (reserved.update(groups.cpuLimit(), processes())) {
-          LOG.info("PostgreSQL's CPU affinity now matches the CPU limit of this cgroup");
+        if (reserved.update(groups.cpuLimit(), clients.pids())) {
+          LOG.info("the backends' CPU affinity now matches the CPU limit of this cgroup");
         }
         if (gauge.read(System.nanoTime()).filter(SHORT_OF_CPU::contains).isPresent()) {
           calm.renew();
         }
+        boolean isPeak = !calm.hasPassed();
+        boolean isStorm = clients.pendingLogins() >= MANY_PROCESSES;
+        reserved.bindNode(isStorm || (isPeak && reserved.excludesClients()), clients.spared());
+        // The kernel would move the postmaster to a CPU that has only SCHED_IDLE processes.
+        Level lowered = isPeak && !reserved.excludesClients() ? Level.IDLE : Level.NICE_19;
         List<String> children = children();
-        reserved.bindNode(
-            logins.count() >= MANY_PROCESSES || (reserved.excludesServer() && !calm.hasPassed()));
-        Level lowered = calm.hasPassed() ? Level.NICE_19 : Level.IDLE;
         clients.update(children, children.size() < MANY_PROCESSES ? Level.INHERITED : lowered);
       } while (!server.exitsWithin(INTERVAL));
     }
-  }
-
-  /** The postmaster comes first, so that a process that starts meanwhile inherits a change. */
-  private Stream<String> processes() {
-    return Stream.<Supplier<Stream<String>>>of(this::postmaster, this::unspared)
-        .flatMap(Supplier::get);
-  }
-
-  private Stream<String> postmaster() {
-    return Stream.of(Long.toString(server.pid()));
   }
 
   private Stream<String> unspared() {
     return children().stream().filter(pid -> !isSpared(pid));
   }
 
-  static boolean isClient(String title) {
-    return CLIENT.matcher(title).matches() && !SPARED.matcher(title).matches();
-  }
-
   private static boolean isSpared(String pid) {
-    return Processes.title(Path.of("/proc", pid)).filter(SPARED.asMatchPredicate()).isPresent();
+    return Processes.title(Path.of("/proc", pid))
+        .filter(ClientScheduling.SPARED.asMatchPredicate())
+        .isPresent();
   }
 
   /** The exit status is ignored, because some processes have always exited in the meantime. */

@@ -8,14 +8,25 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Lowers the CPU priority of the processes that work for clients. Not thread-safe. */
 final class ClientScheduling {
   /** The title of a process is read in its third update, by which most clients have logged in. */
   static final int UPDATES_UNTIL_TITLE = 3;
+
+  /** Commits and the health check wait for these processes, so they keep their priority. */
+  static final Pattern SPARED =
+      Pattern.compile(
+          "postgres: (.*: )?(walsender replicator|walreceiver|startup( recovering| waiting|$)|regent \\S+ \\[local]).*");
+
+  /** Matches the title of a session or of a worker that competes with sessions. */
+  private static final Pattern CLIENT =
+      Pattern.compile(".*(\\(\\d+\\)| \\[local]|(parallel|autovacuum) worker).*");
 
   private static final long PRIO_PROCESS = 0;
   private static final long SCHED_IDLE = 5;
@@ -34,23 +45,34 @@ final class ClientScheduling {
   private final MethodHandle setPriority = Libc.function("setpriority");
   private final MethodHandle setScheduler = Libc.function("sched_setscheduler");
   private final long parameters = Libc.addressOf(PARAMETERS);
-  private final Predicate<String> isClient;
+  private final ReservedCpu reserved;
   private final PendingLogins logins;
 
   /** The number of updates that have seen each process. */
   private final Map<String, Integer> ages = new HashMap<>();
 
+  private final Set<String> spared = new HashSet<>();
   private final Map<String, Level> clients = new HashMap<>();
 
   /**
    * Looks up the system calls, which takes more CPU time than a starved node gets. The program
    * {@code chrt} is no alternative, because it accepts only one process.
-   *
-   * @param isClient selects the processes by their titles
    */
-  ClientScheduling(Predicate<String> isClient, PendingLogins logins) throws IOException {
-    this.logins = logins;
-    this.isClient = isClient;
+  ClientScheduling(ReservedCpu reserved) throws IOException {
+    this.reserved = reserved;
+    this.logins = new PendingLogins(reserved);
+  }
+
+  Stream<String> spared() {
+    return spared.stream();
+  }
+
+  Stream<String> pids() {
+    return clients.keySet().stream();
+  }
+
+  int pendingLogins() {
+    return logins.count();
   }
 
   /**
@@ -61,6 +83,7 @@ final class ClientScheduling {
     Set<String> running = Set.copyOf(pids);
     ages.keySet().retainAll(running);
     clients.keySet().retainAll(running);
+    spared.retainAll(running);
     for (Map.Entry<String, Level> client : clients.entrySet()) {
       if (client.getValue().compareTo(wanted) < 0) {
         client.setValue(lower(client.getKey(), wanted));
@@ -80,8 +103,14 @@ final class ClientScheduling {
     if (PendingLogins.isPending(title)) {
       lower(pid, wanted == Level.IDLE ? Level.NICE_19 : wanted);
       logins.add(pid);
-    } else if (isClient.test(title)) {
+    } else if (SPARED.matcher(title).matches()) {
+      spared.add(pid);
+      reserved.keepWithNode(pid);
+    } else if (CLIENT.matcher(title).matches()) {
       clients.put(pid, lower(pid, wanted));
+      if (reserved.excludesClients()) {
+        reserved.exclude(pid, true);
+      }
     }
   }
 

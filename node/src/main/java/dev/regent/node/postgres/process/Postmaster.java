@@ -61,6 +61,7 @@ public final class Postmaster {
   private volatile BackgroundProcesses background = new BackgroundProcesses();
   private volatile @Nullable SignalShell signals;
   private volatile @Nullable ServerLog log;
+  private @Nullable BackendPriority priority;
 
   /**
    * The process id of the last server that was seen to accept connections. It is cached, because a
@@ -249,7 +250,10 @@ public final class Postmaster {
    *     overrides every configuration file
    */
   public synchronized void start(BooleanSupplier ordered, Path sockets, List<Path> othersSockets)
-      throws IOException {
+      throws IOException, InterruptedException {
+    if (priority != null) {
+      priority.awaitEnd();
+    }
     if (!ordered.getAsBoolean()) {
       throw new SupersededException("the start");
     }
@@ -289,7 +293,7 @@ public final class Postmaster {
     process = started;
     prepareSignals();
     next.follow(started);
-    BackendPriority.watch(started);
+    priority = BackendPriority.watch(started);
     Threads.virtual("postgresql's exit", () -> awaitExit(started));
   }
 

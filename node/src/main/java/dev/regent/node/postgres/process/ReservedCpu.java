@@ -12,7 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * Keeps one CPU free for the node, where that costs PostgreSQL no throughput. Linux can starve a
+ * Keeps one CPU free of clients, where that costs PostgreSQL no throughput. Linux can starve a
  * thread behind hundreds of runnable processes on the same CPU, whatever their priority, if their
  * group is throttled or if they all exit. Not thread-safe.
  */
@@ -27,7 +27,7 @@ final class ReservedCpu implements AutoCloseable {
   private final BitSet all;
   private final BitSet reserved = new BitSet();
   private final BitSet others;
-  private BitSet ofServer;
+  private BitSet ofClients;
   private BitSet ofNode;
 
   ReservedCpu(long postmaster) throws IOException {
@@ -42,42 +42,52 @@ final class ReservedCpu implements AutoCloseable {
     if (all.cardinality() > 1) {
       others.andNot(reserved);
     }
-    ofServer = all;
+    ofClients = all;
     ofNode = all;
   }
 
   /**
-   * Keeps the whole server off the reserved CPU while the limit, which is in CPUs, lets it use no
-   * more than the others anyway. Returns whether that has changed.
+   * Keeps all clients off the reserved CPU while the limit, which is in CPUs, lets them use no more
+   * than the others anyway. Returns whether that has changed.
    *
-   * @param pids the server's processes. They are read only after a change
+   * @param pids the clients' processes. They are read only after a change
    */
   boolean update(double limit, Stream<String> pids) throws IOException {
     BitSet wanted = limit <= others.cardinality() ? others : all;
-    if (wanted.equals(ofServer)) {
+    if (wanted.equals(ofClients)) {
       return false;
     }
     apply(wanted, pids);
-    ofServer = wanted;
+    ofClients = wanted;
     return true;
   }
 
-  boolean excludesServer() {
-    return !ofServer.equals(all);
+  boolean excludesClients() {
+    return !ofClients.equals(all);
   }
 
-  /** Keeps one process off the reserved CPU, or treats it like the rest of the server again. */
+  /** Keeps one process off the reserved CPU, or treats it like the other clients. */
   void exclude(String pid, boolean isExcluded) throws IOException {
-    apply(isExcluded ? others : ofServer, Stream.of(pid));
+    apply(isExcluded ? others : ofClients, Stream.of(pid));
+  }
+
+  /** Gives a process the CPUs that the node has now. */
+  void keepWithNode(String pid) throws IOException {
+    apply(ofNode, Stream.of(pid));
   }
 
   /**
    * Binds the node's threads and its programs, such as {@code nft}, to the reserved CPU, or
-   * releases them. The kernel would otherwise move them to PostgreSQL's CPUs. New programs inherit
+   * releases them. The kernel would otherwise move them to the clients' CPUs. New programs inherit
    * the binding, so release the threads when the peak or the server has ended.
+   *
+   * @param companions the processes that commits and health checks wait for
    */
-  void bindNode(boolean isBound) throws IOException {
+  void bindNode(boolean isBound, Stream<String> companions) throws IOException {
     BitSet wanted = isBound ? reserved : all;
+    if (!wanted.equals(ofNode)) {
+      apply(wanted, companions);
+    }
     // The second pass finds the threads that have inherited the old value during the first.
     for (int pass = 0; pass < 2 && !wanted.equals(ofNode); pass++) {
       try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
@@ -94,7 +104,7 @@ final class ReservedCpu implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    bindNode(false);
+    bindNode(false, Stream.of());
   }
 
   private void apply(BitSet cpus, Stream<String> ids) throws IOException {

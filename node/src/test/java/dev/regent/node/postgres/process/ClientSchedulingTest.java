@@ -1,16 +1,21 @@
 package dev.regent.node.postgres.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.node.postgres.process.ClientScheduling.Level;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Isolated // It changes the CPU affinity of this JVM.
 class ClientSchedulingTest {
   private static final int NICE_AFTER_NAME = 16;
   private static final int POLICY_AFTER_NAME = 38;
@@ -29,8 +34,7 @@ class ClientSchedulingTest {
       throws IOException, InterruptedException {
     try (TitledProcess process = TitledProcess.start(title)) {
       List<String> pids = List.of(Long.toString(process.handle().pid()));
-      ClientScheduling clients =
-          new ClientScheduling(BackendPriority::isClient, new PendingLogins(new ReservedCpu(0)));
+      ClientScheduling clients = new ClientScheduling(new ReservedCpu(0));
       String nice = field(process, NICE_AFTER_NAME);
 
       for (int i = 1; i < ClientScheduling.UPDATES_UNTIL_TITLE; i++) {
@@ -51,8 +55,7 @@ class ClientSchedulingTest {
   @ValueSource(strings = {"postgres -D data", "postgres: app app 10.0.0.7(4011) authentication"})
   void aPendingLoginGetsNice19ButNeverTheIdlePolicy(String title) throws Exception {
     try (TitledProcess process = TitledProcess.start(title)) {
-      PendingLogins logins = new PendingLogins(new ReservedCpu(0));
-      ClientScheduling clients = new ClientScheduling(BackendPriority::isClient, logins);
+      ClientScheduling clients = new ClientScheduling(new ReservedCpu(0));
 
       for (int i = 0; i < 3 * ClientScheduling.UPDATES_UNTIL_TITLE; i++) {
         clients.update(List.of(Long.toString(process.handle().pid())), Level.IDLE);
@@ -60,7 +63,31 @@ class ClientSchedulingTest {
 
       assertThat(field(process, NICE_AFTER_NAME)).isEqualTo("19");
       assertThat(field(process, POLICY_AFTER_NAME)).isEqualTo("0");
-      assertThat(logins.count()).isEqualTo(1);
+      assertThat(clients.pendingLogins()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void withACpuLimitAWalSenderSharesTheCpuThatClientsLeaveToTheNode() throws Exception {
+    try (TitledProcess client = TitledProcess.start("postgres: app app 10.0.0.7(4011) SELECT");
+        TitledProcess sender = TitledProcess.start("postgres: walsender replicator 10.0.0.2(512)");
+        ReservedCpu reserved = new ReservedCpu(client.handle().pid())) {
+      String clientPid = Long.toString(client.handle().pid());
+      String senderPid = Long.toString(sender.handle().pid());
+      BigInteger all = ReservedCpuTest.mask(clientPid);
+      assumeThat(all.bitCount()).isGreaterThan(1);
+      ClientScheduling clients = new ClientScheduling(reserved);
+
+      reserved.update(0.5, clients.pids());
+      for (int i = 0; i < ClientScheduling.UPDATES_UNTIL_TITLE; i++) {
+        clients.update(List.of(clientPid, senderPid), Level.NICE_19);
+      }
+      reserved.bindNode(true, clients.spared());
+
+      BigInteger ofNode = ReservedCpuTest.mask("thread-self");
+      assertThat(ofNode.bitCount()).isEqualTo(1);
+      assertThat(ReservedCpuTest.mask(senderPid)).isEqualTo(ofNode);
+      assertThat(ReservedCpuTest.mask(clientPid)).isEqualTo(all.andNot(ofNode));
     }
   }
 

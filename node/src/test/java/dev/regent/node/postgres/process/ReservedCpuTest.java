@@ -28,16 +28,16 @@ class ReservedCpuTest {
       assertThat(allowedCpus(pid)).isEqualTo(Math.max(1, all - 1));
       assertThat(reserved.update(0.5, Stream.of(pid))).isFalse();
 
-      reserved.bindNode(true);
+      reserved.bindNode(true, Stream.of());
       assertThat(allowedCpus("thread-self")).isEqualTo(1);
       assertThat(allowedCpus(Long.toString(nft.pid()))).isEqualTo(1);
-      reserved.bindNode(false);
+      reserved.bindNode(false, Stream.of());
       assertThat(allowedCpus(Long.toString(nft.pid()))).isEqualTo(all);
       assertThat(allowedCpus(pid)).isEqualTo(Math.max(1, all - 1));
       assertThat(allowedCpus("thread-self")).isEqualTo(all);
 
       reserved.update(Double.POSITIVE_INFINITY, Stream.of(pid));
-      assertThat(reserved.excludesServer()).isFalse();
+      assertThat(reserved.excludesClients()).isFalse();
       assertThat(allowedCpus(pid)).isEqualTo(all);
     } finally {
       process.destroyForcibly();
@@ -68,9 +68,14 @@ class ReservedCpuTest {
   }
 
   private static int allowedCpus(String pid) throws IOException {
+    return mask(pid).bitCount();
+  }
+
+  static BigInteger mask(String pid) throws IOException {
     return Files.readAllLines(Path.of("/proc", pid, "status")).stream()
         .filter(line -> line.startsWith("Cpus_allowed:"))
-        .mapToInt(line -> new BigInteger(line.replaceAll(".*:|[\\s,]", ""), 16).bitCount())
-        .sum();
+        .map(line -> new BigInteger(line.replaceAll(".*:|[\\s,]", ""), 16))
+        .findFirst()
+        .orElseThrow();
   }
 }
