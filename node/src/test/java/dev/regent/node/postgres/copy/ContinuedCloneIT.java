@@ -126,14 +126,14 @@ class ContinuedCloneIT {
     clone.call();
     log.detachAppender(said);
     synchronized (said) {
-      // Other test classes log their clones at the same time, but their databases are small.
+      // Other test classes log their clones at the same time, but none reuses this much.
       List<Object[]> sizes =
           said.list.stream()
               .filter(event -> event.getMessage().startsWith("reused "))
               .map(ILoggingEvent::getArgumentArray)
-              .filter(megabytes -> (Long) megabytes[0] + (Long) megabytes[1] > ENOUGH >> 20)
+              .filter(megabytes -> (Long) megabytes[0] > ENOUGH >> 20)
               .toList();
-      assertThat(sizes).hasSize(1);
+      assertThat(sizes).as("clones that reused the table").hasSize(1);
       return (Long) sizes.getFirst()[1];
     }
   }
