@@ -24,18 +24,22 @@ public final class PressureGauge {
   private static final Pattern ALL_STALLED = Pattern.compile("full .* total=(\\d+)");
   private static final Pattern ALLOWED = Pattern.compile("Cpus_allowed_list:\\s*(\\S+)");
 
+  /** This is computed when the node starts, because it binds itself to one CPU during a peak. */
+  private static final long CROWDED_HERE = crowded(Path.of("/"));
+
   private final Path load;
   private final long crowded;
   private final List<Rate> rates;
 
   /** Reads the counters for the first time. {@code root} contains {@code proc} and {@code sys}. */
   public PressureGauge(Path root, long now) {
+    this(root, crowded(root), now);
+  }
+
+  private PressureGauge(Path root, long crowded, long now) {
     ControlGroups groups = new ControlGroups(root);
-    Matcher allowed = ALLOWED.matcher(ControlGroups.read(root.resolve("proc/self/status")));
-    long online = count(ControlGroups.read(root.resolve("sys/devices/system/cpu/online")));
-    long own = allowed.find() ? Math.min(online, count(allowed.group(1))) : online;
+    this.crowded = crowded;
     load = root.resolve("proc/loadavg");
-    crowded = RUNNABLE_PER_CPU * own + (online - own);
     rates =
         List.of(
             // A limit applies to periods of 100 ms, so this rate means most of them.
@@ -46,7 +50,15 @@ public final class PressureGauge {
   }
 
   public static PressureGauge ofProcess() {
-    return new PressureGauge(Path.of("/"), System.nanoTime());
+    return new PressureGauge(Path.of("/"), CROWDED_HERE, System.nanoTime());
+  }
+
+  /** Returns the length of the machine's run queue at which this process has to wait too long. */
+  private static long crowded(Path root) {
+    Matcher allowed = ALLOWED.matcher(ControlGroups.read(root.resolve("proc/self/status")));
+    long online = count(ControlGroups.read(root.resolve("sys/devices/system/cpu/online")));
+    long own = allowed.find() ? Math.min(online, count(allowed.group(1))) : online;
+    return RUNNABLE_PER_CPU * own + (online - own);
   }
 
   /** Returns the most dangerous pressure since the previous calls. */
