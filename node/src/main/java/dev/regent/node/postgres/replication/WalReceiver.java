@@ -12,7 +12,7 @@ import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.process.ProcessWatch;
+import dev.regent.node.postgres.process.ReceiverExit;
 import dev.regent.node.postgres.server.Reload;
 import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.runtime.Deadline;
@@ -22,8 +22,6 @@ import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -31,7 +29,6 @@ import java.util.function.Function;
 /** Sets the source from which a standby receives WAL, or detaches the standby. */
 public final class WalReceiver {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
   private static final Duration GRACE = Duration.ofMillis(300);
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
@@ -333,43 +330,7 @@ public final class WalReceiver {
     // Resumes a paused WAL replay in the background, so that this standby keeps replaying even if
     // it is not promoted.
     var unused = Calls.run("resuming a paused replay", TIMEOUT, () -> orders.run(RESUME));
-    awaitReceiverEnd();
+    ReceiverExit.await(watch.receiver(), GRACE, LIMIT);
     return watch.end();
-  }
-
-  /**
-   * Waits until two consecutive checks find no WAL receiver. A single check could fall between the
-   * exit of one WAL receiver and the start of the next. A check waits for the titles of the
-   * processes that it has found, but not for later ones, because clients may connect continuously.
-   */
-  private void awaitReceiverEnd() throws InterruptedException {
-    Deadline limit = Deadline.after(LIMIT);
-    Deadline grace = Deadline.after(GRACE);
-    ProcessWatch receiver = watch.receiver();
-    List<ProcessHandle> untitled = List.of();
-    int silent = 0;
-    while (true) {
-      // The clock is read first, so that a slow check does not count against the receiver.
-      boolean isLate = limit.hasPassed();
-      boolean isGraceOver = grace.hasPassed();
-      List<ProcessHandle> found = new ArrayList<>(receiver.candidates());
-      boolean receives = found.stream().anyMatch(receiver::isTitled);
-      if (!receives && !untitled.isEmpty()) {
-        found.retainAll(untitled);
-      }
-      untitled = receives ? List.of() : found;
-      silent = receives ? 0 : silent;
-      if (found.isEmpty() && ++silent == 2) {
-        return;
-      }
-      if (isLate && !found.isEmpty()) {
-        throw new PostgresException(
-            "the WAL receiver has not stopped within " + LIMIT.toSeconds() + " s");
-      }
-      if (isGraceOver) {
-        found.forEach(ProcessHandle::destroy);
-      }
-      Deadline.pause(POLL_INTERVAL);
-    }
   }
 }
