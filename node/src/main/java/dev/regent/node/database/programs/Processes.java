@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -221,7 +222,11 @@ public final class Processes {
    * process has exited.
    */
   public static Optional<String> title(ProcessHandle process) {
-    return title(PROC.resolve(Long.toString(process.pid())));
+    return title(Long.toString(process.pid()));
+  }
+
+  public static Optional<String> title(String pid) {
+    return title(PROC.resolve(pid));
   }
 
   /** The title of the process with this folder in {@code /proc}. */
@@ -232,6 +237,10 @@ public final class Processes {
     } catch (IOException e) {
       return Optional.empty();
     }
+  }
+
+  public static boolean hasTitle(ProcessHandle process, Pattern title) {
+    return title(process).filter(title.asMatchPredicate()).isPresent();
   }
 
   /**

@@ -134,9 +134,7 @@ final class BackendPriority {
   }
 
   private static boolean isSpared(String pid) {
-    return Processes.title(Path.of("/proc", pid))
-        .filter(ClientScheduling.SPARED.asMatchPredicate())
-        .isPresent();
+    return Processes.title(pid).filter(ClientScheduling.SPARED.asMatchPredicate()).isPresent();
   }
 
   /** The exit status is ignored, because some processes have always exited in the meantime. */

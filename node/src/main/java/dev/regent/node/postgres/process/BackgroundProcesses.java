@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * Lists a postmaster's children that serve no connection. A failover looks for them several times,
@@ -23,9 +22,6 @@ import java.util.regex.Pattern;
 final class BackgroundProcesses {
   /** The kernel cannot cycle through all PIDs within this time. */
   private static final Duration VALIDITY = Duration.ofSeconds(2);
-
-  /** The client's address follows {@code cluster_name}, which may look like an address too. */
-  private static final Pattern CONNECTION = Pattern.compile(".*(\\(\\d+\\)|\\[local])(?!.*: ).*");
 
   private final Deadline valid = Deadline.expired(VALIDITY);
 
@@ -82,12 +78,12 @@ final class BackgroundProcesses {
     if (!stat.isChildOf(postmaster)) {
       return stat.isAlive();
     }
-    return Processes.title(Path.of("/proc", Long.toString(pid)))
+    return Processes.title(Long.toString(pid))
         .filter(
-            title ->
-                title.startsWith(Postmaster.TITLE)
-                    ? CONNECTION.matcher(title).matches()
-                    : stat.state().equals("S"))
+            it ->
+                ProcessTitles.isUnset(it)
+                    ? stat.state().equals("S")
+                    : ProcessTitles.isConnection(it))
         .isPresent();
   }
 }

@@ -5,7 +5,6 @@ import dev.regent.node.runtime.Libc;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,9 +23,9 @@ final class ClientScheduling {
       Pattern.compile(
           "postgres: (.*: )?(walsender replicator|walreceiver|startup( recovering| waiting|$)|regent \\S+ \\[local]).*");
 
-  /** Matches the title of a session or of a worker that competes with sessions. */
-  private static final Pattern CLIENT =
-      Pattern.compile(".*(\\(\\d+\\)| \\[local]|(parallel|autovacuum) worker).*");
+  /** These workers compete with sessions. */
+  private static final Pattern WORKER =
+      Pattern.compile(".*: (parallel|autovacuum) worker(?!.*: ).*");
 
   private static final long PRIO_PROCESS = 0;
   private static final long SCHED_IDLE = 5;
@@ -99,14 +98,14 @@ final class ClientScheduling {
 
   /** A pending login never becomes idle, because it may be that of a standby or of the node. */
   private void classify(String pid, Level wanted) throws IOException {
-    String title = Processes.title(Path.of("/proc", pid)).orElse("");
+    String title = Processes.title(pid).orElse("");
     if (PendingLogins.isPending(title)) {
       lower(pid, wanted == Level.IDLE ? Level.NICE_19 : wanted);
       logins.add(pid);
     } else if (SPARED.matcher(title).matches()) {
       spared.add(pid);
       reserved.keepWithNode(pid);
-    } else if (CLIENT.matcher(title).matches()) {
+    } else if (ProcessTitles.isConnection(title) || WORKER.matcher(title).matches()) {
       clients.put(pid, lower(pid, wanted));
       if (reserved.excludesClients()) {
         reserved.exclude(pid, true);

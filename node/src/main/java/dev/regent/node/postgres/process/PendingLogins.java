@@ -2,7 +2,6 @@ package dev.regent.node.postgres.process;
 
 import dev.regent.node.database.programs.Processes;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,7 +38,7 @@ final class PendingLogins {
     List<String> released = new ArrayList<>();
     for (int left = Math.min(pids.size(), CHECKS_PER_UPDATE); left > 0; left--) {
       String pid = pids.removeFirst();
-      if (isPending(Processes.title(Path.of("/proc", pid)).orElse(""))) {
+      if (isPending(Processes.title(pid).orElse(""))) {
         pids.addLast(pid);
       } else {
         reserved.exclude(pid, false);
@@ -50,6 +49,6 @@ final class PendingLogins {
   }
 
   static boolean isPending(String title) {
-    return !title.startsWith(Postmaster.TITLE) || title.endsWith(" authentication");
+    return ProcessTitles.isUnset(title) || title.endsWith(" authentication");
   }
 }

@@ -43,9 +43,6 @@ import org.slf4j.LoggerFactory;
 public final class Postmaster {
   private static final Logger LOG = LoggerFactory.getLogger("postgresql");
 
-  /** The prefix of every child's process title, once the child has set one. */
-  static final String TITLE = "postgres: ";
-
   private static final String HOT = "standby";
   private static final String READY = "ready";
 
@@ -347,14 +344,13 @@ public final class Postmaster {
    */
   public void terminateUnauthenticated() {
     children()
-        .filter(child -> Processes.title(child).filter(it -> !it.startsWith(TITLE)).isPresent())
+        .filter(child -> Processes.title(child).filter(ProcessTitles::isUnset).isPresent())
         .forEach(ProcessHandle::destroy);
   }
 
   /** The child processes whose titles match the pattern. */
   public Stream<ProcessHandle> childrenTitled(Pattern title) {
-    return children()
-        .filter(child -> Processes.title(child).filter(title.asMatchPredicate()).isPresent());
+    return children().filter(child -> Processes.hasTitle(child, title));
   }
 
   public boolean hasChildTitled(Pattern title) {

@@ -23,6 +23,9 @@ public final class ProcessTitles {
    */
   private static final String REFERENCE = "background writer";
 
+  /** The client's address follows {@code cluster_name}, which may look like an address too. */
+  private static final Pattern CONNECTION = Pattern.compile(".*(\\(\\d+\\)|\\[local])(?!.*: ).*");
+
   private static final Pattern REMOTE = Pattern.compile(".* \\S+\\(\\d+\\)( .*)?");
   private static final Pattern IDLE =
       Pattern.compile(".* \\S+\\(\\d+\\) idle( in transaction( \\(aborted\\))?)? *");
@@ -72,13 +75,23 @@ public final class ProcessTitles {
             .map(title -> title.substring(0, title.length() - REFERENCE.length()));
   }
 
+  /** Whether a process still shows the postmaster's command line. */
+  static boolean isUnset(String title) {
+    return !title.startsWith(START);
+  }
+
+  /** Whether this is the title of a session or a WAL sender. */
+  static boolean isConnection(String title) {
+    return CONNECTION.matcher(title).matches();
+  }
+
   /** Whether this is the title of a session over TCP that is waiting for its client's request. */
   static boolean isIdleSession(String title) {
     return IDLE.matcher(title).matches();
   }
 
   public Kind kindOf(String title) {
-    if (!title.startsWith(START)) {
+    if (isUnset(title)) {
       return Kind.UNTITLED;
     }
     String rest =

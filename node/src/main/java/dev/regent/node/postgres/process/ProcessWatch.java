@@ -63,14 +63,14 @@ public final class ProcessWatch {
         .filter(
             child ->
                 Processes.title(child)
-                    .filter(it -> title.matcher(it).matches() || !it.startsWith(Postmaster.TITLE))
+                    .filter(it -> title.matcher(it).matches() || ProcessTitles.isUnset(it))
                     .isPresent())
         .toList();
   }
 
   /** Whether the title of this process shows that it is of this type. */
   public boolean isTitled(ProcessHandle child) {
-    return Processes.title(child).filter(title.asMatchPredicate()).isPresent();
+    return Processes.hasTitle(child, title);
   }
 
   /** What the process does, according to its title; empty if there is no such process. */

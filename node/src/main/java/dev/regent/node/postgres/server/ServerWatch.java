@@ -132,7 +132,7 @@ public final class ServerWatch {
   public void endSlotCopying() {
     postmaster
         .backgroundProcesses()
-        .filter(child -> Processes.title(child).filter(SLOT_COPYING.asMatchPredicate()).isPresent())
+        .filter(child -> Processes.hasTitle(child, SLOT_COPYING))
         .forEach(ProcessHandle::destroy);
   }
 

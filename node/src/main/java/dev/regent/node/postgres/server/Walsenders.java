@@ -40,7 +40,7 @@ public record Walsenders(
   Optional<ProcessHandle> of(Copy standby) {
     return lastSeen
         .apply(standby.applicationName())
-        .filter(child -> Processes.title(child).filter(ANY.asMatchPredicate()).isPresent());
+        .filter(child -> Processes.hasTitle(child, ANY));
   }
 
   /** Ends the WAL senders of clients, because the shutdown would wait for them. */

@@ -28,6 +28,8 @@ class ClientSchedulingTest {
     "postgres: pg-1: regent postgres [local] SELECT, false",
     "postgres: pg-1: walsender replicator 10.0.0.2(512) streaming, false",
     "postgres: pg-1: checkpointer, false",
+    "postgres: site(1): checkpointer, false",
+    "postgres: parallel worker: walwriter, false",
     "postgres: pg-1: startup recovering 000000020000000000000006, false"
   })
   void onlyTheProcessesOfClientsLosePriority(String title, boolean isLowered)
