@@ -38,6 +38,7 @@ final class MachineFaults {
   static void reboot(MachineOperator operator) {
     Machine victim = operator.anyMember();
     operator.explainLossOf(victim);
+    operator.explainOnlyProblemsOf(victim);
     victim.reboot();
   }
 
@@ -48,6 +49,7 @@ final class MachineFaults {
   /** Cuts the power of a member until writes continue and the others report its loss. */
   private static void whilePoweredOff(MachineOperator operator, Machine victim) {
     operator.explainLossOf(victim);
+    operator.explainOnlyProblemsOf(victim);
     victim.kill();
     operator.during(
         () -> {
@@ -68,6 +70,7 @@ final class MachineFaults {
    * free.
    */
   static void saturateProcessors(MachineOperator operator) {
+    operator.explainOnlyProblems(problem -> false);
     operator.type(
         operator.standby(),
         """
@@ -93,6 +96,7 @@ final class MachineFaults {
     Machine victim = operator.anyDataMember();
     String damage = DAMAGES.get(operator.random.nextInt(DAMAGES.size()));
     operator.explainLossOf(victim);
+    operator.explainOnlyProblemsOf(victim);
     operator.type(
         victim,
         "cd '%s'; %s; kill -KILL $(head -n 1 postmaster.pid)"
@@ -103,6 +107,7 @@ final class MachineFaults {
   static void deleteSharedMemory(MachineOperator operator) {
     Machine victim = operator.anyDataMember();
     operator.explainLossOf(victim);
+    operator.explainOnlyProblemsOf(victim);
     if (victim.equals(operator.primary())) {
       operator.explainOutage(UNRESPONSIVE_AFTER);
     }

@@ -35,6 +35,7 @@ final class MachineMode implements Mode<MachineOperation> {
   private final Servers.Origin origin;
   private final Optional<Release> release;
   private final Writers writers = new Writers();
+  private final StatusWatch watch = new StatusWatch();
 
   MachineMode(Servers.Origin origin, Optional<Release> release) {
     this.origin = origin;
@@ -47,6 +48,7 @@ final class MachineMode implements Mode<MachineOperation> {
     Servers.create(origin, release);
     Servers.retry(() -> Servers.query(FIRST, TABLES));
     writers.start(FIRST.type("cat /etc/regent/secrets/app").strip(), journal);
+    watch.start(journal);
     awaitHealth(journal);
     if (origin != Servers.Origin.PATRONI) {
       // A fault during the first restore test would be reported until its repetition in 10 min.
@@ -85,6 +87,7 @@ final class MachineMode implements Mode<MachineOperation> {
   @Override
   public Map<String, Runnable> parts(Step<MachineOperation> step, Consumer<String> journal) {
     MachineOperator operator = new MachineOperator(writers, step.seed(), journal);
+    var unused = watch.takeLasting();
     Map<String, Runnable> parts = new LinkedHashMap<>();
     parts.put("procedure", () -> step.operation().run(operator));
     parts.put("replication", operator::awaitRedundancy);
@@ -93,6 +96,7 @@ final class MachineMode implements Mode<MachineOperation> {
     parts.put("virtual IP", () -> verifyVirtualAddress(operator));
     parts.put("availability", operator::verifyAvailability);
     parts.put("promotions", operator::verifyPromotions);
+    parts.put("status", () -> operator.verifyProblems(watch.takeLasting()));
     return parts;
   }
 
@@ -151,6 +155,7 @@ final class MachineMode implements Mode<MachineOperation> {
   @Override
   public void close() {
     writers.close();
+    watch.close();
     Machine.removeAll();
   }
 }

@@ -11,6 +11,7 @@ import dev.regent.docker.Await;
 import dev.regent.docker.Machine;
 import dev.regent.docker.MachineCluster;
 import dev.regent.docker.Program;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -59,6 +61,7 @@ final class MachineOperator {
   private volatile Duration explainedOutage = Duration.ZERO;
   private volatile boolean isPrimaryPossible = true;
   private int explainedPromotions;
+  private Predicate<Finding> isExplained = problem -> true;
 
   MachineOperator(Writers writers, int seed, Consumer<String> journal) {
     this.writers = writers;
@@ -135,6 +138,23 @@ final class MachineOperator {
     if (victim.equals(primary())) {
       explainPromotion();
     }
+  }
+
+  /**
+   * Restricts the problems that may stay the first one in the status. This suits a fault that
+   * Regent may repair before the doctor can be asked.
+   */
+  void explainOnlyProblems(Predicate<Finding> explained) {
+    isExplained = explained;
+  }
+
+  void explainOnlyProblemsOf(Machine victim) {
+    explainOnlyProblems(
+        it -> it.members().contains(victim.name()) || it.problem().contains(victim.name()));
+  }
+
+  void verifyProblems(List<Finding> lasting) {
+    assertThat(lasting).as("the status's first problems").allMatch(isExplained, "injected");
   }
 
   synchronized void explainOutage(Duration time) {
@@ -249,11 +269,21 @@ final class MachineOperator {
         "select count(*) from pg_stat_replication where state = 'streaming' and sync_state <> 'async'";
     eventually(
         () -> {
+          assertNoMemberIsMissing(); // This costs the members much less than the query.
           assertThat(sql(primary(), synchronous)).as("synchronous standbys").isEqualTo("1");
-          assertThat(problems(ARBITER))
-              .map(Problem::code)
-              .doesNotContain("MEMBER_UNREACHABLE", "NO_SYNC_STANDBY", "STANDBY_NOT_IN_SYNC");
+          assertNoMemberIsMissing();
         });
+  }
+
+  private static void assertNoMemberIsMissing() {
+    assertThat(
+            StatusWatch.problems()
+                .orElseThrow(() -> new AssertionError("the arbiter does not answer")))
+        .map(Finding::code)
+        .doesNotContain(
+            ProblemCode.MEMBER_UNREACHABLE,
+            ProblemCode.NO_SYNC_STANDBY,
+            ProblemCode.STANDBY_NOT_IN_SYNC);
   }
 
   /** Repeats assertions until the cluster must have recovered. */

@@ -8,6 +8,7 @@ import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 
 /** Faults of the network between the members. The clients still reach every member. */
 final class NetworkFaults {
@@ -22,6 +23,12 @@ final class NetworkFaults {
 
   /** The time for the members to replace their silent connections, which is a few leases. */
   private static final Duration RECONNECTION = Duration.ofSeconds(10);
+
+  private static final Set<ProblemCode> DEAD_CONNECTIONS =
+      Set.of(
+          ProblemCode.MEMBER_UNREACHABLE,
+          ProblemCode.LINK_BROKEN,
+          ProblemCode.STANDBY_NOT_STREAMING);
 
   /** This acts like a restarted firewall, which silently drops the connections that it forgot. */
   private static final String FORGET =
@@ -53,6 +60,7 @@ final class NetworkFaults {
   static void forgetConnections(MachineOperator operator) {
     operator.explainPromotion();
     operator.explainOutage(RECONNECTION);
+    operator.explainOnlyProblems(problem -> DEAD_CONNECTIONS.contains(problem.code()));
     withRules(
         operator,
         FORGET,
