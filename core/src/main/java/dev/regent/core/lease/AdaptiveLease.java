@@ -31,11 +31,16 @@ public final class AdaptiveLease {
 
   /**
    * A witness acknowledges a longer lease only after it has stored it, which a full disk prevents.
-   * The primary gives up after this many heartbeats, or it would have no lease at all.
+   * The primary returns to the granted lease after this many heartbeats, or it would have no lease
+   * at all.
    */
   private static final int MAX_UNANSWERED = 10;
 
-  private static final long RETRY_PERIOD = 600 * SECOND;
+  /** An overload or a network outage looks like a full disk, so the first retries come soon. */
+  private static final long FIRST_RETRY = 10 * SECOND;
+
+  private static final long LAST_RETRY = 600 * SECOND;
+  private static final int RETRY_FACTOR = 4;
 
   private record Raise(long nanos, String reason, long at) {}
 
@@ -48,6 +53,7 @@ public final class AdaptiveLease {
   private int unanswered;
   private int lapses;
   private long lapsedAt;
+  private long retryPeriod = FIRST_RETRY;
   private Optional<Raise> raise = Optional.empty();
   private Optional<Raise> abandoned = Optional.empty();
 
@@ -81,16 +87,23 @@ public final class AdaptiveLease {
     pressure.ifPresent(it -> pressed(it, now));
     if (at(now).toNanos() > granted && ++unanswered > MAX_UNANSWERED && raise.isPresent()) {
       abandoned = raise.map(it -> new Raise(it.nanos(), it.reason(), now));
-      raise = Optional.empty();
+      raise = raise.map(it -> new Raise(granted, it.reason(), now));
     }
     return at(now);
   }
 
   /** Notes that a majority has acknowledged this heartbeat. */
   public void renewed(PendingHeartbeats.PendingHeartbeat heartbeat, long now) {
+    if (heartbeat.leaseNanos() > granted) {
+      abandoned = abandoned.filter(it -> heartbeat.leaseNanos() < it.nanos());
+      retryPeriod = abandoned.isEmpty() ? FIRST_RETRY : retryPeriod;
+    }
+    if (abandoned.filter(it -> now - it.at() >= retryPeriod).isPresent()) {
+      abandoned = Optional.empty();
+      retryPeriod = Math.min(LAST_RETRY, RETRY_FACTOR * retryPeriod);
+    }
     granted = Math.max(configured, heartbeat.leaseNanos());
     unanswered = 0;
-    abandoned = abandoned.filter(it -> granted < it.nanos());
     long gap = now - renewedFrom;
     renewedFrom = heartbeat.sentAt();
     if (gap <= LONGEST) { // No lease would have covered a longer outage.
@@ -138,9 +151,9 @@ public final class AdaptiveLease {
     }
   }
 
-  private void raiseTo(long nanos, String reason, long now) {
-    abandoned = abandoned.filter(it -> now - it.at() < RETRY_PERIOD);
-    if (adapts && abandoned.isEmpty() && nanos >= at(now).toNanos()) {
+  private void raiseTo(long wanted, String reason, long now) {
+    long nanos = abandoned.isPresent() ? Math.min(wanted, granted) : wanted;
+    if (adapts && nanos >= at(now).toNanos()) {
       raise = Optional.of(new Raise(nanos, reason, now));
     }
   }

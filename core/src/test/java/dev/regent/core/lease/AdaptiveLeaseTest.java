@@ -119,13 +119,32 @@ class AdaptiveLeaseTest {
   }
 
   @Test
-  void aLeaseThatNoMajorityCanStoreIsAbandonedForTenMinutes() {
-    for (int i = 0; i < 10; i++) {
-      assertThat(send(250, BUSY)).isEqualTo(3000);
+  void aLeaseThatNoMajorityCanStoreIsAbandonedForUpToTenMinutes() {
+    for (int seconds : new int[] {10, 40, 160, 600, 600}) {
+      for (int i = 0; i < 10; i++) {
+        assertThat(send(250, BUSY)).isEqualTo(3000);
+      }
+      assertThat(send(250, BUSY)).isEqualTo(900);
+      assertThat(run(seconds, BUSY)).isEqualTo(900);
     }
-    assertThat(send(250, BUSY)).isEqualTo(900);
-    assertThat(run(590, BUSY)).isEqualTo(900);
-    assertThat(run(20, BUSY)).isEqualTo(3000);
+  }
+
+  @Test
+  void aNetworkOutageDuringAPeakDoesNotPreventALongerLeaseAfterwards() {
+    for (int i = 0; i < 240; i++) {
+      send(250, BUSY);
+    }
+    assertThat(run(1, BUSY)).isEqualTo(3000);
+  }
+
+  @Test
+  void anOverloadedPrimaryKeepsTheLongerLeaseThatItWasGranted() {
+    run(11, BUSY);
+    assertThat(send(2000, BUSY)).isEqualTo(5000);
+    for (int i = 0; i < 10; i++) {
+      send(250, BUSY);
+    }
+    assertThat(send(250, BUSY)).isEqualTo(3000);
   }
 
   @Test
