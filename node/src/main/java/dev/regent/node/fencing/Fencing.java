@@ -163,7 +163,7 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
         if (effect instanceof Effect.BlockClientAccess) {
           onSessionsReset();
         }
-        open.ifPresent(this::changed);
+        open.ifPresent(wasOpened -> changed(wasOpened && !hasExpired(effect)));
         if (effect instanceof Effect.HoldSessions(boolean armed)) {
           onHoldChanged(armed);
         }
@@ -216,6 +216,14 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
     }
     next();
     return this;
+  }
+
+  /**
+   * After a pause of this process, the result of a renewal may arrive after its lease has ended.
+   */
+  private static boolean hasExpired(Effect.ToFence effect) {
+    return effect instanceof Effect.OpenClientAccess(Moment until)
+        && until.nanos() - System.nanoTime() <= 0;
   }
 
   private void changed(boolean open) {

@@ -145,7 +145,9 @@ class FencingTest {
   private long renew(Duration lease) {
     long end = System.nanoTime() + lease.toNanos();
     fencing.tell(new Fencing.Execute(new Effect.OpenClientAccess(new Moment(end))));
-    assertThat(events.receiveMessage()).isEqualTo(new Event.ClientAccessChanged(true));
+    assertThat(events.receiveMessage())
+        .as("an expired lease is not reported as open")
+        .isEqualTo(new Event.ClientAccessChanged(lease.isPositive()));
     sync();
     return end;
   }
