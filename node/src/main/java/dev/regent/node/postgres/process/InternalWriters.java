@@ -147,6 +147,9 @@ public final class InternalWriters {
             .collect(Collectors.toMap(child -> child, child -> Processes.title(child).orElse("")));
     ProcessTitles classifier = new ProcessTitles(List.copyOf(titles.values()));
     for (Map.Entry<ProcessHandle, String> entry : titles.entrySet()) {
+      if (!suspended) {
+        return; // Beside a thousand busy backends, this loop takes much longer than a lapse.
+      }
       ProcessHandle child = entry.getKey();
       if (!isStopped.test(child.pid()) && mayWrite(child, classifier.kindOf(entry.getValue()))) {
         signalled.add(child);
