@@ -31,11 +31,11 @@ public final class Examination {
   /** Dozens of running checks would take the CPU from the threads that renew the lease. */
   static final int CONCURRENCY = 2;
 
-  /** A check starts after this wait even if too many are running, because those may hang. */
-  private static final Duration PATIENCE = Duration.ofMillis(40);
+  /** A check that has run for this long no longer counts as running, because it may hang. */
+  private static final Duration PATIENCE = Duration.ofMillis(300);
 
   /** After this many times the patience, all remaining checks start, to meet the deadline. */
-  private static final int MAX_WAITS = 20;
+  private static final int MAX_WAITS = 12;
 
   private final List<Check> checks;
   private final Duration patience;
@@ -107,11 +107,13 @@ public final class Examination {
     Deadline allStarted = Deadline.after(patience.multipliedBy(MAX_WAITS));
     try {
       for (Running each : all) {
-        long wait = Math.min(patience.toNanos(), allStarted.remaining().toNanos());
+        long wait = allStarted.remaining().toNanos();
         int taken = turns.tryAcquire(wait, TimeUnit.NANOSECONDS) ? 1 : 0;
         var unused =
             each.findings()
                 .completeAsync(() -> Running.findings(each.check()), THREADS)
+                .copy()
+                .completeOnTimeout(List.of(), patience.toNanos(), TimeUnit.NANOSECONDS)
                 .whenComplete((findings, failure) -> turns.release(taken));
       }
     } catch (InterruptedException | OutOfMemoryError e) { // Also if no thread can be created.

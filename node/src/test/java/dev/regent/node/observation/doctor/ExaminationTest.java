@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -105,6 +106,24 @@ class ExaminationTest {
 
     assertThat(examination.findings().join()).containsExactly(FOUND);
     assertThat(most).hasValueLessThanOrEqualTo(Examination.CONCURRENCY);
+  }
+
+  @Test
+  void slowChecksDoNotMakeAllOthersStartAtOnce() {
+    List<Long> starts = new CopyOnWriteArrayList<>();
+    CountDownLatch all = new CountDownLatch(5 * Examination.CONCURRENCY);
+    Check slow =
+        () -> {
+          starts.add(System.nanoTime());
+          all.countDown();
+          all.await();
+          return List.of(FOUND);
+        };
+    long begin = System.nanoTime();
+
+    assertThat(new Examination(Collections.nCopies((int) all.getCount(), slow)).findings().join())
+        .containsExactly(FOUND);
+    assertThat(Duration.ofNanos(starts.getLast() - begin)).isGreaterThan(Duration.ofSeconds(1));
   }
 
   @Test
