@@ -21,7 +21,8 @@ enum Remedy {
                 + (this == SLOT_LOST ? "lost_slots" : "diverged_slots"));
       }
       // A member may report both problems, and the first fix then leaves nothing to delete.
-      case WAL_KEPT, DATA_SET_ASIDE -> deployment.onDisk(member, "rm -rf data.kept/*");
+      case WAL_KEPT, DATA_SET_ASIDE ->
+          deployment.onDisk(member, "rm -rf data.kept/* disk.*/*.kept/*");
     }
   }
 }
