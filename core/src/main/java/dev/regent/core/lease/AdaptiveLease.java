@@ -137,7 +137,9 @@ public final class AdaptiveLease {
    * Saturated disks therefore only postpone the return to the configured lease.
    */
   private void pressed(Pressure pressure, long now) {
-    if (pressure != Pressure.DISK) {
+    if (pressure == Pressure.MANY_SESSIONS) {
+      raiseTo(LONGEST, pressure.description(), now); // The delay would come without a warning.
+    } else if (pressure != Pressure.DISK) {
       raiseTo(UNDER_PRESSURE, pressure.description(), now);
     } else if (at(now).toNanos() > configured && now - raise.orElseThrow().at() > CALM_PERIOD) {
       raiseTo(at(now).toNanos(), pressure.description(), now);

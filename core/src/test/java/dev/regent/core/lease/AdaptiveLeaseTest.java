@@ -77,6 +77,12 @@ class AdaptiveLeaseTest {
   }
 
   @Test
+  void sessionsThatCouldStarveTheNodeAtAnyMomentGetTheLongestLease() {
+    assertThat(run(100, Optional.of(Pressure.MANY_SESSIONS))).isEqualTo(5000);
+    assertThat(run(70, CALM)).isEqualTo(900);
+  }
+
+  @Test
   void theDelaysOfANewPrimaryDoNotCount() {
     run(9, CALM);
     grant(send(2000, CALM));

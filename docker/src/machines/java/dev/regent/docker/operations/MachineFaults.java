@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Faults of a machine, its files or its load. */
+/** Faults of a machine or its files. */
 final class MachineFaults {
   /** The default of {@code timing.unresponsive-after}. */
   private static final Duration UNRESPONSIVE_AFTER = Duration.ofSeconds(10);
@@ -63,20 +63,6 @@ final class MachineFaults {
   static void cutPowerOfAll(MachineOperator operator) {
     operator.withoutPrimary(Servers::powerCycle);
     operator.explainOutage(START);
-  }
-
-  /**
-   * The load explains nothing, and pgbench fails if it loses a session. It leaves 20 connections
-   * free.
-   */
-  static void saturateProcessors(MachineOperator operator) {
-    operator.explainOnlyProblems(problem -> false);
-    operator.type(
-        operator.standby(),
-        """
-      echo 'select count(*) from generate_series(1, 300000)' >busy.sql
-      PGPASSWORD=$(cat /etc/regent/secrets/app) pgbench -n -f busy.sql -c 80 -T 20 -h %s -U app app"""
-            .formatted(operator.primary().address()));
   }
 
   static void cutPowerDuringBulkWrite(MachineOperator operator) {

@@ -113,6 +113,11 @@ final class DiagnosticOperations implements Diagnostics {
   }
 
   @Override
+  public boolean isCrowded() {
+    return process.postmaster().isCrowded();
+  }
+
+  @Override
   public Optional<Finding> settingsProblem() {
     String reason = files.configuration().setAside();
     return reason.isEmpty()

@@ -45,6 +45,11 @@ public final class ProcessStat {
     return isAlive() ? fields[19] : "";
   }
 
+  /** Returns the nice value, or 0 unless the process is alive. */
+  public int nice() {
+    return isAlive() ? Integer.parseInt(fields[16]) : 0;
+  }
+
   public boolean isChildOf(long parent) {
     return isAlive() && Long.parseLong(fields[1]) == parent;
   }

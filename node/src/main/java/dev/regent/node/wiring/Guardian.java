@@ -5,6 +5,7 @@ import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.TimingBuilder;
 import dev.regent.core.report.MemberFindings;
+import dev.regent.core.values.Pressure;
 import dev.regent.node.addresses.AddressFile;
 import dev.regent.node.addresses.AddressWatch;
 import dev.regent.node.api.MemberExtension;
@@ -372,7 +373,11 @@ final class Guardian {
   private Heartbeat.Load load() {
     Optional<PressureGauge> gauge = data.map(unused -> PressureGauge.ofProcess());
     return new Heartbeat.Load(
-        () -> gauge.flatMap(it -> it.read(System.nanoTime())), lease -> longerLease = lease);
+        () ->
+            data.filter(it -> it.postgres().diagnostics().isCrowded())
+                .map(it -> Pressure.MANY_SESSIONS)
+                .or(() -> gauge.flatMap(it -> it.read(System.nanoTime()))),
+        lease -> longerLease = lease);
   }
 
   private void setMembers(MemberList memberList) {

@@ -2,12 +2,12 @@ package dev.regent.node.postgres.process;
 
 import dev.regent.core.values.Pressure;
 import dev.regent.node.database.programs.Processes;
-import dev.regent.node.postgres.process.ClientScheduling.Level;
 import dev.regent.node.runtime.ControlGroups;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.PressureGauge;
+import dev.regent.node.runtime.ProcessStat;
 import dev.regent.node.runtime.Program;
 import dev.regent.node.runtime.RunningProgram;
 import dev.regent.node.runtime.Threads;
@@ -23,16 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the nice value of a server with many processes, so that they cannot starve the node. It
- * does so only within a control group that the scheduler treats as a whole, where PostgreSQL loses
- * nothing against other programs. Without a privilege, the change lasts until the server exits. The
- * server also gets a {@link ReservedCpu}, and its clients get {@link ClientScheduling}.
+ * Keeps a server with many processes from starving the node, with a {@link ReservedCpu} and {@link
+ * ClientScheduling}. Within a control group that the scheduler treats as a whole, the postmaster
+ * loses priority too.
  */
 final class BackendPriority {
   private static final Logger LOG = LoggerFactory.getLogger(BackendPriority.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final int SOME_PROCESSES = 32;
-  private static final int MANY_PROCESSES = 128;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
@@ -52,6 +50,7 @@ final class BackendPriority {
   private final RunningProgram server;
   private final ControlGroups groups;
   private volatile @Nullable Thread thread;
+  private volatile boolean isCrowded;
 
   private BackendPriority(RunningProgram server, ControlGroups groups) {
     this.server = server;
@@ -60,10 +59,10 @@ final class BackendPriority {
 
   /** Watches this postmaster until it exits. Does not block. */
   static BackendPriority watch(RunningProgram server) {
-    // Only the main process of a service or container knows that it has the group to itself.
+    // Only the main process of a service or container knows what it shares its CPUs with.
     boolean isMain = ProcessHandle.current().parent().filter(it -> it.pid() != 1).isEmpty();
     BackendPriority priority = new BackendPriority(server, new ControlGroups(Path.of("/")));
-    if (isMain && priority.groups.isScheduledAsGroup()) {
+    if (isMain) {
       priority.awaitManyProcesses();
     }
     return priority;
@@ -78,6 +77,10 @@ final class BackendPriority {
     if (current != null && !server.isRunning()) {
       current.join(END_TIMEOUT);
     }
+  }
+
+  boolean isCrowded() {
+    return isCrowded && server.isRunning();
   }
 
   /** A server with few processes needs no thread. */
@@ -95,10 +98,13 @@ final class BackendPriority {
    */
   private void control() {
     try {
-      renice(Stream.of(Long.toString(server.pid()))); // New processes inherit the value.
-      renice(unspared());
-      LOG.info("PostgreSQL has many processes: they now have nice 10 within this cgroup");
-      followLoad();
+      boolean hasOwnGroup = groups.isScheduledAsGroup();
+      if (hasOwnGroup) {
+        renice(Stream.of(Long.toString(server.pid()))); // New processes inherit the value.
+        renice(unspared());
+        LOG.info("PostgreSQL has many processes: they now have nice 10 within this cgroup");
+      }
+      followLoad(hasOwnGroup);
     } catch (IOException e) {
       LOG.warn("cannot give the node priority over PostgreSQL: {}", Failures.describe(e));
     } catch (InterruptedException e) {
@@ -106,11 +112,13 @@ final class BackendPriority {
     }
   }
 
-  private void followLoad() throws IOException, InterruptedException {
+  private void followLoad(boolean hasOwnGroup) throws IOException, InterruptedException {
     try (ReservedCpu reserved = new ReservedCpu(server.pid())) {
-      ClientScheduling clients = new ClientScheduling(reserved);
+      ClientScheduling clients =
+          new ClientScheduling(reserved, ProcessStat.of(server.pid()).nice());
       PressureGauge gauge = PressureGauge.ofProcess();
       Deadline calm = Deadline.expired(CALM_PERIOD);
+      double mostRunnable = 0;
       do {
         if (reserved.update(groups.cpuLimit(), clients.pids())) {
           LOG.info("the backends' CPU affinity now matches the CPU limit of this cgroup");
@@ -119,12 +127,23 @@ final class BackendPriority {
           calm.renew();
         }
         boolean isPeak = !calm.hasPassed();
-        boolean isStorm = clients.pendingLogins() >= MANY_PROCESSES;
+        boolean isStorm = clients.pendingLogins() >= ClientNice.MANY_PROCESSES;
         reserved.bindNode(isStorm || (isPeak && reserved.excludesClients()), clients.spared());
         // The kernel would move the postmaster to a CPU that has only SCHED_IDLE processes.
-        Level lowered = isPeak && !reserved.excludesClients() ? Level.IDLE : Level.NICE_19;
+        boolean mayIdle = isPeak && !reserved.excludesClients();
         List<String> children = children();
-        clients.update(children, children.size() < MANY_PROCESSES ? Level.INHERITED : lowered);
+        if (hasOwnGroup) {
+          clients.update(children, ClientNice.inOwnGroup(children.size(), mayIdle));
+        } else {
+          mostRunnable = isPeak ? Math.max(mostRunnable, clients.runnable()) : 0;
+          ClientNice nice =
+              new ClientNice(
+                  children.size(),
+                  reserved.cpusOfClients(),
+                  ProcessStat.of(ProcessHandle.current().pid()).nice());
+          clients.update(children, nice.besideOthers(mostRunnable, mayIdle));
+          isCrowded = nice.isCrowdedAt(clients.nice());
+        }
       } while (!server.exitsWithin(INTERVAL));
     }
   }

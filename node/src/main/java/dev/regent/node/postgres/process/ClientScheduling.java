@@ -2,15 +2,18 @@ package dev.regent.node.postgres.process;
 
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.runtime.Libc;
+import dev.regent.node.runtime.ProcessStat;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Lowers the CPU priority of the processes that work for clients. Not thread-safe. */
@@ -33,13 +36,8 @@ final class ClientScheduling {
   /** A {@code sched_param} with the priority 0, as {@code SCHED_IDLE} requires. */
   private static final ByteBuffer PARAMETERS = ByteBuffer.allocateDirect(Long.BYTES);
 
-  /** Without a privilege, a process can only move down this list. */
-  enum Level {
-    INHERITED,
-    NICE_19,
-    /** A process weighs a fifth as much as with nice 19, and yields to any other that wakes up. */
-    IDLE
-  }
+  /** Reading the state of every client would take too long during a peak. */
+  private static final int SAMPLE = 32;
 
   private final MethodHandle setPriority = Libc.function("setpriority");
   private final MethodHandle setScheduler = Libc.function("sched_setscheduler");
@@ -51,13 +49,19 @@ final class ClientScheduling {
   private final Map<String, Integer> ages = new HashMap<>();
 
   private final Set<String> spared = new HashSet<>();
-  private final Map<String, Level> clients = new HashMap<>();
+  private final Set<String> clients = new HashSet<>();
+  private final int inherited;
+  private int applied;
 
   /**
    * Looks up the system calls, which takes more CPU time than a starved node gets. The program
    * {@code chrt} is no alternative, because it accepts only one process.
+   *
+   * @param inherited the postmaster's nice value
    */
-  ClientScheduling(ReservedCpu reserved) throws IOException {
+  ClientScheduling(ReservedCpu reserved, int inherited) throws IOException {
+    this.inherited = inherited;
+    this.applied = inherited;
     this.reserved = reserved;
     this.logins = new PendingLogins(reserved);
   }
@@ -67,61 +71,81 @@ final class ClientScheduling {
   }
 
   Stream<String> pids() {
-    return clients.keySet().stream();
+    return clients.stream();
+  }
+
+  int nice() {
+    return applied;
   }
 
   int pendingLogins() {
     return logins.count();
   }
 
+  /** Estimates how many clients are running or waiting for a CPU. */
+  double runnable() {
+    List<String> all = List.copyOf(clients);
+    int size = Math.min(SAMPLE, all.size());
+    return IntStream.range(0, size)
+        .mapToObj(i -> ProcessStat.of(Long.parseLong(all.get(i * all.size() / size))))
+        .mapToInt(stat -> stat.state().equals("R") ? all.size() : 0)
+        .average()
+        .orElse(0);
+  }
+
   /**
-   * Notes the current processes, and lowers the clients to this level. Known clients come first,
-   * because reading a title takes much longer than the change.
+   * Notes the current processes, and gives the clients this {@link ClientNice}. Known clients come
+   * first, because reading a title takes much longer than the change.
    */
-  void update(Collection<String> pids, Level wanted) throws IOException {
+  void update(Collection<String> pids, int nice) throws IOException {
     Set<String> running = Set.copyOf(pids);
     ages.keySet().retainAll(running);
-    clients.keySet().retainAll(running);
+    clients.retainAll(running);
     spared.retainAll(running);
-    for (Map.Entry<String, Level> client : clients.entrySet()) {
-      if (client.getValue().compareTo(wanted) < 0) {
-        client.setValue(lower(client.getKey(), wanted));
+    int wanted = Math.max(inherited, nice);
+    if (wanted != applied) {
+      applied = wanted;
+      for (String pid : clients) {
+        apply(pid, wanted);
       }
     }
-    logins.release(running).forEach(ages::remove);
+    for (String pid : logins.release(running)) {
+      ages.remove(pid);
+      apply(pid, inherited);
+    }
     for (String pid : running) {
       if (ages.merge(pid, 1, Integer::sum) == UPDATES_UNTIL_TITLE) {
-        classify(pid, wanted);
+        classify(pid);
       }
     }
   }
 
   /** A pending login never becomes idle, because it may be that of a standby or of the node. */
-  private void classify(String pid, Level wanted) throws IOException {
+  private void classify(String pid) throws IOException {
     String title = Processes.title(pid).orElse("");
     if (PendingLogins.isPending(title)) {
-      lower(pid, wanted == Level.IDLE ? Level.NICE_19 : wanted);
+      apply(pid, Math.min(applied, ClientNice.MAX));
       logins.add(pid);
     } else if (SPARED.matcher(title).matches()) {
       spared.add(pid);
       reserved.keepWithNode(pid);
     } else if (ProcessTitles.isConnection(title) || WORKER.matcher(title).matches()) {
-      clients.put(pid, lower(pid, wanted));
+      clients.add(pid);
+      if (applied != inherited) {
+        apply(pid, applied);
+      }
       if (reserved.excludesClients()) {
         reserved.exclude(pid, true);
       }
     }
   }
 
-  /** A failure is ignored, because the process may have exited. */
-  private Level lower(String pid, Level level) throws IOException {
+  /** A failure is ignored: the process may have exited, and a lower value needs a privilege. */
+  private void apply(String pid, int nice) throws IOException {
     long id = Long.parseLong(pid);
     var unused =
-        switch (level) {
-          case INHERITED -> 0;
-          case NICE_19 -> Libc.call(setPriority, PRIO_PROCESS, id, 19);
-          case IDLE -> Libc.call(setScheduler, id, SCHED_IDLE, parameters);
-        };
-    return level;
+        nice > ClientNice.MAX
+            ? Libc.call(setScheduler, id, SCHED_IDLE, parameters)
+            : Libc.call(setPriority, PRIO_PROCESS, id, nice);
   }
 }

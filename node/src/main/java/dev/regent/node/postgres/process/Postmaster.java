@@ -58,7 +58,7 @@ public final class Postmaster {
   private volatile BackgroundProcesses background = new BackgroundProcesses();
   private volatile @Nullable SignalShell signals;
   private volatile @Nullable ServerLog log;
-  private @Nullable BackendPriority priority;
+  private volatile @Nullable BackendPriority priority;
 
   /**
    * The process id of the last server that was seen to accept connections. It is cached, because a
@@ -222,6 +222,12 @@ public final class Postmaster {
   public boolean isWorking() {
     return children()
         .anyMatch(child -> Set.of("R", "D").contains(ProcessStat.of(child.pid()).state()));
+  }
+
+  /** Whether the server's processes would starve the node if they all woke up. */
+  public boolean isCrowded() {
+    BackendPriority current = priority;
+    return current != null && current.isCrowded();
   }
 
   /** The running child processes. */

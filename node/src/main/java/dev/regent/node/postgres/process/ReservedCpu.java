@@ -62,6 +62,10 @@ final class ReservedCpu implements AutoCloseable {
     return true;
   }
 
+  int cpusOfClients() {
+    return ofClients.cardinality();
+  }
+
   boolean excludesClients() {
     return !ofClients.equals(all);
   }

@@ -3,7 +3,7 @@ package dev.regent.node.postgres.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.regent.node.postgres.process.ClientScheduling.Level;
+import dev.regent.node.runtime.ProcessStat;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -36,19 +36,19 @@ class ClientSchedulingTest {
       throws IOException, InterruptedException {
     try (TitledProcess process = TitledProcess.start(title)) {
       List<String> pids = List.of(Long.toString(process.handle().pid()));
-      ClientScheduling clients = new ClientScheduling(new ReservedCpu(0));
+      ClientScheduling clients = new ClientScheduling(new ReservedCpu(0), 0);
       String nice = field(process, NICE_AFTER_NAME);
 
       for (int i = 1; i < ClientScheduling.UPDATES_UNTIL_TITLE; i++) {
-        clients.update(pids, Level.IDLE);
+        clients.update(pids, ClientNice.IDLE);
       }
       assertThat(field(process, POLICY_AFTER_NAME)).as("during the login").isEqualTo("0");
-      clients.update(pids, Level.INHERITED);
+      clients.update(pids, ClientNice.INHERITED);
       assertThat(field(process, NICE_AFTER_NAME)).isEqualTo(nice);
-      clients.update(pids, Level.NICE_19);
+      clients.update(pids, ClientNice.MAX);
       assertThat(field(process, NICE_AFTER_NAME)).isEqualTo(isLowered ? "19" : nice);
       assertThat(field(process, POLICY_AFTER_NAME)).isEqualTo("0");
-      clients.update(pids, Level.IDLE);
+      clients.update(pids, ClientNice.IDLE);
       assertThat(field(process, POLICY_AFTER_NAME)).isEqualTo(isLowered ? "5" : "0");
     }
   }
@@ -57,10 +57,10 @@ class ClientSchedulingTest {
   @ValueSource(strings = {"postgres -D data", "postgres: app app 10.0.0.7(4011) authentication"})
   void aPendingLoginGetsNice19ButNeverTheIdlePolicy(String title) throws Exception {
     try (TitledProcess process = TitledProcess.start(title)) {
-      ClientScheduling clients = new ClientScheduling(new ReservedCpu(0));
+      ClientScheduling clients = new ClientScheduling(new ReservedCpu(0), 0);
 
       for (int i = 0; i < 3 * ClientScheduling.UPDATES_UNTIL_TITLE; i++) {
-        clients.update(List.of(Long.toString(process.handle().pid())), Level.IDLE);
+        clients.update(List.of(Long.toString(process.handle().pid())), ClientNice.IDLE);
       }
 
       assertThat(field(process, NICE_AFTER_NAME)).isEqualTo("19");
@@ -78,11 +78,11 @@ class ClientSchedulingTest {
       String senderPid = Long.toString(sender.handle().pid());
       BigInteger all = ReservedCpuTest.mask(clientPid);
       assumeThat(all.bitCount()).isGreaterThan(1);
-      ClientScheduling clients = new ClientScheduling(reserved);
+      ClientScheduling clients = new ClientScheduling(reserved, 0);
 
       reserved.update(0.5, clients.pids());
       for (int i = 0; i < ClientScheduling.UPDATES_UNTIL_TITLE; i++) {
-        clients.update(List.of(clientPid, senderPid), Level.NICE_19);
+        clients.update(List.of(clientPid, senderPid), ClientNice.MAX);
       }
       reserved.bindNode(true, clients.spared());
 
@@ -90,6 +90,28 @@ class ClientSchedulingTest {
       assertThat(ofNode.bitCount()).isEqualTo(1);
       assertThat(ReservedCpuTest.mask(senderPid)).isEqualTo(ofNode);
       assertThat(ReservedCpuTest.mask(clientPid)).isEqualTo(all.andNot(ofNode));
+    }
+  }
+
+  @Test
+  void onlyBusyClientsCountAsRunnable() throws Exception {
+    String title = "postgres: app app 10.0.0.7(4011) SELECT";
+    Process busy =
+        new ProcessBuilder("bash", "-c", "exec -a \"$0\" sh -c 'echo; while :; do :; done'", title)
+            .start();
+    try (TitledProcess idle = TitledProcess.start(title)) {
+      assertThat(busy.getInputStream().read()).isEqualTo('\n');
+      ClientScheduling clients = new ClientScheduling(new ReservedCpu(0), 0);
+      assertThat(clients.runnable()).isZero();
+
+      for (int i = 0; i < ClientScheduling.UPDATES_UNTIL_TITLE; i++) {
+        clients.update(List.of("" + busy.pid(), "" + idle.handle().pid()), 17);
+      }
+
+      assertThat(clients.runnable()).isEqualTo(1);
+      assertThat(ProcessStat.of(busy.pid()).nice()).isEqualTo(17);
+    } finally {
+      busy.destroyForcibly();
     }
   }
 
