@@ -86,6 +86,10 @@ final class NetworksIT {
   void deadNameServerCostsNothingEvenAfterARestart() {
     startNameServer();
     form("pg-1.db.test", "pg-2.db.test", "arbiter.db.test");
+    // A fault during the first restore test would be reported until its repetition in 10 min.
+    await.untilAsserted(
+        TIMEOUT,
+        () -> assertThat(exec(ARBITER, "regent", "status").output()).contains("last verified"));
 
     network.run("kill -STOP $(</tmp/dnsmasq.pid)");
     failOver();

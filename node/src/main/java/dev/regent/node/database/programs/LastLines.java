@@ -13,11 +13,13 @@ public final class LastLines {
 
   /**
    * Matches lines that explain a failure: errors, and also messages about a bad configuration file
-   * or a port in use, which PostgreSQL logs at the level LOG.
+   * or a port in use, which PostgreSQL logs at the level LOG. pgBackRest says only in a warning why
+   * it cannot read a repository.
    */
   private static final Pattern REASON =
       Pattern.compile(
-          "(FATAL|PANIC|ERROR): (?!.*is starting up)|LOG: .* in file \"|LOG:  could not bind ");
+          "(FATAL|PANIC|ERROR): (?!.*is starting up)|LOG: .* in file \"|LOG:  could not bind "
+              + "| WARN: repo\\d+: \\[\\w+Error]");
 
   /** Matches lines that belong to the previous one. */
   private static final Pattern CONTINUATION = Pattern.compile(" (HINT|DETAIL|CONTEXT): ");

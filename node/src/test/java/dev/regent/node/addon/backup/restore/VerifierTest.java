@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
+import dev.regent.node.database.programs.LastLines;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,27 @@ class VerifierTest {
           """)
   void onlyAnErrorOfTheBackupFailsATest(boolean isCircumstance, String error) {
     assertThat(Kind.ENVIRONMENT.matches(BackupException.reported("", error)))
+        .isEqualTo(isCircumstance);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, [HostConnectError] unable to get address for 'arbiter.db.test'",
+    "false, [FileMissingError] unable to load info file"
+  })
+  void theWarningOfArchiveGetTellsAnUnreachableRepositoryFromADamagedOne(
+      boolean isCircumstance, String cause) {
+    String reason =
+        LastLines.reason(
+            """
+        2027-01-01 23:26:31.668 P00   WARN: repo1: %s
+        2027-01-01 23:26:31.668 P00  ERROR: [103]: unable to find a valid repository
+        [780] FATAL:  could not restore file "000000020000000000000009" from archive
+        """
+                .formatted(cause));
+
+    assertThat(reason).contains(cause);
+    assertThat(Kind.ENVIRONMENT.matches(BackupException.reported("", reason)))
         .isEqualTo(isCircumstance);
   }
 
