@@ -17,13 +17,6 @@ final class LoadFaults {
       ulimit -n 4096; export PGPASSWORD=$(cat /etc/regent/secrets/app)
       echo '%s' | pgbench -n -f - -j 2 -c %d -t %d -h %s -U app app""";
 
-  /** The doctor makes the node start programs while the 3,000 processes exit. */
-  private static final String STORM =
-      """
-      ulimit -n 4096
-      (for i in $(seq 3000); do exec {fd}<>/dev/tcp/%1$s/5432; done; sleep 5)
-      curl --silent --output /dev/null http://%1$s:7626/regent/doctor""";
-
   /** PostgreSQL itself delays or rejects logins under such a load. */
   private static final Duration SLOW_LOGIN = Duration.ofMinutes(2);
 
@@ -48,7 +41,14 @@ final class LoadFaults {
     operator.explainOutage(SLOW_LOGIN);
     operator.type(client, SESSIONS.formatted("\\sleep 3 s", 1000, 1, before.member().address()));
     operator.type(client, SESSIONS.formatted(BUSY, 1000, 1, before.member().address()));
-    operator.type(client, STORM.formatted(before.member().address()));
+    // The doctor makes the node start programs while the 3,000 processes exit.
+    operator.type(
+        client,
+        """
+        ulimit -n 4096
+        (for i in $(seq 3000); do exec {fd}<>/dev/tcp/%1$s/5432; done; sleep 5)
+        curl --silent --output /dev/null http://%1$s:7626/regent/doctor"""
+            .formatted(before.member().address()));
     assertThat(operator.awaitWrite().server())
         .as("the primary after the load")
         .isEqualTo(before.server());
