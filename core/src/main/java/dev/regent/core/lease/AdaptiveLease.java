@@ -139,6 +139,11 @@ public final class AdaptiveLease {
   private void pressed(Pressure pressure, long now) {
     if (pressure == Pressure.MANY_SESSIONS) {
       raiseTo(LONGEST, pressure.description(), now); // The delay would come without a warning.
+    } else if (pressure == Pressure.COLD_START) {
+      if (at(now).toNanos()
+          < UNDER_PRESSURE) { // A start does not recur, so it needs no calm period.
+        raiseTo(UNDER_PRESSURE, pressure.description(), now - CALM_PERIOD, now);
+      }
     } else if (pressure != Pressure.DISK) {
       raiseTo(UNDER_PRESSURE, pressure.description(), now);
     } else if (at(now).toNanos() > configured && now - raise.orElseThrow().at() > CALM_PERIOD) {
@@ -154,9 +159,13 @@ public final class AdaptiveLease {
   }
 
   private void raiseTo(long wanted, String reason, long now) {
+    raiseTo(wanted, reason, now, now);
+  }
+
+  private void raiseTo(long wanted, String reason, long calmSince, long now) {
     long nanos = abandoned.isPresent() ? Math.min(wanted, granted) : wanted;
     if (adapts && nanos >= at(now).toNanos()) {
-      raise = Optional.of(new Raise(nanos, reason, now));
+      raise = Optional.of(new Raise(nanos, reason, calmSince));
     }
   }
 }

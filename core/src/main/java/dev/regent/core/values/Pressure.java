@@ -4,6 +4,7 @@ package dev.regent.core.values;
 public enum Pressure {
   RUN_QUEUE("many processes wait for a CPU"),
   MANY_SESSIONS("PostgreSQL has very many connections for each CPU"),
+  COLD_START("its node has just started"),
   CPU_LIMIT("the CPU limit of its container or service is reached"),
   MEMORY("processes wait for memory"),
   DISK("the disks are saturated");

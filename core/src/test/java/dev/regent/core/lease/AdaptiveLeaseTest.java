@@ -83,6 +83,18 @@ class AdaptiveLeaseTest {
   }
 
   @Test
+  void aColdStartLengthensTheLeaseOnlyWhileItLasts() {
+    Optional<Pressure> cold = Optional.of(Pressure.COLD_START);
+    assertThat(grant(send(0, cold))).isEqualTo(3000);
+    assertThat(run(30, cold)).isEqualTo(3000);
+    assertThat(run(5, CALM)).isEqualTo(900);
+
+    run(1, BUSY);
+    run(1, cold);
+    assertThat(run(50, CALM)).as("a peak during the start").isEqualTo(3000);
+  }
+
+  @Test
   void theDelaysOfANewPrimaryDoNotCount() {
     run(9, CALM);
     grant(send(2000, CALM));

@@ -5,7 +5,6 @@ import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.TimingBuilder;
 import dev.regent.core.report.MemberFindings;
-import dev.regent.core.values.Pressure;
 import dev.regent.node.addresses.AddressFile;
 import dev.regent.node.addresses.AddressWatch;
 import dev.regent.node.api.MemberExtension;
@@ -42,7 +41,6 @@ import dev.regent.node.reload.ConfigurationSources;
 import dev.regent.node.reload.RemoteWriteSwitch;
 import dev.regent.node.reload.SettingsReload;
 import dev.regent.node.runtime.AddressBook;
-import dev.regent.node.runtime.PressureGauge;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.NodeSettings.Timing;
 import dev.regent.node.settings.PostgresSettings;
@@ -371,13 +369,10 @@ final class Guardian {
   }
 
   private Heartbeat.Load load() {
-    Optional<PressureGauge> gauge = data.map(unused -> PressureGauge.ofProcess());
+    Optional<MemberPressure> pressure =
+        data.map(it -> new MemberPressure(it.postgres().diagnostics()));
     return new Heartbeat.Load(
-        () ->
-            data.filter(it -> it.postgres().diagnostics().isCrowded())
-                .map(it -> Pressure.MANY_SESSIONS)
-                .or(() -> gauge.flatMap(it -> it.read(System.nanoTime()))),
-        lease -> longerLease = lease);
+        () -> pressure.flatMap(MemberPressure::read), lease -> longerLease = lease);
   }
 
   private void setMembers(MemberList memberList) {
