@@ -4,7 +4,7 @@
 
   <groupId>dev.regent</groupId>
   <artifactId>regent</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Regent</name>
   <description>Keeps PostgreSQL writable when a node dies, and never loses a write that it acknowledged.</description>
