@@ -150,3 +150,5 @@ require_extensions() {
 require_release_tools() { debian_packages jq gnupg; }
 
 require_mkdocs() { debian_packages mkdocs python3-pymdownx; }
+
+require_linters() { debian_packages shellcheck; }

@@ -21,7 +21,7 @@ result_file() { # result_file AREA
   [ "$1" != core ] || unrelated='^$'
   [ "$1" != tasks ] || unrelated=${unrelated/README|/} # This area runs commands of the README.
   echo "$results/$1-$({
-    area_column "$1" 5
+    declare -f "area_$1"
     { git ls-files --cached --others --exclude-standard | grep -vE "$unrelated"; area_classes "$1"; } | sort -u |
       xargs -d '\n' sha256sum 2>&1
   } | sha256sum | cut -c 1-16)"
@@ -48,12 +48,12 @@ test_classes() { # test_classes AREA [MAVEN-OPTION…]
 }
 
 test_area() ( # test_area AREA [MAVEN-OPTION…]
-  log=target/areas/$1.log result=$(result_file "$1") command=$(area_column "$1" 5)
+  log=target/areas/$1.log result=$(result_file "$1") command=$(declare -F "area_$1" || true)
   mkdir -p target/areas "$results"
   rm -f "$result"
   # shellcheck disable=SC2046,SC2086 # The columns must be split into words.
   {
-    require postgres $(area_column "$1" 3) && SECONDS=0 && ${command:-test_classes $1} "${@:2}" &&
+    require $(area_column "$1" 4) && SECONDS=0 && ${command:-test_classes $1} "${@:2}" &&
       printf '%s passed in %d:%02d\n' "$1" $((SECONDS / 60)) $((SECONDS % 60))
   } 2>&1 | tee "$log" && has_no_skips "$log" || exit
   # An option may leave tests out, and an edit during the run may not have been tested.
@@ -66,7 +66,7 @@ list_areas() {
   local area
   printf '%-16s %7s  %s\n' AREA MINUTES CONTENTS
   for area in $(area_names); do
-    printf '%-16s %7s  %s\n' "$area" "$(area_column "$area" 2)" "$(area_column "$area" 4)"
+    printf '%-16s %7s  %s\n' "$area" "$(area_column "$area" 3)" "$(area_column "$area" 5)"
   done
 }
 
@@ -92,9 +92,22 @@ test_all_areas() {
   trap 'summarize "${failed[@]}"; exit 130' INT TERM
   for area in $(area_names); do
     if ! [ -f "$(result_file "$area")" ]; then
-      echo "== $area: about $(area_column "$area" 2 | tr -d '~') minutes"
+      echo "== $area: about $(area_column "$area" 3 | tr -d '~') minutes"
       test_area "$area" || failed+=("$area")
     fi
   done
   summarize "${failed[@]}"
 }
+
+require_seed() { :; }
+
+area_core() { mvn verify "$@"; }
+
+area_lint() { docs/site/build && target/tools/bin/promtool test rules docker/observe/alerts-test.yml; }
+
+area_simulation() {
+  mvn test -pl core -am -Dtests.area=any -Dtest=SimulatorTest,ExhaustiveSearchTest,ClauseTest,InterruptedSequencesTest \
+    -Dsurefire.failIfNoSpecifiedTests=false -Dsimulation.seeds=3000 -Dexhaustive.states=200000 "$@"
+}
+
+area_failover-times() { bench/regression "$@"; }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * Tests what an operator sees in a browser when the primary, which also serves the web UI, fails.
  */
 @OnContainers
-@Area("image")
+@Area("clients")
 final class WebUiIT {
   private static final Duration RIGHT_WITHIN = Duration.ofSeconds(1);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** One member in a container on each of three hosts, as {@code docs/install/docker.md} says. */
 @OnContainers
 @Order(Order.DEFAULT + 6) // The shared cluster is no longer needed.
-@Area("image")
+@Area("networks")
 final class HostsIT {
   private static final Host FIRST = new Host("pg-1", 1);
   private static final Host SECOND = new Host("pg-2", 2);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /** Backs up to the arbiter's machine and restores, on machines with systemd. */
-@Area("packages")
+@Area("systemd")
 final class MachineBackupIT {
   private static final String SALES = "select count(*) from sale";
   private static final Map<String, Machine> MACHINES =

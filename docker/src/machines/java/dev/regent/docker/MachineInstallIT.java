@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Tests the other ways to get Regent onto machines: Ansible, the RPM, the archive and an update.
  */
-@Area("packages")
+@Area("install")
 final class MachineInstallIT {
   private static final List<Machine> MEMBERS = List.of(ARBITER, SECOND, FIRST);
   private static final TypedPage OTHER_SYSTEMS =

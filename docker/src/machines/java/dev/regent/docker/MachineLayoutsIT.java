@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * Adopts servers that Debian's tools do not list, and hands them back. No RPM-based distribution is
  * at hand, so Debian's programs imitate the layouts.
  */
-@Area("layouts")
+@Area("install")
 final class MachineLayoutsIT {
   private static final String PGDG_SERVER =
       """

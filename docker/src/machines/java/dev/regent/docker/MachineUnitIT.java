@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * Installs a release from its apt repository, and checks that PostgreSQL can do under Regent's unit
  * whatever it can do under Debian's.
  */
-@Area("unit")
+@Area("systemd")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class MachineUnitIT {

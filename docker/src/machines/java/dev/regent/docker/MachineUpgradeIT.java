@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * Upgrades PostgreSQL on machines with systemd, while applications write through their pooler. Both
  * versions are conda-forge's, because Debian has only one.
  */
-@Area("packages")
+@Area("systemd")
 final class MachineUpgradeIT {
   private static final Path VERSIONS = Path.of("../target/postgresql");
 

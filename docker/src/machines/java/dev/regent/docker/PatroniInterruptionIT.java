@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * Kills setup at each step of a migration and of the return, and then continues or undoes. Patroni
  * has its configuration in the data directory, and a client writes to every server that lets it.
  */
-@Area("patroni-faults")
+@Area("migration")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PatroniInterruptionIT {
   /** Patroni's own layout, in a directory whose parent belongs to root. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @OnContainers
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Order(Order.DEFAULT + 3) // It creates a cluster, which the following classes share.
-@Area("adoption")
+@Area("postgres")
 final class AdoptIT {
   private static final TypedPage PAGE = TypedPage.read(Path.of("../docs/install/migrate.md"));
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * Measures how soon third-party clients find the new primary with the URLs of {@code regent url}.
  */
 @OnContainers
-@Area("pooler")
+@Area("clients")
 final class ClientsIT {
   private static final List<String> CLIENTS = List.of("pgjdbc", "HikariCP", "libpq");
   private static final Duration PAUSE = Duration.ofMillis(5);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** {@code regent doctor} finds nothing on a healthy cluster, and every fault that is planted. */
 @OnContainers
 @Order(Order.DEFAULT + 2) // It starts with the shared cluster, and destroys it.
-@Area("administration")
+@Area("diagnosis")
 final class DoctorIT {
   private static final Path BAD_MACHINE = Path.of("src/test/resources/bad-machine.Dockerfile");
   private static final Duration BUILD = Duration.ofMinutes(5);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnContainers
 @Order(Order.DEFAULT + 4) // Other tests cannot reuse the cluster that it leaves.
-@Area("members")
+@Area("administration")
 final class GrowIT {
   @Test
   void membersAreAddedAndRemovedUnderLoadWithoutLosingACommit(Cluster cluster) {

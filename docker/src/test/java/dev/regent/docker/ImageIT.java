@@ -16,7 +16,7 @@ import org.testcontainers.utility.DockerImageName;
 
 /** Tests the image alone, with containers that run one command and exit. */
 @OnContainers
-@Area("image")
+@Area("clients")
 final class ImageIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration BUILD = Duration.ofMinutes(5);

@@ -45,7 +45,7 @@ final class ObserveIT {
           .build();
 
   @Test
-  @Area("image")
+  @Area("clients")
   void theHealthCheckOfAHealthyPrimaryAlwaysReturns200(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();

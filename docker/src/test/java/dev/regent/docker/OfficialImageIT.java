@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** A new Compose cluster with the official image's variables and an init script. */
 @OnContainers
-@Area("adoption")
+@Area("postgres")
 final class OfficialImageIT {
   @Test
   void theOfficialImagesVariablesAndInitScriptConfigureTheCluster(Cluster cluster)

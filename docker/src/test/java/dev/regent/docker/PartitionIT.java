@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * throughout.
  */
 @OnContainers
-@Area("partitions")
+@Area("failover")
 final class PartitionIT {
   private static final Duration FENCE_LIMIT = Duration.ofSeconds(2);
 

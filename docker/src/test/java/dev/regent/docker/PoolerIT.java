@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what applications behind {@code regent pooler} notice of switchovers and failovers. */
 @OnContainers
-@Area("pooler")
+@Area("clients")
 final class PoolerIT {
   private static final String SERVICE = "pooler";
   private static final String ADDRESS = "pooler:6432";

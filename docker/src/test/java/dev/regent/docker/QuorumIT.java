@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs clusters of its own.
-@Area("members")
+@Area("administration")
 final class QuorumIT {
   private static final Duration REPOINTING_LIMIT = Duration.ofSeconds(1);
   private static final int READERS = 3;

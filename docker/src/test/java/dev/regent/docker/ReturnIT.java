@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** A standby that has missed much WAL comes back. */
 @OnContainers
-@Area("replication")
+@Area("postgres")
 final class ReturnIT {
   /** In megabytes. */
   private static final int MISSED = 1100;

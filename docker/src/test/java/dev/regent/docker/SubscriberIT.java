@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Logical replication out of the cluster, and into it: nothing is missing. */
 @OnContainers
-@Area("replication")
+@Area("postgres")
 final class SubscriberIT {
   /** The rounds alternate between a switchover and a kill. */
   private static final int ROUNDS = 20;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * 20 ms of latency each way and 1 % packet loss.
  */
 @OnContainers
-@Area("partitions")
+@Area("networks")
 final class TwoSitesIT {
   private static final TypedPage PAGE =
       TypedPage.read(Path.of("../docs/backup/disaster-recovery.md"));

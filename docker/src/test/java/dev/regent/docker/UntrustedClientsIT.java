@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** A non-member that reaches the members' ports can neither run a command nor affect a failover. */
 @OnContainers
-@Area("partitions")
+@Area("networks")
 final class UntrustedClientsIT {
   private static final Duration FOR = Duration.ofSeconds(Integer.getInteger("regent.noise", 60));
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * needs an idle machine. {@code -Dregent.seconds=…} sets how long each healthy cluster is watched.
  */
 @OnContainers
-@Area("partitions")
+@Area("networks")
 final class ZonesIT {
   private static final Duration HEALTHY = Duration.ofSeconds(Long.getLong("regent.seconds", 60));
   private static final double LOSS = 0.01;

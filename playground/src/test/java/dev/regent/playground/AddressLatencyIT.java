@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * other load on the machine affects all of them alike.
  */
 @OnPlayground(started = false)
-@Area("pooler")
+@Area("speed")
 final class AddressLatencyIT {
   private static final int ROUNDS = Integer.getInteger("rounds", 40);
   private static final int STATEMENTS = 200;

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * -Dadministrator.seed=…} and {@code -Dadministrator.minutes=…} change the random sequence.
  */
 @OnPlayground(fresh = true)
-@Area("workload")
+@Area("failover")
 final class AdministratorAtWorkIT {
   private static final Logger LOG = LoggerFactory.getLogger(AdministratorAtWorkIT.class);
 

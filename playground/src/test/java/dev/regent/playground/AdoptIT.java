@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /** An existing primary and its standby are adopted in place. */
 @OnPlayground(started = false)
-@Area("adoption")
+@Area("postgres")
 final class AdoptIT {
   private static final Logger LOG = LoggerFactory.getLogger(AdoptIT.class);
   private static final String ROWS = "select count(*) from sale";

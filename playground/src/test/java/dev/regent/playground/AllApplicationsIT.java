@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Every application of the manual's compatibility table, on every address recommended for it. */
 @OnPlayground(older = true, started = false)
-@Area("pooler")
+@Area("applications")
 final class AllApplicationsIT {
   /** The lease is long, because ten applications start on the members' own processors. */
   private static final String SETTINGS =

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Follows the hot set from the primary to the standby's status. */
 @OnPlayground(patient = true)
-@Area("replication")
+@Area("postgres")
 final class CacheWarmingIT {
   private static final long TABLE_BYTES = 60_000_000;
 

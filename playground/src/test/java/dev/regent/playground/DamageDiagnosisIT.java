@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /** Like {@link DiagnosisIT}, for a member's damaged, lost or foreign files. */
 @OnPlayground(patient = true, shared = true)
-@Area("diagnosis-data")
+@Area("diagnosis")
 final class DamageDiagnosisIT {
   private TestCluster trial;
   private Cluster cluster;

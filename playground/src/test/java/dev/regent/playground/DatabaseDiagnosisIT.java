@@ -31,7 +31,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /** Like {@link DiagnosisIT}, for an administrator's mistakes in SQL and in settings. */
 @OnPlayground(patient = true, shared = true)
-@Area("diagnosis-data")
+@Area("diagnosis")
 final class DatabaseDiagnosisIT {
   private TestCluster trial;
   private Cluster cluster;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Barman, pgBadger and pg_cron, as Debian packages them, keep working across a failover. */
 @OnPlayground(started = false)
-@Area("replication")
+@Area("applications")
 final class DebianToolsIT {
   private static final String SETTINGS =
       """

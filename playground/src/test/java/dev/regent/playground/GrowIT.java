@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /** Members are added and removed under load, and no other member is restarted. */
 @OnPlayground(shared = true)
 @Order(2) // Other tests cannot reuse the cluster that it leaves.
-@Area("members")
+@Area("administration")
 final class GrowIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Logger LOG = LoggerFactory.getLogger(GrowIT.class);

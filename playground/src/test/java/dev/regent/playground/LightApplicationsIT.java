@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The applications that are cheap enough for CI. {@link AllApplicationsIT} has the others. */
 @OnPlayground(shared = true, patient = true)
 @Order(0)
-@Area("pooler")
+@Area("clients")
 final class LightApplicationsIT {
   @Test
   void djangoAndPgDumpSurviveASwitchoverAKillAndAPasswordChange(TestCluster trial)

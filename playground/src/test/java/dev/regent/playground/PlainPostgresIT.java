@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tasks that a DBA knows from a plain PostgreSQL server, on a cluster under load. */
 @OnPlayground(started = false)
-@Area("replication")
+@Area("postgres")
 final class PlainPostgresIT {
   @BeforeEach
   void startWithALongLease(TestCluster trial) throws IOException {

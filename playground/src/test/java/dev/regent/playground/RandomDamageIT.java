@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * selects one group of files.
  */
 @OnPlayground(patient = true)
-@Area("damage")
+@Area("random-faults")
 final class RandomDamageIT {
   private static final Logger LOG = LoggerFactory.getLogger(RandomDamageIT.class);
   private static final long SEED = Long.getLong("damage.seed", 1);

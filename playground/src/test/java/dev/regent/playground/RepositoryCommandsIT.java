@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * refresh.
  */
 @OnPlayground(started = false, fresh = true)
-@Area("backup-faults")
+@Area("backup")
 final class RepositoryCommandsIT {
   private static final String ROWS = "select string_agg(id::text, ',' order by id) from sale";
 

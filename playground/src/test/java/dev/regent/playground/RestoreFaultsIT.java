@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Restores a cluster whose members fail, lose their data, or have changed since the backup. */
 @OnPlayground(started = false, fresh = true)
-@Area("restore")
+@Area("backup")
 final class RestoreFaultsIT {
   private static final String ROWS = "select string_agg(id::text, ',' order by id) from sale";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);

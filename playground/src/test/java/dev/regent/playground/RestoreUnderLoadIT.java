@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * writer's ledger. The chosen times are in the test's log.
  */
 @OnPlayground(started = false, older = true, fresh = true)
-@Area("restore")
+@Area("backup")
 final class RestoreUnderLoadIT {
   @Test
   void restoresAcrossAFailoverARaisedLimitAndAForcedPromotionMatchTheLedger(TestCluster trial)

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** A member in another site, which takes over as planned, and when the first site is gone. */
 @OnPlayground(shared = true)
 @Order(3) // Other tests cannot reuse the cluster that it leaves.
-@Area("partitions")
+@Area("networks")
 final class SiteIT {
   private static final String THERE = "pg-3";
 

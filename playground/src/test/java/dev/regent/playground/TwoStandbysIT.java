@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * embedded PostgreSQL, which has no pg_basebackup.
  */
 @OnPlayground(standbys = 2, embedded = true)
-@Area("members")
+@Area("administration")
 final class TwoStandbysIT {
   @Test
   void afterAKillOneStandbyTakesOverTheOtherFollowsAndTheOldPrimaryRejoins(TestCluster trial) {

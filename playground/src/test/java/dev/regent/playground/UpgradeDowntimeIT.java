@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * objects and 10,000 tables.
  */
 @OnPlayground(older = true)
-@Area("upgrade")
+@Area("speed")
 final class UpgradeDowntimeIT {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeDowntimeIT.class);
   private static final int SCALE = Integer.getInteger("regent.scale", 1);

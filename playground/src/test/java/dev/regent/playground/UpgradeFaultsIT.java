@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * rest.
  */
 @OnPlayground(older = true, fresh = true)
-@Area("upgrade-faults")
+@Area("interruptions")
 final class UpgradeFaultsIT {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeFaultsIT.class);
   private static final int OLDER = 17;
@@ -102,7 +102,7 @@ final class UpgradeFaultsIT {
   }
 
   @Test
-  @Area("rollback-faults")
+  @Area("interruptions")
   void theSameCommandContinuesARollbackAfterAKillAtAnyStep(TestCluster trial) throws Exception {
     for (Step step : steps(not(Step::isOfUpgrade))) {
       for (Victim victim : Victim.values()) {
@@ -116,7 +116,7 @@ final class UpgradeFaultsIT {
 
   /** Only the standby has the old data, so the cluster has no primary until that member returns. */
   @Test
-  @Area("diagnosis-data")
+  @Area("diagnosis")
   void aStandbyThatIsKilledDuringARollbackIsTheFirstProblem(TestCluster trial) throws Exception {
     complete(trial, OLDER + 1, "upgrade", "--to", NEXT);
     Member standby = trial.standby();

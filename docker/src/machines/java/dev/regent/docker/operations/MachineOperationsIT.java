@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random operations on machines with the package. CONTRIBUTING.md describes the properties. */
-@Area("servers")
+@Area("random-machines")
 final class MachineOperationsIT {
   private static final Optional<Release> RELEASE =
       Optional.ofNullable(System.getProperty("operations.release")).map(Release::valueOf);
@@ -32,13 +32,13 @@ final class MachineOperationsIT {
   }
 
   @Test
-  @Area("servers-2")
+  @Area("operations")
   void everyOutcomeHoldsInANewCluster() {
     random(2);
   }
 
   @Test
-  @Area("servers-3")
+  @Area("random-machines")
   void everyOutcomeHoldsAfterAMigrationFromPatroni() {
     random(3);
   }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 @OnContainers
 @Order(Order.DEFAULT + 2) // It starts with the shared cluster, and destroys it.
-@Area("workload")
+@Area("failover")
 final class SerializabilityIT {
   private static final Logger LOG = LoggerFactory.getLogger(SerializabilityIT.class);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Random sequences of all operations. CONTRIBUTING.md describes the properties. */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs clusters of its own.
-@Area("operations")
+@Area("random-operations")
 final class LongOperationsIT {
   private static final List<Operation> ALL = List.of(Operation.values());
 
@@ -37,13 +37,13 @@ final class LongOperationsIT {
   }
 
   @Test
-  @Area("operations-2")
+  @Area("random-operations")
   void everyOutcomeHoldsInTheSequenceOfTheSecondSeed(Cluster cluster) {
     random(2, cluster);
   }
 
   @Test
-  @Area("operations-3")
+  @Area("random-operations")
   void everyOutcomeHoldsInAClusterUpdatedFromTheLastRelease(Cluster cluster) {
     random(5, cluster);
   }
@@ -57,7 +57,7 @@ final class LongOperationsIT {
 
   @ParameterizedTest
   @MethodSource("sequences")
-  @Area("workload")
+  @Area("operations")
   void replay(String steps, Cluster cluster) {
     Optional<Release> release =
         Optional.ofNullable(System.getProperty("operations.release")).map(Release::valueOf);

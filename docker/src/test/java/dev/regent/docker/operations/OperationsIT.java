@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** A few minutes of operations. {@link LongOperationsIT} runs all of them. */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs a cluster of its own.
-@Area("workload")
+@Area("operations")
 final class OperationsIT {
   private static final long SEED = 1;
   private static final Set<Operation> QUICK =

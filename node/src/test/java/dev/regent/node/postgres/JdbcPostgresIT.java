@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests one or two real servers of the newest installed PostgreSQL. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class JdbcPostgresIT {
   @TempDir Path folder;
 

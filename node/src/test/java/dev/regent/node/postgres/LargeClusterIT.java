@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /** Measures a node's queries on a server with a role and a database for each of many customers. */
 @NeedsPostgres
 @Isolated // It checks deadlines that other tests' load would break.
-@Area("replication")
+@Area("postgres")
 class LargeClusterIT {
   private static final Logger LOG = LoggerFactory.getLogger(LargeClusterIT.class);
   private static final int CUSTOMERS = 10_000;

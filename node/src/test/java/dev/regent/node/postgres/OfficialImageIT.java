@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A new cluster that is described by the official image's variables and scripts. */
 @NeedsPostgres
-@Area("adoption")
+@Area("postgres")
 class OfficialImageIT {
   private static final String PASSWORD = "it's \"mine\" $HOME";
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every difference between a new primary and a plain initdb server must be in the manual. */
 @NeedsPostgres
-@Area("adoption")
+@Area("postgres")
 class PlainServerIT {
   private static final Path PAGE = Path.of("..", "docs", "reference", "differences.md");
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests what a cluster needs from each supported major version. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class VersionsIT {
   @TempDir Path folder;
 

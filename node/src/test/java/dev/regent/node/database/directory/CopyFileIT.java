@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** S4: tests with real servers after which reboots a copy keeps its id. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class CopyFileIT {
   private static final String ANY = "-";
 

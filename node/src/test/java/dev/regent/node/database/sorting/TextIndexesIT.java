@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Uses a database whose catalogs record a different collation version. */
 @NeedsPostgres
-@Area("replication")
+@Area("postgres")
 class TextIndexesIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LOOK = Duration.ofMillis(20);

@@ -126,7 +126,7 @@ class MembershipIT {
   }
 
   @Test
-  @Area("members")
+  @Area("administration")
   void aKilledMemberStaysLostAfterGossipRemovesIt() {
     formRing(Duration.ofSeconds(2));
     kill(C);
@@ -140,7 +140,7 @@ class MembershipIT {
   /** This test waits the longest, so it starts first. */
   @Test
   @Order(1)
-  @Area("members")
+  @Area("administration")
   void twoOfThreeMeetAgainThoughTheThirdIsDead() {
     formRing(NEVER);
     kill(A);
@@ -154,7 +154,7 @@ class MembershipIT {
   }
 
   @Test
-  @Area("members")
+  @Area("administration")
   void aRestartedMemberRejoinsWhileAnotherIsDead() {
     members = List.of(A, B, C, D, E);
     addresses = addresses(members);

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A base backup is adopted in place as a standby's copy, if it fits the primary's history. */
 @NeedsPostgres
-@Area("adoption")
+@Area("postgres")
 class AdoptedBackupIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration LOOK = Duration.ofMillis(10);

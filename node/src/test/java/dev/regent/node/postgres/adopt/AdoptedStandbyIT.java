@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An existing standby becomes a member's copy, if it fits the primary's history. */
 @NeedsPostgres
-@Area("adoption")
+@Area("postgres")
 class AdoptedStandbyIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration LOOK = Duration.ofMillis(10);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An existing database becomes a cluster's first primary, with all of its content. */
 @NeedsPostgres
-@Area("adoption")
+@Area("postgres")
 class AdoptionIT {
   private static final String[] CONFIGURATION = {
     "shared_buffers = '32MB'",

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what {@code regent adopt} reports, and what a node leaves unchanged. */
 @NeedsPostgres
-@Area("adoption")
+@Area("postgres")
 class AdoptionRequestIT {
   @TempDir Path folder;
 

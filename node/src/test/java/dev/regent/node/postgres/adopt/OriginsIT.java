@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Adopts data directories that images, distributions and other tools have created. */
 @NeedsPostgres
-@Area("adoption")
+@Area("postgres")
 class OriginsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member can be cloned regardless of what clients do or lock. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class CloneIT {
   private static final int CONNECTIONS = 14;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

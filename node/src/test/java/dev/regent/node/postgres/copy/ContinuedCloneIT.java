@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /** Data that a member already has is not sent again. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class ContinuedCloneIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(2);

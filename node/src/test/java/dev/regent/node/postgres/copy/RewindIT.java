@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Rewinds an old primary that kept writing after another member was promoted. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class RewindIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(20);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clones members that have only initdb, pg_ctl and postgres. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class SqlBaseBackupIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LOOK = Duration.ofMillis(20);

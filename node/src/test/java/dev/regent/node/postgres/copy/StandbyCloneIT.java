@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A standby is cloned, and its copy follows the primary. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class StandbyCloneIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LOOK = Duration.ofMillis(5);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a tablespace outside the data directory, at the same path on every member. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class TablespaceIT {
   private static final String SUM = "select count(*) || ' ' || sum(n) from far";
 

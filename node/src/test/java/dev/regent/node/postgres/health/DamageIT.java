@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The probe finds damage that only new sessions meet, and the node repairs modes and its own files.
  */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class DamageIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);

@@ -24,7 +24,7 @@ import org.postgresql.PGConnection;
 
 /** Which processes of a real server are suspended while clients are blocked (S10). */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class InternalWritersIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /** PostgreSQL's log reaches the logger that has its own appender in logback.xml. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class ServerLogIT {
   private static final String PREFIX =
       "\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d\\.\\d{3} \\S+ \\[\\d+] client backend ";

@@ -38,7 +38,7 @@ import org.postgresql.replication.PGReplicationStream;
 /** Physical replication by a client that is not a member, such as Barman or pg_receivewal. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class BackupServerIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);

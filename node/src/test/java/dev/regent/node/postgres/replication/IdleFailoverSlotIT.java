@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Failover slots whose consumers never confirm anything, as on a quiet table. */
 @NeedsPostgres
-@Area("replication")
+@Area("postgres")
 class IdleFailoverSlotIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The members that may replicate change while the server is running. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class PeersIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration LOOK = Duration.ofMillis(50);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a standby whose primary is in another site, and that gets its WAL from another standby. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class RemoteUpstreamIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(50);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a standby in another site that replays WAL with a delay of one hour. */
 @NeedsPostgres
-@Area("replication")
+@Area("postgres")
 class ReplayDelayIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(50);

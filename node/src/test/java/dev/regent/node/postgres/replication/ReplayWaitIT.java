@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A synchronous standby that flushes WAL at once, but replays it seconds later. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class ReplayWaitIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members whose servers keep no more WAL than they must. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class SlotsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration LOOK = Duration.ofMillis(50);

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** A primary that subscribes to another server. */
 @NeedsPostgres
-@Area("replication")
+@Area("postgres")
 class SubscriptionsIT {
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionsIT.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

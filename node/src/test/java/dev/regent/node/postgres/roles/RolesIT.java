@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes to roles and passwords lock out neither the node nor the other members. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class RolesIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Client access by pg_hba.conf, in a real server. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class HbaClientAccessIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(5);

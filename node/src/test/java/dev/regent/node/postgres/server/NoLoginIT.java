@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Locked catalogs and closed databases do not keep a standby from becoming the primary. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class NoLoginIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(10);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes the settings of a running server. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class ReconfigurationIT {
   @TempDir Path folder;
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A standby whose replay waits for a long query, or has paused. */
 @NeedsPostgres
-@Area("replication")
+@Area("postgres")
 class ReplayConflictsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A diverged standby that has the history file of a timeline that it cannot follow (S16). */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class ForeignHistoryIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);

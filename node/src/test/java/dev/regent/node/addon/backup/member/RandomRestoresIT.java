@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * chooses the seeds.
  */
 @NeedsPostgres
-@Area("exact-restores")
+@Area("random-faults")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class RandomRestoresIT {
   private static final int MOMENTS = Integer.getInteger("restores.moments", 10);

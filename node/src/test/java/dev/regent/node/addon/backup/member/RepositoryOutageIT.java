@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Takes the repository away from a real primary, or replaces it. */
 @NeedsPostgres
-@Area("backup-faults")
+@Area("backup")
 class RepositoryOutageIT {
   /** With the paths of a test, PostgreSQL 15 has no space for all parts of archive_command. */
   private static final int VERSION = 17;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Takes backups under unfavorable conditions. */
 @NeedsPostgres
-@Area("backup-faults")
+@Area("backup")
 class BackupFaultsIT {
   @TempDir Path folder;
 

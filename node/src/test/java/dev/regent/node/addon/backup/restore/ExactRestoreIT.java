@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restores to the moment before or after commands whose effects are not tied to their commit. */
 @NeedsPostgres
-@Area("backup-faults")
+@Area("backup")
 class ExactRestoreIT {
   @TempDir Path folder;
 

@@ -49,7 +49,7 @@ import org.postgresql.PGConnection;
 /** A real PgBouncer in front of a real PostgreSQL. Only the members' health checks are faked. */
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @NeedsPostgres
-@Area("pooler")
+@Area("clients")
 class FollowerIT {
   private static final String PASSWORD = "app:it's \\secret";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * cluster has a version that no machine has installed.
  */
 @NeedsPostgres
-@Area("adoption")
+@Area("postgres")
 class PurgeProtectionIT {
   private static final String DROP = "/usr/bin/pg_dropcluster";
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the doctor's checks against a real server. */
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class ServerChecksIT {
   @TempDir Path folder;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NeedsPostgres
-@Area("server")
+@Area("postgres")
 class VacuumHorizonIT {
   @Test
   void namesEveryKindOfHolderAndOldDatabases(@TempDir Path folder) throws Exception {
