@@ -61,7 +61,7 @@ class FormerReleasesTest {
             () ->
                 Witness.verify(
                     new WitnessIdentity(
-                        ClusterHash.of("regent"),
+                        ClusterHash.of(settings.cluster()),
                         me,
                         List.of(),
                         true,
@@ -88,6 +88,17 @@ class FormerReleasesTest {
             tuple("postgres.settings.search_path", Optional.of("'app, public'")));
     assertThat(new ConfirmedWal(new MemberId("pg-master"), release).read())
         .isEqualTo(new Position(4, new Lsn(0x1971C50)));
+  }
+
+  @Test
+  void theSettingsAndTheConfirmedPositionOfRelease050AreRead() throws IOException {
+    Path release = Path.of("src/test/resources/releases/0.5.0");
+
+    assertThat(ClusterSettingsFile.in(release).read().changes())
+        .extracting(ClusterSetting::key, ClusterSetting::value)
+        .contains(tuple("postgres.settings.search_path", Optional.of("app, public")));
+    assertThat(new ConfirmedWal(new MemberId("pg-1"), release).read())
+        .isEqualTo(new Position(4, new Lsn(0x191C450)));
   }
 
   /** After a downgrade, this version must not overwrite what only the later version can read. */
