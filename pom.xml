@@ -461,7 +461,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Compiling the node takes minutes on one core, so mvn verify builds the images meanwhile. The container tests repeat
+      <!-- Compiling the node takes minutes on one core, so mvn verify builds the image meanwhile. The container tests repeat
            the build, which then takes seconds, and they report it if it fails. -->
       <id>images</id>
       <activation>
@@ -487,7 +487,7 @@
                   <skip>${skipTests}</skip>
                   <async>true</async>
                   <executable>sh</executable>
-                  <commandlineArgs>-c "mkdir -p target; docker compose --profile observe build >target/image.log 2>&amp;1 || true"</commandlineArgs>
+                  <commandlineArgs>-c "mkdir -p target; docker compose build >target/image.log 2>&amp;1 || true"</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
@@ -507,13 +507,8 @@
       </properties>
     </profile>
     <profile>
-      <!-- Enables Error Prone and NullAway. -Dunchecked skips them, to rebuild code that has already been checked. -->
+      <!-- Enables Error Prone and NullAway, which slow the compiler down. The area lint uses this profile. -->
       <id>checked</id>
-      <activation>
-        <property>
-          <name>!unchecked</name>
-        </property>
-      </activation>
       <build>
         <plugins>
           <plugin>
@@ -592,20 +587,15 @@
             <version>3.11.0</version>
             <configuration>
               <java>
+                <includes>
+                  <include>src/*/java/**/*.java</include>
+                </includes>
                 <googleJavaFormat>
                   <version>${google-java-format.version}</version>
                 </googleJavaFormat>
                 <removeUnusedImports/>
               </java>
             </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <phase>process-sources</phase>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

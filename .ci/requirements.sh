@@ -1,8 +1,9 @@
-# Sourced by .ci/run and ./regent test, in the top directory. Each function require_NAME installs one requirement of the tests
+# Sourced by ./regent test, in the top directory. Each function require_NAME installs one requirement of the tests
 # unless it is present, or names what is missing. Programs that need not be installed system-wide go to target/.
 # shellcheck shell=bash
 # shellcheck source=.ci/debian.sh
 source .ci/debian.sh
+source .mvn/jdk.sh
 
 require() { # require NAME…
   local name
@@ -42,6 +43,18 @@ trixie_program() { # trixie_program WRAPPER PACKAGE…
   printf '#!/bin/sh\nexec "%s" --library-path "%s" "%s" "$@"\n' "$loader" "${loader%/*}" "$root/usr/sbin/${1##*/}" >"$1"
   chmod +x "$1"
 }
+
+# Maven checks the format only when it runs on Java 21 or later itself, so JAVA_HOME must point there.
+require_maven() {
+  command -v mvn >/dev/null || debian_packages maven || return
+  if ! find_jdk 2>/dev/null && can_install; then
+    install_packages openjdk-25-jdk-headless || install_packages openjdk-21-jdk-headless || true
+  fi
+  find_jdk
+}
+
+# The tests of the fence and of the virtual IP use the machine's own programs.
+require_firewall() { { command -v nft && command -v ip; } >/dev/null || debian_packages nftables iproute2; }
 
 require_docker() {
   if ! { docker info && docker compose version && docker image inspect debian:trixie-slim; } >/dev/null 2>&1; then
@@ -147,8 +160,16 @@ require_extensions() {
   done
 }
 
+require_loop_devices() {
+  [ -w /dev/loop-control ] || missing "root and a kernel with loop devices" || return
+  debian_packages e2fsprogs mount xfsprogs
+}
+
 require_release_tools() { debian_packages jq gnupg; }
 
 require_mkdocs() { debian_packages mkdocs python3-pymdownx; }
 
-require_linters() { debian_packages shellcheck; }
+# Debian has no actionlint.
+require_linters() {
+  debian_packages shellcheck && conda_packages target/tools/actionlint actionlint=1.7.12 && PATH=$PWD/target/tools/actionlint/bin:$PATH
+}

@@ -1,7 +1,7 @@
 # Shared functions of the benchmarks: they start the cluster of docker-compose.yml, find its roles, and compute statistics.
 # shellcheck shell=bash
 script=$(realpath "$0")
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 source .mvn/jdk.sh
 
 say() { echo "bench: $*" >&2; }

@@ -35,7 +35,7 @@ RUN --mount=type=secret,id=extra_ca --mount=type=cache,id=regent-m2,target=/root
       update-ca-certificates >/dev/null; \
     fi; \
     export MAVEN_OPTS="-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow"; \
-    mvn -B -q -ntp -pl protocol,core,node,writer -Dmaven.test.skip=true -Dspotless.check.skip -Dunchecked -Psbom package \
+    mvn -B -q -ntp -pl protocol,core,node,writer -Dmaven.test.skip=true -Psbom package \
       || { echo "Maven failed. Behind a proxy that re-signs TLS: EXTRA_CA=FILE docker compose build" >&2; exit 1; }
 COPY docker/NewerClasses.java docker/
 RUN java docker/NewerClasses.java */target/lib/picocli-*.jar

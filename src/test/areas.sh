@@ -1,113 +1,133 @@
-# Sourced by ./regent test and .ci/run, in the top directory. Runs the areas of src/test/areas, and remembers which have passed.
+# Sourced by ./regent test, in the top directory. Runs the areas of src/test/areas.
 # shellcheck shell=bash
+source src/test/results.sh
+source src/test/commands.sh
 
-# The results are outside the checkout, so that they survive mvn clean and hold for every clone with the same sources.
-results=${XDG_CACHE_HOME:-${HOME-}/.cache}/regent/tests
-
-area_names() { grep -o '^[a-z0-9-]\+' src/test/areas; }
-
-area_column() { # area_column AREA NUMBER
-  awk -F ' *[|] *' -v area="$1" -v number="$2" '$1 == area { print $number }' src/test/areas
+area_names() { # area_names [TIER]
+  awk -F ' *[|] *' -v tier="${1-}" '/^[a-z0-9]/ && (tier == "" || $2 == tier) { print $1 }' src/test/areas
 }
 
-area_classes() { # area_classes AREA
-  grep -rlF --include='*IT.java' "@Area(\"$1\")" -- */src | sort
+area_column() { # area_column AREA tier|minutes|requirements|contents
+  local -A numbers=([tier]=2 [minutes]=3 [requirements]=4 [contents]=5)
+  awk -F ' *[|] *' -v area="$1" -v number="${numbers[$2]}" '$1 == area { print $number }' src/test/areas
 }
 
-# The name of an area's result depends on all files, except those that cannot change it: the classes of other areas, the
-# other rows of the table, and the pages that only the core's tests read.
-result_file() { # result_file AREA
-  local unrelated='IT\.java$|^src/test/areas$|^(README|CONTRIBUTING)\.md$|^docs/evidence'
-  [ "$1" != core ] || unrelated='^$'
-  [ "$1" != tasks ] || unrelated=${unrelated/README|/} # This area runs commands of the README.
-  echo "$results/$1-$({
-    declare -f "area_$1"
-    { git ls-files --cached --others --exclude-standard | grep -vE "$unrelated"; area_classes "$1"; } | sort -u |
-      xargs -d '\n' sha256sum 2>&1
-  } | sha256sum | cut -c 1-16)"
-}
+is_search() { [[ $1 == random-* ]]; }
 
-has_no_skips() { # has_no_skips LOG
-  local skipped
-  skipped=$(grep -E '[0-9]+:[0-9]+ .* skipped: ' "$1") || return 0
-  printf 'These tests were skipped, so the run is incomplete:\n%s\n' "$skipped" >&2
-  return 1
+# Prints the areas that a name selects. The names of earlier versions select the areas that have their tests now.
+areas_named() { # areas_named NAME
+  case $1 in
+    manual | alerts) echo lint ;;
+    server | replication | adoption) echo postgres ;;
+    partitions) echo networks failover ;;
+    members) echo administration ;;
+    diagnosis-data) echo diagnosis ;;
+    restore | backup-faults) echo backup ;;
+    upgrade-faults | rollback-faults) echo upgrade interruptions ;;
+    pooler | image) echo clients ;;
+    debian13 | packages) echo install systemd ;;
+    layouts) echo install ;;
+    machines | tasks) echo procedures ;;
+    unit) echo systemd ;;
+    workload) echo failover operations ;;
+    servers-2) echo operations ;;
+    servers | servers-3) echo random-machines ;;
+    operations-2 | operations-3) echo random-operations ;;
+    damage | exact-restores) echo random-faults ;;
+    patroni) echo migration ;;
+    patroni-faults) echo migration interruptions ;;
+    *) area_names | grep -xF -- "$1" ;;
+  esac
 }
-
-# Maven builds only the modules that the area needs, and loads only its classes.
-test_classes() { # test_classes AREA [MAVEN-OPTION…]
-  local classes options=()
-  classes=$(area_classes "$1") || { echo "regent: no test has @Area(\"$1\")." >&2 && return 2; }
-  [[ $classes != *docker/src/machines/* ]] || options+=(-Pmachines)
-  [[ $classes != *docker/src/browser/* ]] || options+=(-Pbrowser)
-  rm -f ./*/target/failsafe-reports/failsafe-summary.xml # A module in which no test runs would report its previous failures.
-  # shellcheck disable=SC2001 # The pattern applies to each line.
-  mvn -B verify -pl "$(cut -d / -f 1 <<<"$classes" | uniq | paste -s -d ,)" -am -Dspotless.check.skip "-Dtests.area=$1" \
-    -Dtest=None "-Dit.test=$(sed 's#.*/java/##' <<<"$classes" | paste -s -d ,)" \
-    -D{surefire,failsafe}.failIfNoSpecifiedTests=false "${options[@]}" "${@:2}"
-}
-
-test_area() ( # test_area AREA [MAVEN-OPTION…]
-  log=target/areas/$1.log result=$(result_file "$1") command=$(declare -F "area_$1" || true)
-  mkdir -p target/areas "$results"
-  rm -f "$result"
-  # shellcheck disable=SC2046,SC2086 # The columns must be split into words.
-  {
-    require $(area_column "$1" 4) && SECONDS=0 && ${command:-test_classes $1} "${@:2}" &&
-      printf '%s passed in %d:%02d\n' "$1" $((SECONDS / 60)) $((SECONDS % 60))
-  } 2>&1 | tee "$log" && has_no_skips "$log" || exit
-  # An option may leave tests out, and an edit during the run may not have been tested.
-  if [ $# -eq 1 ] && [ "$result" = "$(result_file "$1")" ]; then
-    echo "$(tail -n 1 "$log" | cut -d ' ' -f 2-) on $(date +%F)" >"$result"
-  fi
-)
 
 list_areas() {
-  local area
-  printf '%-16s %7s  %s\n' AREA MINUTES CONTENTS
-  for area in $(area_names); do
-    printf '%-16s %7s  %s\n' "$area" "$(area_column "$area" 3)" "$(area_column "$area" 5)"
-  done
+  awk -F ' *[|] *' 'BEGIN { format = "%-17s %-9s %7s  %s\n"; printf format, "AREA", "TIER", "MINUTES", "CONTENTS" }
+    /^[a-z0-9]/ { printf format, $1, $2, $3, $5 }' src/test/areas
 }
 
-summarize() { # summarize [FAILED-AREA…]
-  local area outcome remaining=0
-  printf '\nSummary\n'
-  for area in $(area_names); do
-    if ! outcome=$(cat "$(result_file "$area")" 2>/dev/null); then
-      remaining=$((remaining + 1)) outcome="has not run on these sources"
-      [[ " $* " != *" $area "* ]] || outcome="FAILED: see target/areas/$area.log"
-    fi
-    printf '  %-16s %s\n' "$area" "$outcome"
+# Installs the area's requirements, notes the time at which its tests begin, and runs them.
+execute_area() { # execute_area AREA [MAVEN-OPTION…]
+  trap 'exit 143' TERM # With a trap, the shell waits until the tests have cleaned up.
+  # shellcheck disable=SC2046 # The column must be split into words.
+  require maven $(area_column "$1" requirements) || return
+  echo "$EPOCHSECONDS" >"target/areas/$1.begin"
+  if declare -F "area_$1" >/dev/null; then "area_$1" "${@:2}"; else test_classes "$@"; fi
+}
+
+# The area has its own process group, so that a signal to this script ends all of its processes.
+supervise_area() { # supervise_area AREA [MAVEN-OPTION…]
+  local job status=0 signal=
+  set -m
+  (trap 'exit 143' TERM && execute_area "$@" 2>&1 | tee "target/areas/$1.log") </dev/null &
+  job=$!
+  set +m
+  trap 'signal=yes; kill -TERM -- -$job 2>/dev/null' INT TERM HUP
+  wait $job || status=$?
+  [ -z "$signal" ] || { wait $job 2>/dev/null; status=130; }
+  trap - INT TERM HUP
+  return $status
+}
+
+test_area() { # test_area AREA [--seed N] [--minutes N] [MAVEN-OPTION…]
+  local area=$1 seed='' minutes='' options=() obstacle commit='' status=0 outcome=passed seconds skipped
+  shift
+  if is_search "$area"; then
+    seed=$(((RANDOM << 15 | RANDOM) + 1)) minutes=$(area_column "$area" minutes)
+  fi
+  while [ $# -gt 0 ]; do
+    case $1 in
+      --seed | --minutes)
+        is_search "$area" || fail "$1 is only for the areas whose names begin with random-."
+        [[ ${2-} =~ ^[1-9][0-9]{0,9}$ ]] || fail "$1 needs a positive number of at most ten digits."
+        printf -v "${1#--}" %s "$2"
+        shift
+        ;;
+      *) options+=("$1") ;;
+    esac
+    shift
   done
-  if [ $remaining -gt 0 ]; then
-    echo "Areas that have not passed: $remaining. Run ./regent test --all again to continue with them."
+  obstacle=$(recording_obstacle)
+  [ ${#options[@]} -eq 0 ] || obstacle="an option can leave tests out (${options[*]})"
+  [ -n "$obstacle" ] || commit=$(git rev-parse --short=12 HEAD)
+  echo "== $area: about ${minutes:-$(area_column "$area" minutes)} minutes${seed:+, seed $seed}"
+  [ -z "$obstacle" ] || echo "regent: this run will not be recorded, because $obstacle."
+
+  mkdir -p target/areas
+  rm -f "target/areas/$area.begin"
+  supervise_area "$area" "${options[@]}" || status=$?
+  if [ $status -eq 130 ] || [ $status -eq 143 ]; then
+    echo "regent: $area was interrupted, and no result was recorded. Run the command again to continue." >&2
+    exit 130
+  elif ! [ -f "target/areas/$area.begin" ]; then
+    echo "regent: $area did not start, because a requirement is missing. No result was recorded." >&2
+    return 3
+  elif [ $status -ne 0 ]; then
+    outcome=failed
+  elif skipped=$(grep -aE '[0-9]+:[0-9]+ .* skipped: ' "target/areas/$area.log"); then
+    printf 'regent: %s is incomplete, and no result was recorded. These tests were skipped:\n%s\n' "$area" "$skipped" >&2
     return 1
   fi
-  echo "Every area has passed, and no test was skipped."
+
+  seconds=$((EPOCHSECONDS - $(<"target/areas/$area.begin")))
+  [ -n "$obstacle" ] || is_unchanged_since "$commit" || obstacle="the checkout changed during the run"
+  printf '== %s %s in %d:%02d%s. Its output is in %s.\n' "$area" $outcome $((seconds / 60)) $((seconds % 60)) \
+    "${seed:+ with --seed $seed}" "target/areas/$area.log"
+  if [ -n "$obstacle" ]; then
+    echo "regent: the result was not recorded, because $obstacle."
+  else
+    record "$area" "$commit" $outcome $seconds "$seed"
+    echo "regent: the result is in $results. Commit that file."
+  fi
+  [ $outcome = passed ]
 }
 
-test_all_areas() {
+# Runs the areas that do not count yet, and continues after a failure.
+test_missing_areas() { # test_missing_areas [TIER]
   local area failed=()
-  trap 'summarize "${failed[@]}"; exit 130' INT TERM
-  for area in $(area_names); do
-    if ! [ -f "$(result_file "$area")" ]; then
-      echo "== $area: about $(area_column "$area" 3 | tr -d '~') minutes"
-      test_area "$area" || failed+=("$area")
-    fi
+  for area in $(area_names "$@"); do
+    counts "$area" || test_area "$area" || failed+=("$area")
   done
-  summarize "${failed[@]}"
+  echo
+  print_status || [ "${1-}" != gate ] || [ ${#failed[@]} -gt 0 ] || return 1
+  [ ${#failed[@]} -eq 0 ] || { echo "regent: these areas did not pass: ${failed[*]}. See target/areas." >&2 && return 1; }
 }
-
-require_seed() { :; }
-
-area_core() { mvn verify "$@"; }
-
-area_lint() { docs/site/build && target/tools/bin/promtool test rules docker/observe/alerts-test.yml; }
-
-area_simulation() {
-  mvn test -pl core -am -Dtests.area=any -Dtest=SimulatorTest,ExhaustiveSearchTest,ClauseTest,InterruptedSequencesTest \
-    -Dsurefire.failIfNoSpecifiedTests=false -Dsimulation.seeds=3000 -Dexhaustive.states=200000 "$@"
-}
-
-area_failover-times() { bench/regression "$@"; }

@@ -21,7 +21,7 @@ final class ReleaseIT {
     assertThat(checksums())
         .isEqualTo(first)
         .contains("_amd64.deb", "_arm64.deb", ".x86_64.rpm", ".aarch64.rpm")
-        .contains("-linux-amd64.tar.gz", "-linux-arm64.tar.gz");
+        .contains("-linux-amd64.tar.gz", "-linux-arm64.tar.gz", "test-results.txt");
     Path bill = MachineCluster.find(BuiltRelease.FOLDER, "*-linux-arm64.cdx.json");
     assertThat(
             new ObjectMapper().readTree(bill.toFile()).path("components").findValuesAsText("name"))
