@@ -35,7 +35,18 @@ public final class AreaFilter implements PostDiscoveryFilter {
   @Override
   public FilterResult apply(TestDescriptor test) {
     String area = requireListed(areaOf(test));
-    return FilterResult.includedIf(selected.equals(ANY) || selected.equals(area));
+    return FilterResult.includedIf(
+        selected.equals(ANY)
+            || selected.equals(area)
+            || (selected.equals(Timed.AREA) && isTimed(test)));
+  }
+
+  private static boolean isTimed(TestDescriptor test) {
+    return test.getSource()
+            .flatMap(AreaFilter::element)
+            .filter(element -> element.isAnnotationPresent(Timed.class))
+            .isPresent()
+        || test.getParent().filter(AreaFilter::isTimed).isPresent();
   }
 
   /** No command would ever run a test whose area is misspelled. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
 import dev.regent.testing.Area;
+import dev.regent.testing.Timed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ final class WebUiIT {
       }""";
 
   @Test
+  @Timed
   void theWebUiOfAKilledPrimaryShowsItsSuccessor(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member old = cluster.primary();

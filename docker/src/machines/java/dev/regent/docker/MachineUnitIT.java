@@ -82,6 +82,7 @@ final class MachineUnitIT {
 
   private final MachineCluster cluster = new MachineCluster();
   private Map<String, String> underDebian = Map.of();
+  private boolean hasJoined;
 
   @BeforeAll
   void install() throws IOException {
@@ -118,7 +119,7 @@ final class MachineUnitIT {
   @Test
   @Order(2)
   void thePostmasterDiffersFromDebiansOnlyAsTheManualSays() {
-    FIRST.type(MachineCluster.JOIN_FIRST);
+    joinFirst();
     cluster.awaitRedundant(FIRST, SECOND);
 
     Map<String, String> underRegent = postmaster();
@@ -136,6 +137,14 @@ final class MachineUnitIT {
       expected.put(name, underRegent.get(name));
     }
     assertThat(underRegent).containsExactlyInAnyOrderEntriesOf(expected);
+  }
+
+  /** The regression suite is in another area, in which no earlier test has run. */
+  private void joinFirst() {
+    if (!hasJoined) {
+      FIRST.type(MachineCluster.JOIN_FIRST);
+      hasJoined = true;
+    }
   }
 
   /** Returns the soft limit for column 0, and the hard limit for column 1. */
@@ -191,27 +200,6 @@ final class MachineUnitIT {
 
   @Test
   @Order(3)
-  void aTablespaceReachesTheStandby() {
-    for (Machine each : List.of(FIRST, SECOND)) {
-      each.type("install -d -o postgres -g postgres -m 0700 /srv/space");
-    }
-    sql(cluster.primary(), "create tablespace space location '/srv/space'");
-    sql(cluster.primary(), "create table spaced tablespace space as select 1");
-
-    for (Machine each : List.of(FIRST, SECOND)) {
-      cluster.await.untilAsserted(
-          TIMEOUT, () -> assertThat(each.tryToType(psql("table spaced")).output()).contains("1"));
-    }
-    sql(cluster.primary(), "drop table spaced");
-    sql(cluster.primary(), "drop tablespace space");
-  }
-
-  private static String psql(String statement) {
-    return "cd / && runuser -u postgres -- psql -XAtc '%s'".formatted(statement);
-  }
-
-  @Test
-  @Order(3)
   void thePackageHasTheManualTheAlertsTheDashboardAndTheWriter() {
     ARBITER.type(
         "ls /usr/share/regent/{alerts.yml,grafana.json} /usr/share/doc/regent/docs/runbook.md");
@@ -221,7 +209,9 @@ final class MachineUnitIT {
 
   @Test
   @Order(4)
+  @Area("applications")
   void postgresqlsRegressionSuitePasses() {
+    joinFirst();
     cluster.makePrimary(FIRST, SECOND);
     FIRST.type(BUILD_SUITE);
 

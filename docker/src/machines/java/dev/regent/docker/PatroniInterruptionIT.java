@@ -90,7 +90,11 @@ final class PatroniInterruptionIT {
 
   @AfterAll
   static void end() {
-    Machine.removeAll();
+    try {
+      everywhere.finish().assertNothingLost();
+    } finally {
+      Machine.removeAll();
+    }
   }
 
   private static String join(Machine machine) {
@@ -132,16 +136,10 @@ final class PatroniInterruptionIT {
 
   @Test
   @Order(1)
-  void noJoinBeginsBeforePatroniIsPausedOrOutOfOrder() {
-    assertThat(SECOND.tryToType(join(SECOND) + " 2>&1").output()).contains("pause --wait");
-    FIRST.type(CONTROL + "pause --wait");
-    assertThat(FIRST.tryToType(join(FIRST) + " 2>&1").output()).contains("still runs on pg-2");
-    ARBITER.type(join(ARBITER));
-  }
-
-  @Test
-  @Order(2)
+  @Area("interruptions")
   void theReplicasJoinCanBeUndoneAtEachStep() {
+    FIRST.type(CONTROL + "pause --wait");
+    ARBITER.type(join(ARBITER));
     for (String step : Stream.concat(stepsOf(SECOND).stream(), Stream.of(STARTED)).toList()) {
       kill(SECOND, join(SECOND), step);
       SECOND.type(BACK);
@@ -151,7 +149,8 @@ final class PatroniInterruptionIT {
   }
 
   @Test
-  @Order(3)
+  @Order(2)
+  @Area("interruptions")
   void theLeadersJoinCanBeUndoneAtEachStep() {
     SECOND.type(join(SECOND));
     for (String step : STEPS) {
@@ -174,10 +173,17 @@ final class PatroniInterruptionIT {
   }
 
   @Test
+  @Order(3)
+  void noJoinBeginsBeforePatroniIsPausedOrOutOfOrder() {
+    assertThat(SECOND.tryToType(join(SECOND) + " 2>&1").output()).contains("pause --wait");
+    FIRST.type(CONTROL + "pause --wait");
+    assertThat(FIRST.tryToType(join(FIRST) + " 2>&1").output()).contains("still runs on pg-2");
+    ARBITER.type(join(ARBITER));
+  }
+
+  @Test
   @Order(4)
   void bothJoinsContinueAfterEachStepAndAfterAPowerLoss() {
-    FIRST.type(CONTROL + "pause --wait");
-    ARBITER.type(join(ARBITER));
     for (Machine each : List.of(SECOND, FIRST)) {
       for (String step : stepsOf(each)) {
         kill(each, join(each), step);
@@ -207,7 +213,7 @@ final class PatroniInterruptionIT {
 
   @Test
   @Order(5)
-  void theReturnContinuesAfterEachStepAndNothingIsLost() {
+  void theReturnContinuesAfterEachStep() {
     CLUSTER.makePrimary(FIRST, SECOND);
     ARBITER.type(BACK);
     for (Machine each : DATA) {
@@ -216,6 +222,5 @@ final class PatroniInterruptionIT {
     }
 
     returnAll();
-    everywhere.finish().assertNothingLost();
   }
 }

@@ -14,9 +14,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.SpeedLimit;
+import dev.regent.testing.Timed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * Patroni has Debian's layout, synchronous mode, permanent slots and an API with a password.
  */
 @Area("migration")
+@Timed
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PatroniMigrationIT {
   private static final String AUTHENTICATION =
@@ -106,7 +110,7 @@ final class PatroniMigrationIT {
 
   @Test
   @Order(2)
-  void theMigrationStopsWritesOnceAndClonesNothing() {
+  void theMigrationLosesNoCommitAndClonesNothing() {
     List<String> inodes = PatroniMachines.inodes();
     RemoteWriter balanced = PatroniMachines.throughHaproxy();
 
@@ -121,7 +125,10 @@ final class PatroniMigrationIT {
     assertThat(PatroniMachines.health(SECOND, "/replica")).isEqualTo("200");
     Duration longest = outages.stream().max(Duration::compareTo).orElseThrow();
     Output.measured("from Patroni to Regent, through HAProxy", longest, Duration.ofSeconds(10));
-    assertThat(outages).filteredOn(it -> it.toMillis() > 2000).hasSizeLessThan(2);
+    outages.stream()
+        .sorted(Comparator.reverseOrder())
+        .skip(1)
+        .forEach(second -> SpeedLimit.check("a second outage", second, Duration.ofSeconds(2)));
   }
 
   @Test

@@ -84,24 +84,6 @@ abstract class RoutineCases {
     assertThat(FIRST.type("cat /etc/regent/*.conf")).isEqualTo(files);
   }
 
-  @Test
-  @Order(2)
-  void aSettingReachesAMemberThatWasDownAndIsInTheHistory() {
-    cluster.makePrimary(FIRST, SECOND);
-    SECOND.type("systemctl stop regent");
-
-    assertThat(FIRST.type("regent config set work_mem 24MB")).contains("pg-2: it does not answer");
-    awaitWorkMemory(FIRST, "24MB");
-    SECOND.type("systemctl start regent");
-
-    cluster.awaitRedundant(FIRST, SECOND);
-    awaitWorkMemory(SECOND, "24MB");
-    assertThat(ARBITER.type("regent history").lines())
-        .filteredOn(line -> line.contains("postgres.settings.work_mem is stored as \"24MB\""))
-        .map(line -> line.split(" +", -1)[2])
-        .containsExactlyInAnyOrder("pg-1", "pg-2", "arbiter");
-  }
-
   private void awaitWorkMemory(Machine machine, String value) {
     cluster.await.until(
         "work_mem is %s on %s".formatted(value, machine.name()),
@@ -110,7 +92,7 @@ abstract class RoutineCases {
   }
 
   @Test
-  @Order(3)
+  @Order(2)
   void aPasswordChangeReachesEveryMemberIncludingOneThatMissedIt() {
     cluster.makePrimary(FIRST, SECOND);
     String former = FIRST.type("cat /etc/regent/secrets/app").strip();
@@ -146,7 +128,7 @@ abstract class RoutineCases {
   }
 
   @Test
-  @Order(4)
+  @Order(3)
   void theDataDirectoryMovesToAnotherDiskAndStaysThereThroughARewind() {
     String link = debian.versioned("/var/lib/postgresql/17/main");
     cluster.makePrimary(SECOND, FIRST);
@@ -181,7 +163,7 @@ abstract class RoutineCases {
 
   /** The routing table prefers another address of the machine to the configured one. */
   @Test
-  @Order(5)
+  @Order(4)
   void oneMemberGetsANewAddressAndConnectsFromIt() {
     cluster.makePrimary(FIRST, SECOND);
     String copy = copyOf(SECOND);
@@ -221,11 +203,12 @@ abstract class RoutineCases {
 
   /** The new machine's data directory is an empty mount point. */
   @Test
-  @Order(6)
+  @Order(5)
   void aReplacementGetsTheDataTheSettingsAndThePasswords() throws IOException {
     MachineCluster.boot(debian.withPostgres(), THIRD);
     THIRD.type(
         MOUNT_DISK.formatted("/var/lib/regent/data") + "; chown -R postgres: /var/lib/regent");
+    FIRST.type("regent config set work_mem 24MB");
     SECOND.kill();
 
     cluster.type("administration/replace-machine.md", "Replace a data member");
@@ -244,7 +227,7 @@ abstract class RoutineCases {
   }
 
   @Test
-  @Order(7)
+  @Order(6)
   void allAddressesChangeWhileTheClusterIsStopped() {
     List<Machine> members = List.of(FIRST, THIRD, ARBITER);
     List<String> copies = List.of(copyOf(FIRST), copyOf(THIRD));
@@ -273,7 +256,7 @@ abstract class RoutineCases {
   }
 
   @Test
-  @Order(8)
+  @Order(7)
   void uninstallingReturnsTheMovedDatabaseToDebianWithoutSlots() {
     cluster.makePrimary(FIRST, THIRD);
     assertThat(sql(FIRST, "select slot_name from pg_replication_slots")).isEqualTo("regent_pg_3");

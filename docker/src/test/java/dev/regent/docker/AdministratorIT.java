@@ -263,7 +263,10 @@ final class AdministratorIT {
               cluster.awaitRedundant();
               cluster.renew(standby);
             });
-    Output.measured("handover beside a slow archive: outage", report.outage(), ARCHIVING);
+    Output.measured("handover beside a slow archive: outage", report.outage());
+    assertThat(report.outage())
+        .as("the handover did not wait for the archive")
+        .isLessThan(ARCHIVING);
   }
 
   @Test

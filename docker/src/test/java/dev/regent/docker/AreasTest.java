@@ -6,6 +6,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 
 import dev.regent.testing.Area;
 import dev.regent.testing.AreaFilter;
+import dev.regent.testing.Timed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +25,18 @@ import org.junit.platform.launcher.core.LauncherFactory;
 class AreasTest {
   @Test
   void aMethodsAreaOverridesThatOfItsClass() {
-    List<String> core = testsOf(FailoverIT.class, Area.CORE);
-    List<String> rest = testsOf(FailoverIT.class, "failover");
+    List<String> core = testsOf(PartitionIT.class, Area.CORE);
+    List<String> rest = testsOf(PartitionIT.class, "failover");
 
-    assertThat(core).singleElement().asString().startsWith("aKilledPrimary");
+    assertThat(core).singleElement().asString().startsWith("anIsolatedPrimary");
     assertThat(Stream.concat(core.stream(), rest.stream()))
-        .containsExactlyInAnyOrderElementsOf(testsOf(FailoverIT.class, "any"));
+        .containsExactlyInAnyOrderElementsOf(testsOf(PartitionIT.class, "any"));
+  }
+
+  @Test
+  void aTimedTestAlsoRunsInTheBenchmark() {
+    assertThat(testsOf(PartitionIT.class, Timed.AREA))
+        .isEqualTo(testsOf(PartitionIT.class, Area.CORE));
   }
 
   @Test

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.regent.testing.Area;
+import dev.regent.testing.Timed;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -45,8 +46,8 @@ final class ClientsIT {
       done""";
 
   @Test
-  void everyClientWritesAgainSoonAfterTheNewPrimaryAdmitsClients(Cluster cluster)
-      throws IOException {
+  @Timed
+  void everyClientWritesAgainAfterTheNewPrimaryAdmitsClients(Cluster cluster) throws IOException {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     Member next = old.partner();

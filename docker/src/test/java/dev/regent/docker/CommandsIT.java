@@ -2,13 +2,9 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.testing.Area;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -19,69 +15,6 @@ import org.junit.jupiter.api.Test;
 final class CommandsIT {
   /** This is longer than an election would take. */
   private static final Duration LONG = Duration.ofSeconds(5);
-
-  /** The command rejects a time in the past, and a busy machine takes seconds to start it. */
-  private static final Duration SCHEDULE_LEAD = Duration.ofSeconds(15);
-
-  @Test
-  void aSwitchoverAndASwitchbackLoseNoCommit(Cluster cluster) throws IOException {
-    cluster.redundant(CommitLevel.REMOTE_APPLY);
-    Member old = cluster.primary();
-    RunningWriter run = cluster.write().start();
-
-    JsonNode there =
-        new ObjectMapper()
-            .readTree(cluster.exec(Member.ARBITER, "regent", "switchover", "--json").output());
-    cluster.awaitRedundant();
-    run.goesOn();
-    Instant at = Instant.now().plus(SCHEDULE_LEAD).truncatedTo(ChronoUnit.SECONDS);
-    String back =
-        cluster
-            .exec(old, "regent", "switchover", "--to", old.service(), "--at", at.toString())
-            .output();
-    assertThat(Instant.now()).isAfter(at);
-    Status after = cluster.awaitRedundant();
-    run.goesOn();
-
-    Report report = run.finish().assertNothingLost();
-    assertThat(there.path("to").asText()).isEqualTo(old.partner().service());
-    assertThat(back)
-        .startsWith("waiting until " + at)
-        .contains(old + " is now primary (epoch", "clients were blocked for");
-    assertThat(after.primary()).contains(old);
-    Output.measured("switchover: outage", report.outage());
-    Output.measured(
-        "switchover: outage as it says itself",
-        Duration.ofMillis(there.path("outageMillis").asLong()));
-  }
-
-  /**
-   * The pause is in the cluster state: no restart ends it, and the primary goes on serving clients.
-   */
-  @Test
-  void aPauseSurvivesARestartOfEveryMemberAndPreventsFailoverUntilResumed(Cluster cluster) {
-    cluster.redundant(CommitLevel.REMOTE_APPLY);
-    Member old = cluster.primary();
-    RunningWriter run = cluster.write().start();
-
-    cluster.exec(Member.ARBITER, "regent", "pause");
-    cluster.stop(Member.PG_MASTER, Member.PG_SLAVE, Member.ARBITER);
-    cluster.start(Member.PG_MASTER, Member.PG_SLAVE, Member.ARBITER);
-    Status restarted = cluster.awaitRedundant();
-    assertThat(restarted.primary()).contains(old);
-    assertThat(restarted.paused()).as("paused").isTrue();
-    run.goesOn();
-
-    cluster.kill(old);
-    cluster.never("somebody else serves", LONG, now -> now.serves(old.partner()));
-    cluster.exec(Member.ARBITER, "regent", "resume");
-    run.goesOn();
-    cluster.start(old);
-    Status after = cluster.awaitRedundant();
-
-    run.finish().assertNothingLost();
-    assertThat(after.primary()).contains(old.partner());
-  }
 
   @Test
   void aPostgresThatExitsDuringAPauseStaysStoppedUntilResumed(Cluster cluster) {

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.StreamSupport;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Order;
@@ -102,16 +101,12 @@ final class DoctorIT {
           Map.entry("no standby that can take over", "no standby is in sync"),
           Map.entry("a standby far behind", "is not in sync"));
 
-  /** The doctor's messages for members or checks that answer late. */
-  private static final List<String> SILENCES =
-      List.of("does not answer", "voters, including itself", "no result within");
-
   @Test
   void findsEachFaultAndNothingOnAHealthyCluster(Cluster cluster) throws JsonProcessingException {
     cluster.fresh(REMOTE_APPLY); // Earlier tests leave findings, such as a lost slot.
     cluster.exec(Member.ARBITER, "regent", "switchover"); // A switchover must leave no findings.
     cluster.awaitRedundant();
-    assertThat(findings(whenAllAnswer(cluster), 0)).isEmpty();
+    assertThat(findings(doctor(cluster, Member.ARBITER), 0)).isEmpty();
 
     Member primary = cluster.primary().partner();
     plant(cluster, primary, primary.partner());
@@ -157,18 +152,6 @@ final class DoctorIT {
         .filter(each -> each.path("members").toString().contains("\"%s\"".formatted(member)))
         .map(each -> each.path("code").asText())
         .toList();
-  }
-
-  /** Repeats the doctor while it reports late answers, which a busy machine can cause. */
-  private static Program.Result whenAllAnswer(Cluster cluster) {
-    return cluster
-        .waiting()
-        .present(
-            "all members answer the doctor",
-            Cluster.TIMEOUT,
-            () ->
-                Optional.of(doctor(cluster, Member.ARBITER))
-                    .filter(result -> SILENCES.stream().noneMatch(result.output()::contains)));
   }
 
   private static void plant(Cluster cluster, Member primary, Member standby) {

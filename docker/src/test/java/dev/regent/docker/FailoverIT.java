@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.Timed;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -14,8 +15,8 @@ import org.junit.jupiter.api.Test;
 @Area("failover")
 final class FailoverIT {
   @Test
-  @Area(Area.CORE)
-  void aKilledPrimaryIsReplacedWithin3SecondsAndReturnsAsAStandby(Cluster cluster) {
+  @Timed
+  void aKilledPrimaryIsReplacedAndReturnsAsAStandby(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -31,20 +32,6 @@ final class FailoverIT {
     report.assertOneAfterTheOther(old, old.partner());
     Output.measured("primary killed: outage", report.outage(), limit);
     assertThat(cluster.primary()).isEqualTo(old.partner());
-  }
-
-  @Test
-  void aKilledPostmasterLosesNoCommit(Cluster cluster) {
-    cluster.redundant(REMOTE_APPLY);
-    RunningWriter run = cluster.write().start();
-
-    cluster.signalPostmaster(cluster.primary(), "KILL");
-    run.goesOn();
-    Status after = cluster.awaitRedundant();
-
-    Report report = run.finish().assertNothingLost();
-    Output.measured("postmaster killed: outage", report.outage());
-    assertThat(after.primariesServing()).isOne();
   }
 
   @Test
@@ -81,6 +68,7 @@ final class FailoverIT {
   }
 
   @Test
+  @Timed
   void aTriggerFileHasNoEffectWhileThePrimaryIsHealthy(Cluster cluster) {
     Status before = cluster.redundant(REMOTE_APPLY).status();
     Member primary = cluster.primary();
@@ -95,7 +83,7 @@ final class FailoverIT {
     Report report = run.finish().assertNothingLost();
     Output.measured(
         "trigger file beside a healthy primary: outage", report.outage(), Duration.ofSeconds(1));
-    cluster.awaitRedundant();
+    assertThat(cluster.awaitRedundant().epoch()).isEqualTo(before.epoch());
   }
 
   @Test

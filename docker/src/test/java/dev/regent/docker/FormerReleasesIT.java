@@ -4,11 +4,14 @@ import static dev.regent.docker.Member.ARBITER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.Timed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A cluster of each released version is updated to this one and keeps its data. */
 @OnContainers
@@ -25,12 +28,34 @@ final class FormerReleasesIT {
           "timeout 3 regent status --watch 1 | grep 'accepts clients'",
           "curl -fsS http://127.0.0.1:7626/startup");
 
+  /** The gate tests the last release, and the soak tier the earlier ones. */
+  static Stream<Release> earlierReleases() {
+    return Stream.of(Release.values()).filter(release -> release != Release.newest());
+  }
+
+  static Stream<Release> earlierReleasesWithTls() {
+    return earlierReleases().filter(release -> release != Release.FIRST);
+  }
+
+  @Test
+  @Area("migration")
+  void theVolumesOfTheLastReleaseAreOpenedWithEveryRow(Cluster cluster) {
+    theVolumesOfAFormerReleaseAreOpenedWithEveryRow(Release.newest(), cluster);
+  }
+
+  @Test
+  @Area("migration")
+  @Timed
+  void aRollingUpdateFromTheLastReleaseAndItsRollbackLoseNoCommit(Cluster cluster) {
+    aRollingUpdateAndItsRollbackUnderLoadLoseNoCommit(Release.newest(), cluster);
+  }
+
   /**
    * All members stop before any member of this version starts, as the first release requires. A
    * user with a custom Compose file changes only the image.
    */
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("earlierReleases")
   void theVolumesOfAFormerReleaseAreOpenedWithEveryRow(Release release, Cluster cluster) {
     cluster.empty(CommitLevel.REMOTE_APPLY);
     Path checkout = release.build();
@@ -63,7 +88,7 @@ final class FormerReleasesIT {
 
   /** A rolling update with the primary last, followed by a rolling downgrade. */
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
+  @MethodSource("earlierReleasesWithTls")
   void aRollingUpdateAndItsRollbackUnderLoadLoseNoCommit(Release release, Cluster cluster) {
     release.build();
     cluster.fresh(CommitLevel.REMOTE_APPLY, release.image());
@@ -75,6 +100,7 @@ final class FormerReleasesIT {
         cluster.awaitRedundant();
         run.goesOn();
       }
+      assertThat(cluster.primary()).as("the primary after its update").isEqualTo(primary.partner());
     }
     Report report = run.finish().assertNothingLost();
     Output.measured(

@@ -3,6 +3,7 @@ package dev.regent.docker;
 import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Area;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** A session in psql while the primary has no lease (S10). */
 @OnContainers
+@Area("failover")
 final class HeldSessionsIT {
   /**
    * On a busy machine, the node needs more time to arm the hold, and the test to end a pause.

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what load balancers, monitoring and the history show of a cluster and its failover. */
 @OnContainers
+@Area("clients")
 final class ObserveIT {
   /** Prevents all logins for three seconds, so that PostgreSQL appears to hang. */
   private static final String NOBODY_CAN_CONNECT =
@@ -45,7 +46,6 @@ final class ObserveIT {
           .build();
 
   @Test
-  @Area("clients")
   void theHealthCheckOfAHealthyPrimaryAlwaysReturns200(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();

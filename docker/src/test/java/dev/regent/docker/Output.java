@@ -1,7 +1,6 @@
 package dev.regent.docker;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.regent.testing.SpeedLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,10 +34,10 @@ public final class Output {
     }
   }
 
-  /** Records a measured time, and asserts that it is within the limit. */
+  /** Records a measured time, and checks its {@link SpeedLimit}. */
   static void measured(String what, Duration time, Duration limit) {
     measured(what, time);
-    assertThat(time).as(what).isLessThan(limit);
+    SpeedLimit.check(what, time, limit);
   }
 
   /** Writes a measured time to the log, and as a line to {@code measurements.txt}. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.Timed;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ final class PartitionIT {
   /** {primary} | {standby, arbiter} => standby promoted, primary fenced. */
   @Test
   @Area(Area.CORE)
+  @Timed
   void anIsolatedPrimaryIsFencedBeforeItsSuccessorServes(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     // Held sessions would reach the new primary seconds later, which would hide an overlap.

@@ -5,17 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.testing.Area;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Stops either data member under load, with synchronous and asynchronous commits. */
 @OnContainers
-@ParameterizedClass
-@EnumSource(names = {"REMOTE_APPLY", "OFF"})
 @Area("failover")
-record PlannedStopIT(CommitLevel commits) {
-  @Test
-  void stoppingTheStandbyLosesNoCommit(Cluster cluster) {
+final class PlannedStopIT {
+  @ParameterizedTest
+  @EnumSource(names = {"REMOTE_APPLY", "OFF"})
+  void stoppingTheStandbyLosesNoCommit(CommitLevel commits, Cluster cluster) {
     cluster.redundant(commits);
     Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();
@@ -35,6 +34,15 @@ record PlannedStopIT(CommitLevel commits) {
   @Test
   @Area(Area.CORE)
   void stoppingThePrimaryHandsOverAndLosesNoCommit(Cluster cluster) {
+    stopPrimary(CommitLevel.REMOTE_APPLY, cluster);
+  }
+
+  @Test
+  void stoppingThePrimaryLosesNoAsynchronousCommit(Cluster cluster) {
+    stopPrimary(CommitLevel.OFF, cluster);
+  }
+
+  private static void stopPrimary(CommitLevel commits, Cluster cluster) {
     cluster.redundant(commits);
     Member old = cluster.primary();
     RunningWriter run = cluster.write().start();

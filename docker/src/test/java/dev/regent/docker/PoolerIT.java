@@ -4,6 +4,7 @@ import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.Timed;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -33,16 +34,41 @@ final class PoolerIT {
    */
   private static final String LONGER_LEASE = "regent.timing.lease = 3s\n";
 
+  private static final String PAUSE_AND_KILL =
+      "psql -h /run/postgresql -p 6432 -U pgbouncer -d pgbouncer -Xc pause; kill -KILL $(pidof java)";
+
   @Test
   @Area(Area.CORE)
-  void noWriteThroughThePoolerFailsDuringPlannedChanges(Cluster cluster) {
+  void noWriteThroughThePoolerFailsDuringASwitchover(Cluster cluster) {
+    RunningWriter run = writeWithLongerLease(cluster);
+
+    cluster.exec(Member.ARBITER, "regent", "switchover");
+
+    finishWithoutErrors(run);
+  }
+
+  private static Report finishWithoutErrors(RunningWriter run) {
+    Report report = run.finish().assertNothingLost();
+    assertThat(report.errors())
+        .as("failed or unknown writes: %s%n%s", report.json(), run.alarms())
+        .isZero();
+    return report;
+  }
+
+  private static RunningWriter writeWithLongerLease(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     cluster.spoil(); // Later tests have the default lease.
     ConfigurationFile.add(LONGER_LEASE);
     cluster.exec(Member.ARBITER, "regent", "reload");
     cluster.awaitReconnection(cluster.primary().partner(), 7000);
     cluster.startBeside(SERVICE, SERVICE);
-    RunningWriter run = cluster.write().through(ADDRESS).start();
+    return cluster.write().through(ADDRESS).start();
+  }
+
+  @Test
+  @Timed
+  void noWriteThroughThePoolerFailsDuringPlannedChanges(Cluster cluster) {
+    RunningWriter run = writeWithLongerLease(cluster);
 
     for (int i = 0; i < SWITCHOVERS; i++) {
       cluster.exec(Member.ARBITER, "regent", "switchover");
@@ -58,13 +84,10 @@ final class PoolerIT {
     cluster.awaitRedundant();
     cluster.renew(cluster.primary(), NOTHING_NEW);
 
-    Report report = run.finish().assertNothingLost();
     Output.measured(
-        SWITCHOVERS + 3 + " planned changes through the pooler: longest wait", report.outage());
-    assertThat(report.errors())
-        .as("failed or unknown writes: %s%n%s", report.json(), run.alarms())
-        .isZero();
-    assertThat(report.outage()).isLessThan(LONGEST_WAIT);
+        SWITCHOVERS + 3 + " planned changes through the pooler: longest wait",
+        finishWithoutErrors(run).outage(),
+        LONGEST_WAIT);
   }
 
   /** A client whose driver knows both databases runs at the same time, for comparison. */
@@ -114,15 +137,19 @@ final class PoolerIT {
     cluster.redundant(REMOTE_APPLY);
     cluster.startBeside(SERVICE, SERVICE);
     RunningWriter run = cluster.write().through(ADDRESS).start();
+    String restarts = restarts();
+
+    // The exit status says nothing, because the shell dies with its container.
+    Program.Result result = cluster.execBeside(SERVICE, SERVICE, "", "sh", "-ec", PAUSE_AND_KILL);
+
+    assertThat(result.output()).as("%s", result).startsWith("PAUSE");
     cluster
-        .execBeside(
-            SERVICE,
-            SERVICE,
-            "",
-            "sh",
-            "-c",
-            "psql -h /run/postgresql -p 6432 -U pgbouncer -d pgbouncer -c pause; pkill -KILL java")
-        .errors();
+        .waiting()
+        .until("the pooler restarts", Cluster.TIMEOUT, () -> !restarts().equals(restarts));
     run.finish().assertNothingLost();
+  }
+
+  private static String restarts() {
+    return Program.docker("inspect", "--format", "{{.RestartCount}}", Compose.container(SERVICE));
   }
 }

@@ -7,6 +7,7 @@ import static dev.regent.docker.Profile.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.Timed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,6 +26,7 @@ final class QuorumIT {
   private static final int READERS = 3;
 
   @Test
+  @Timed
   void aQuorumClusterBecomesSynchronousAndSurvivesKillsOfAStandbyAndThePrimary(Cluster cluster) {
     cluster.fresh(QUORUM, OFF);
     assertThat(commits(cluster)).isEqualTo("off");

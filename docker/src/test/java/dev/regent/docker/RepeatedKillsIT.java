@@ -29,6 +29,7 @@ final class RepeatedKillsIT {
   }
 
   @Test
+  @Area("random-faults")
   void repeatedKillsOfThePrimaryLoseNoCommit(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     RunningWriter run = cluster.write().start();

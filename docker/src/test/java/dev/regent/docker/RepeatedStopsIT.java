@@ -3,17 +3,21 @@ package dev.regent.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.SpeedLimit;
+import dev.regent.testing.Timed;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import org.junit.jupiter.api.Test;
 
-/** Stops the current primary repeatedly with {@code docker stop}. It needs an idle machine. */
+/** Stops the current primary repeatedly with {@code docker stop}. */
 @OnContainers
-@Area("failover")
+@Area("random-faults")
 final class RepeatedStopsIT {
   private static final int STOPS = 20;
 
   @Test
+  @Timed
   void everyStopOfThePrimaryIsAHandoverThatLosesNoCommit(Cluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     RunningWriter run = cluster.write().start();
@@ -31,10 +35,10 @@ final class RepeatedStopsIT {
     Report report = run.finish().assertNothingLost();
     Output.measured(STOPS + " planned stops of the primary: longest outage", report.outage());
     // A single handover is slower if the successor's node is still starting its gossip.
-    assertThat(report.outage()).isLessThan(Duration.ofSeconds(2));
-    assertThat(report.longestOutages(STOPS / 2))
-        .filteredOn(outage -> outage.compareTo(Duration.ofSeconds(1)) >= 0)
-        .as("outages of a second or more")
-        .hasSizeLessThan(STOPS / 4);
+    SpeedLimit.check("the longest outage", report.outage(), Duration.ofSeconds(2));
+    report.longestOutages(STOPS / 2).stream()
+        .sorted(Comparator.reverseOrder())
+        .skip(STOPS / 4 - 1)
+        .forEach(outage -> SpeedLimit.check("most outages", outage, Duration.ofSeconds(1)));
   }
 }

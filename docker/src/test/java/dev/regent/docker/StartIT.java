@@ -7,6 +7,7 @@ import static dev.regent.docker.Member.PG_SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.Timed;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Order;
@@ -53,6 +54,7 @@ final class StartIT {
 
   @Test
   @Area("failover")
+  @Timed
   void writesContinueWhileTheArbiterIsStopped(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     RunningWriter run = cluster.write().start();

@@ -8,6 +8,7 @@ import static dev.regent.docker.Member.PG_SLAVE_NEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +38,8 @@ final class TwoSitesIT {
   void theClusterSurvivesTheLossAndReturnOfEachSite(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY).addSite();
     types(cluster, PAGE.lines("Add a remote standby"));
+    assertThat(cluster.status().witnesses()).containsExactlyInAnyOrder(HERE);
+    assertThat(cluster.status().inSync()).doesNotContain(THERE);
     cluster.await(
         "its lag is known", now -> now.row(THERE).flatMap(MemberRow::lagBytes).isPresent());
     for (String command : List.of("status", "doctor")) {
@@ -72,10 +75,13 @@ final class TwoSitesIT {
 
   private static void aPlannedChangeThereAndBackAndAFailoverHereLoseNothing(Cluster cluster) {
     RunningWriter run = cluster.write().start();
-    for (String line : PAGE.lines("Planned site switchover").lines().toList()) {
-      types(cluster, line);
-      run.goesOn();
-    }
+    List<String> lines = PAGE.lines("Planned site switchover").lines().toList();
+    assertThat(lines).hasSize(2);
+    assertThat(types(cluster, lines.getFirst())).contains("the old site may be switched off now");
+    assertThat(cluster.status().witnesses()).containsExactly(THERE);
+    run.goesOn();
+    types(cluster, lines.getLast());
+    run.goesOn();
     cluster.await("a failover is possible", now -> now.inSync().contains(PG_SLAVE));
     cluster.kill(PG_MASTER); // The other site follows the member that takes over in this site.
     run.goesOn();
@@ -88,11 +94,13 @@ final class TwoSitesIT {
   }
 
   private static void thisSiteDiesAndTheOtherOneServes(Cluster cluster) {
+    Member primary = cluster.primary();
     RunningWriter run = cluster.write().start();
     cluster.network().cut(THERE, HERE);
     run.goesOn(); // What is written now does not leave this site.
     cluster.kill(HERE);
     cluster.network().heal(THERE);
+    cluster.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, primary);
 
     Instant begin = Instant.now();
     assertThat(
@@ -100,6 +108,7 @@ final class TwoSitesIT {
                 Output.folder("site"), PAGE.lines("Site failover"), "pg-master pg-slave arbiter\n"))
         .containsPattern(
             "(amount is unknown|bytes are missing); this copy was last known to be up to date \\d+\\.\\d s ago")
+        .contains("the last contact with the primary was")
         .contains("pg-slave-new has replayed the WAL that it could fetch")
         .contains("pg-slave-new is now primary and accepts clients");
     Output.measured(
@@ -129,7 +138,7 @@ final class TwoSitesIT {
     return now.row(member).filter(MemberRow::isStandby).filter(MemberRow::ready).isPresent();
   }
 
-  private static void types(Cluster cluster, String lines) {
-    cluster.type(Output.folder("site"), lines, "");
+  private static String types(Cluster cluster, String lines) {
+    return cluster.type(Output.folder("site"), lines, "");
   }
 }

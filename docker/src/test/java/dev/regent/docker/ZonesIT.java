@@ -3,13 +3,14 @@ package dev.regent.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.Timed;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /**
- * Members in different availability zones, with default settings, jitter and 1 % packet loss. It
- * needs an idle machine. {@code -Dregent.seconds=…} sets how long each healthy cluster is watched.
+ * Members in different availability zones, with default settings, jitter and 1 % packet loss.
+ * {@code -Dregent.seconds=…} sets how long each healthy cluster is watched.
  */
 @OnContainers
 @Area("networks")
@@ -21,7 +22,8 @@ final class ZonesIT {
   private static final Duration WITHOUT_ROUND_TRIPS = Duration.ofMillis(2500);
 
   @Test
-  void aHealthyClusterDoesNotChangeAndAFailoverAddsAFewRoundTrips(Cluster cluster) {
+  @Timed
+  void aHealthyClusterDoesNotChangeAndAnIsolatedPrimaryIsReplaced(Cluster cluster) {
     cluster.fresh(Profile.ZONES, CommitLevel.REMOTE_APPLY);
     RunningWriter run = cluster.write().start();
     for (int millis : new int[] {2, 20, 80}) {

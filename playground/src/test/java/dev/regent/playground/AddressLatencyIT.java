@@ -23,8 +23,12 @@ final class AddressLatencyIT {
   private static final int ROUNDS = Integer.getInteger("rounds", 40);
   private static final int STATEMENTS = 200;
 
+  /** These are about twice the multiples in docs/evidence/clients.md. */
+  private static final Map<String, Double> LIMITS =
+      Map.of("direct", 1.0, "proxy", 5.0, "pooler", 8.0, "pooler without reset", 3.0);
+
   @Test
-  void measuresEachAddressBesideADirectConnection(TestCluster trial) throws Exception {
+  void noAddressTakesMoreThanItsMultipleOfTheDirectLatency(TestCluster trial) throws Exception {
     // The benchmark keeps the processors busy, which must not cause a failover.
     Files.writeString(trial.cluster().configuration(), "regent.timing.lease = 10s\n", APPEND);
     trial.cluster().start();
@@ -52,8 +56,13 @@ final class AddressLatencyIT {
             }
           }
         }
-        assertThat(times.values()).allMatch(all -> all.size() == ROUNDS * count);
         print(sql, times);
+        double directMicros = medianMicros(times.values().iterator().next());
+        times.forEach(
+            (name, nanos) ->
+                assertThat(medianMicros(nanos) / directMicros)
+                    .as("%s, %s", name, sql)
+                    .isLessThanOrEqualTo(LIMITS.get(name)));
       }
     }
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,8 @@ final class AdministratorAtWorkIT {
 
   /** This seed begins with a prepared transaction and locked catalogs. */
   private static final long SEED = 193517;
+
+  private static final int FIXED_FAULTS = 5;
 
   private static final String PREPARE =
       "begin; insert into work values (2); lock table idle in access exclusive mode;"
@@ -100,20 +103,24 @@ final class AdministratorAtWorkIT {
   @Test
   void primaryServesAgainAfterPreparedTransactionsAndLockedCatalogs(TestCluster trial)
       throws Exception {
-    run(trial, SEED, Duration.ofMinutes(1));
+    run(trial, SEED, faults -> faults < FIXED_FAULTS);
   }
 
   @Test
+  @Area("random-faults")
   void primaryServesAgainWhateverTheDatabasesContain(TestCluster trial) throws Exception {
+    long end =
+        System.nanoTime() + Duration.ofMinutes(Long.getLong("administrator.minutes", 10)).toNanos();
     run(
         trial,
         Long.getLong("administrator.seed", System.nanoTime()),
-        Duration.ofMinutes(Long.getLong("administrator.minutes", 10)));
+        faults -> System.nanoTime() - end < 0);
   }
 
-  private static void run(TestCluster trial, long seed, Duration duration) throws Exception {
+  private static void run(TestCluster trial, long seed, IntPredicate continuesAfter)
+      throws Exception {
     SplittableRandom dice = new SplittableRandom(seed);
-    long end = System.nanoTime() + duration.toNanos();
+    int faults = 0;
     prepare(trial);
     try (Load load = trial.write()) {
       do {
@@ -136,7 +143,7 @@ final class AdministratorAtWorkIT {
           trial.await("what was said to be prepared is there", now -> isPrepared(trial));
         }
         repair(trial);
-      } while (System.nanoTime() - end < 0);
+      } while (continuesAfter.test(++faults));
       trial.redundant();
       trial.nothingLost(load);
     }

@@ -59,8 +59,12 @@ final class ClusterSettingsIT {
         .contains(
             "pg-1, pg-2: postgres.settings.work_mem = 7MB (cluster setting); it overrides 5MB",
             "pg-1, pg-2: postgres.settings.max_worker_processes = 9 (cluster setting) needs a");
-    assertThat(types(trial, 0, "history").out())
-        .contains("command: config set postgres.settings.work_mem", "is stored as \"7MB\"");
+    String history = types(trial, 0, "history").out();
+    assertThat(history).contains("command: config set postgres.settings.work_mem");
+    assertThat(history.lines())
+        .filteredOn(line -> line.contains("postgres.settings.work_mem is stored as \"7MB\""))
+        .map(line -> line.split(" +", -1)[2])
+        .containsExactlyInAnyOrder("pg-1", "pg-2", "arbiter");
     assertThat(types(trial, 0, "reload").out()).contains("7MB is set by regent config set");
 
     assertThat(new Operator(trial.cluster(), "arbiter").types("doctor", "--json").out())

@@ -10,6 +10,9 @@ import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
@@ -21,6 +24,9 @@ import org.slf4j.LoggerFactory;
 @Area("administration")
 final class CommandsIT {
   private static final Logger LOG = LoggerFactory.getLogger(CommandsIT.class);
+
+  /** The command rejects a time in the past, and a busy machine takes seconds to start it. */
+  private static final Duration SCHEDULE_LEAD = Duration.ofSeconds(15);
 
   @Test
   void aPlannedStopASwitchoverAndASwitchbackLoseNoCommit(TestCluster trial) throws Exception {
@@ -43,11 +49,15 @@ final class CommandsIT {
       assertThat(after.inSync()).as("the old primary is the standby").containsExactly(old);
       trial.goesOn(load);
 
-      Outcome back = operator.types("switchover", "--to", old);
+      Instant at = Instant.now().plus(SCHEDULE_LEAD).truncatedTo(ChronoUnit.SECONDS);
+      Outcome back = operator.types("switchover", "--to", old, "--at", at.toString());
       LOG.info("{}", back);
       assertThat(back.status()).as("%s", back).isZero();
-      assertThat(back.out()).contains("clients were blocked for");
-      trial.redundant();
+      assertThat(Instant.now()).isAfter(at);
+      assertThat(back.out())
+          .startsWith("waiting until " + at)
+          .contains(old + " is now primary (epoch", "clients were blocked for");
+      assertThat(trial.redundant().primary()).contains(old);
       trial.nothingLost(load);
     }
   }

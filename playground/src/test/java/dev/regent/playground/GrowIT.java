@@ -8,6 +8,7 @@ import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.Pause;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -44,6 +45,7 @@ final class GrowIT {
       trial.await(
           "the remaining two are primary and standby in sync",
           now -> now.epoch() > grown.epoch() && now.served() && now.inSync().size() == 1);
+      trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, old);
       trial.goesOn(load);
       old.start();
       assertThat(trial.redundant().inSync()).hasSize(2);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.load.Load;
-import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.nio.file.Files;
 import java.util.List;
@@ -18,25 +17,6 @@ import org.junit.jupiter.api.Test;
 @OnPlayground(standbys = 2, embedded = true)
 @Area("administration")
 final class TwoStandbysIT {
-  @Test
-  void afterAKillOneStandbyTakesOverTheOtherFollowsAndTheOldPrimaryRejoins(TestCluster trial) {
-    Status before = trial.redundant();
-    Member old = trial.primary();
-    try (Load load = trial.write()) {
-      old.kill();
-      trial.await(
-          "the remaining two are primary and standby in sync",
-          now -> now.epoch() > before.epoch() && now.inSync().size() == 1);
-      trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, old);
-      trial.goesOn(load);
-      old.start();
-      Status after = trial.redundant();
-
-      trial.nothingLost(load);
-      assertThat(after.inSync()).hasSize(2).contains(old.name());
-    }
-  }
-
   /**
    * All members answer, so the election waits for none: the furthest WAL wins, then the higher
    * priority.

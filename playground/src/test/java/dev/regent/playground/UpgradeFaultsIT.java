@@ -17,9 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * rest.
  */
 @OnPlayground(older = true, fresh = true)
-@Area("interruptions")
+@Area("upgrade")
 final class UpgradeFaultsIT {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeFaultsIT.class);
   private static final int OLDER = 17;
@@ -67,6 +69,14 @@ final class UpgradeFaultsIT {
       this.line = line;
     }
 
+    EnumSet<Victim> actingMember() {
+      return EnumSet.of(primary ? Victim.PRIMARY : Victim.STANDBY);
+    }
+
+    EnumSet<Victim> otherVictims() {
+      return EnumSet.complementOf(actingMember());
+    }
+
     boolean isOfUpgrade() {
       return compareTo(LEAVING) < 0;
     }
@@ -88,9 +98,34 @@ final class UpgradeFaultsIT {
   }
 
   @Test
-  void theSameCommandContinuesAnUpgradeAfterAKillAtAnyStep(TestCluster trial) throws Exception {
+  void theSameCommandContinuesAnUpgradeAfterAKillOfTheActingMember(TestCluster trial)
+      throws Exception {
+    interruptUpgrades(trial, Step::actingMember);
+  }
+
+  @Test
+  void theSameCommandContinuesARollbackAfterAKillOfTheActingMember(TestCluster trial)
+      throws Exception {
+    interruptRollbacks(trial, Step::actingMember);
+    finish(trial);
+  }
+
+  @Test
+  @Area("interruptions")
+  void theSameCommandContinuesAnUpgradeAfterEveryOtherKill(TestCluster trial) throws Exception {
+    interruptUpgrades(trial, Step::otherVictims);
+  }
+
+  @Test
+  @Area("interruptions")
+  void theSameCommandContinuesARollbackAfterEveryOtherKill(TestCluster trial) throws Exception {
+    interruptRollbacks(trial, Step::otherVictims);
+  }
+
+  private static void interruptUpgrades(TestCluster trial, Function<Step, EnumSet<Victim>> victims)
+      throws Exception {
     for (Step step : steps(Step::isOfUpgrade)) {
-      for (Victim victim : Victim.values()) {
+      for (Victim victim : victims.apply(step)) {
         try (Load load = trial.write()) {
           strike(trial, step, victim, List.of("upgrade", "--to", NEXT));
           complete(trial, OLDER + 1, "upgrade", "--to", NEXT);
@@ -101,17 +136,15 @@ final class UpgradeFaultsIT {
     }
   }
 
-  @Test
-  @Area("interruptions")
-  void theSameCommandContinuesARollbackAfterAKillAtAnyStep(TestCluster trial) throws Exception {
+  private static void interruptRollbacks(TestCluster trial, Function<Step, EnumSet<Victim>> victims)
+      throws Exception {
     for (Step step : steps(not(Step::isOfUpgrade))) {
-      for (Victim victim : Victim.values()) {
+      for (Victim victim : victims.apply(step)) {
         complete(trial, OLDER + 1, "upgrade", "--to", NEXT);
         strike(trial, step, victim, List.of("upgrade", "--back", "--accept-data-loss"));
         complete(trial, OLDER, "upgrade", "--back", "--accept-data-loss");
       }
     }
-    finish(trial);
   }
 
   /** Only the standby has the old data, so the cluster has no primary until that member returns. */

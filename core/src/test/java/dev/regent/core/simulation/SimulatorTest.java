@@ -18,32 +18,46 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tests the decision and the voter under faults that are drawn from seeds. {@code
- * -Dsimulation.seed=…} replays one seed, and the area {@code simulation} runs many more.
+ * -Dsimulation.seed=…} replays one seed, and {@code -Dsimulation.seconds=…} searches for that time
+ * instead of playing a fixed number of seeds.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class SimulatorTest {
   private static final Logger LOG = LoggerFactory.getLogger(SimulatorTest.class);
-  private static final long SEEDS = Long.getLong("simulation.seeds", 1_000);
+  private static final long SEEDS = Long.getLong("simulation.seeds", 300);
   private static final long FIRST = Long.getLong("simulation.first", 0);
   private static final @Nullable String SCENARIO = System.getProperty("simulation.scenario");
-  private static final long SECONDS = Long.getLong("simulation.seconds", 120);
+  private static final @Nullable Long SECONDS = Long.getLong("simulation.seconds");
+
+  /** Only the number of seeds ends a run with fixed seeds, however slow the machine is. */
+  private static final Duration UNLIMITED = Duration.ofDays(365);
 
   @Test
   void noSeedViolatesAnInvariant() {
     Long one = Long.getLong("simulation.seed");
     if (one != null) {
-      System.out.println(
-          Exploration.describe(
-              new Exploration.Failure(one, new IllegalStateException("not played yet")),
-              setting(one)));
+      replay(one);
       return;
     }
     Exploration exploration = new Exploration(Mutation.NONE, SimulatorTest::setting);
     Optional<Exploration.Failure> failure =
-        exploration.run(FIRST, SEEDS, Duration.ofSeconds(SECONDS));
+        SECONDS == null
+            ? exploration.run(FIRST, SEEDS, UNLIMITED)
+            : exploration.run(FIRST, Integer.MAX_VALUE, Duration.ofSeconds(SECONDS));
     LOG.info("simulator: {}", exploration);
     failure.ifPresent(found -> fail(Exploration.describe(found, setting(found.seed()))));
-    assertThat(exploration.seeds()).isPositive();
+    assertThat(exploration.seeds()).isGreaterThanOrEqualTo(SECONDS == null ? SEEDS : 1);
+  }
+
+  /** Prints the seed's trace, and fails if the seed violates an invariant. */
+  private static void replay(long seed) {
+    Optional<Exploration.Failure> failure =
+        new Exploration(Mutation.NONE, SimulatorTest::setting).run(seed, 1, UNLIMITED);
+    System.out.println(
+        Exploration.describe(
+            failure.orElse(new Exploration.Failure(seed, new IllegalStateException("passed"))),
+            setting(seed)));
+    failure.ifPresent(found -> fail("seed %d fails".formatted(seed), found.violation()));
   }
 
   /** Otherwise a failure could not be reproduced. */

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -28,24 +27,10 @@ final class LongOperationsIT {
   @ParameterizedTest
   @MethodSource("seeds")
   void random(long seed, Cluster cluster) {
-    List<Step<Operation>> steps =
-        new ArrayList<>(
-            Step.sequence(seed, Integer.getInteger("operations.steps", ALL.size()), ALL));
+    List<Step<Operation>> steps = new ArrayList<>(Step.sequence(seed, Run.length(ALL.size()), ALL));
     Optional<Release> release = Optional.of(Release.newest()).filter(it -> seed % 5 == 0);
     release.ifPresent(it -> steps.addFirst(new Step<>(Operation.UPDATE, 0, false)));
     ComposeMode.run(cluster, release, "seed-" + seed).verify(steps);
-  }
-
-  @Test
-  @Area("random-operations")
-  void everyOutcomeHoldsInTheSequenceOfTheSecondSeed(Cluster cluster) {
-    random(2, cluster);
-  }
-
-  @Test
-  @Area("random-operations")
-  void everyOutcomeHoldsInAClusterUpdatedFromTheLastRelease(Cluster cluster) {
-    random(5, cluster);
   }
 
   /** By default, these are sequences that have found a defect. */

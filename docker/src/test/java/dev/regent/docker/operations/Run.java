@@ -25,6 +25,16 @@ record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
   /** Whether a run goes on after a failed step, unless it is the second one without a recovery. */
   private static final boolean CONTINUES = Boolean.getBoolean("operations.continue");
 
+  /** A search begins no further step after this time. */
+  private static final Optional<Duration> DURATION =
+      Optional.ofNullable(Long.getLong("operations.seconds")).map(Duration::ofSeconds);
+
+  /** Returns the number of steps to draw. No step takes less than a second. */
+  static int length(int usual) {
+    return Integer.getInteger(
+        "operations.steps", DURATION.map(it -> Math.toIntExact(it.toSeconds())).orElse(usual));
+  }
+
   /**
    * A check that did not hold.
    *
@@ -35,7 +45,7 @@ record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
   /** Runs the steps. After a failure, shortens them and prints the command that replays them. */
   void verify(List<Step<O>> steps) {
     Mode<O> mode = modes.get();
-    List<Failure> failures = execute(mode, steps);
+    List<Failure> failures = execute(mode, steps, DURATION);
     if (failures.isEmpty()) {
       return;
     }
@@ -47,7 +57,7 @@ record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
         Shrinker.shrink(
             steps.subList(0, failure.number()),
             fewer ->
-                attempt.execute(modes.get(), fewer).stream()
+                attempt.execute(modes.get(), fewer, Optional.empty()).stream()
                     .anyMatch(
                         it -> it.number() == fewer.size() && it.check().equals(failure.check())),
             () -> Instant.now().isBefore(end));
@@ -67,7 +77,7 @@ record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
         failure.cause());
   }
 
-  private List<Failure> execute(Mode<O> mode, List<Step<O>> steps) {
+  private List<Failure> execute(Mode<O> mode, List<Step<O>> steps, Optional<Duration> duration) {
     try (mode;
         PrintStream file = new PrintStream(journal().toFile(), StandardCharsets.UTF_8)) {
       Consumer<String> journal =
@@ -82,7 +92,8 @@ record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
         throw e;
       }
       List<Failure> failures = new ArrayList<>();
-      for (int number = 1; number <= steps.size(); number++) {
+      Instant end = duration.map(Instant.now()::plus).orElse(Instant.MAX);
+      for (int number = 1; number <= steps.size() && Instant.now().isBefore(end); number++) {
         Step<O> step = steps.get(number - 1);
         Instant begin = Instant.now();
         Optional<Failure> failure = executeStep(mode, number, step, journal);

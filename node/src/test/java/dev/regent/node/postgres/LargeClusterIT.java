@@ -7,6 +7,8 @@ import dev.regent.node.database.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
+import dev.regent.testing.SpeedLimit;
+import dev.regent.testing.Timed;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
@@ -56,7 +58,8 @@ class LargeClusterIT {
   @TempDir Path folder;
 
   @Test
-  void manyRolesDatabasesAndSessionsDelayNothing() throws Exception {
+  @Timed
+  void manyRolesDatabasesAndSessionsAreHandled() throws Exception {
     Map<String, String> own = Map.of("max_connections", Integer.toString(SESSIONS + 20));
     List<Connection> clients = new ArrayList<>();
     try (TestMember one = TestMember.member("one", folder, own).asFirstPrimary();
@@ -93,7 +96,7 @@ class LargeClusterIT {
     T answer = member.ask(what, asked);
     Duration taken = Duration.ofNanos(System.nanoTime() - start);
     LOG.info("{} with {} sessions: {} ms", what, SESSIONS, taken.toMillis());
-    assertThat(taken).as(what).isLessThan(PROMPT);
+    SpeedLimit.check(what, taken, PROMPT);
     return answer;
   }
 }

@@ -16,6 +16,8 @@ import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import dev.regent.testing.Area;
+import dev.regent.testing.SpeedLimit;
+import dev.regent.testing.Timed;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -169,6 +171,7 @@ class MembershipIT {
   }
 
   @Test
+  @Timed
   void aMemberThatLeavesGracefullyIsNotLost() throws Exception {
     formRing(NEVER);
     long before = System.nanoTime();
@@ -176,7 +179,8 @@ class MembershipIT {
             node(C), Membership.Leave::new, TIMEOUT, testKit.scheduler())
         .toCompletableFuture()
         .get();
-    assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(3));
+    SpeedLimit.check(
+        "leaving", Duration.ofNanos(System.nanoTime() - before), Duration.ofSeconds(3));
     assertThat(of(C).state().ring()).isZero();
     awaitGone(A, C);
     assertThat(of(A).history())

@@ -44,7 +44,7 @@ class CopySpeedIT {
   @TempDir Path folder;
 
   @Test
-  void measuresCloneAndRewindAgainstAPlainBaseBackup() throws Exception {
+  void aCloneIsAboutAsFastAsAPlainBaseBackupAndARewindIsFaster() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder)) {
       one.app("create table latency (n serial primary key)");
@@ -74,8 +74,11 @@ class CopySpeedIT {
       changeOnePercent(two, 30);
       one.ask("start", one.postgres.server().start());
       one.ask("kill", one.postgres.server().kill());
-      felt(two, "rewind", () -> one.rewindTo(two));
+      double rewind = felt(two, "rewind", () -> one.rewindTo(two));
       stream(one, two);
+
+      assertThat(clone).as("seconds of a clone").isLessThan(1.5 * Math.max(first, second));
+      assertThat(rewind).as("seconds of a rewind").isLessThan(clone);
     }
   }
 

@@ -18,6 +18,8 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
+import dev.regent.testing.SpeedLimit;
+import dev.regent.testing.Timed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -83,6 +85,7 @@ class SqlBaseBackupIT {
   }
 
   @Test
+  @Timed
   void stopEndsACopyThatIsUnderWay() throws Exception {
     try (TestMember one = TestMember.bareMember("one", folder).asFirstPrimary();
         TestMember two = TestMember.bareMember("two", folder)) {
@@ -97,7 +100,8 @@ class SqlBaseBackupIT {
       long start = System.nanoTime();
       two.ask("stop", two.postgres.server().stop());
       assertThatThrownBy(clone::join).hasMessageContaining("cloning one");
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
+      SpeedLimit.check(
+          "stopping", Duration.ofNanos(System.nanoTime() - start), Duration.ofSeconds(5));
       assertThat(two.ask("inspect", two.postgres.directory().inspect()))
           .isInstanceOf(DataDirectory.Absent.class);
       two.asStandbyOf(one);

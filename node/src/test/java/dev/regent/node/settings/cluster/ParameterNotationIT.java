@@ -8,6 +8,7 @@ import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.settings.syntax.ParameterValues;
 import dev.regent.node.settings.syntax.SingleQuotes;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,6 @@ class ParameterNotationIT {
   private static final Logger LOG = LoggerFactory.getLogger(ParameterNotationIT.class);
 
   private static final long SEED = Long.getLong("values.seed", 1);
-  private static final int COUNT = Integer.getInteger("values.count", 1500);
 
   private static final List<String> NAMES =
       List.of("search_path", "session_preload_libraries", "listen_addresses", "event_source");
@@ -113,9 +113,19 @@ class ParameterNotationIT {
 
   @Test
   void anAcceptedValueMeansWhatItMeansInPostgres() throws Exception {
+    compareValues(200);
+  }
+
+  @Test
+  @Area("postgres")
+  void anAcceptedValueMeansWhatItMeansInPostgresInALongSeries() throws Exception {
+    compareValues(Integer.getInteger("values.count", 1500));
+  }
+
+  private static void compareValues(int count) throws Exception {
     Random random = new Random(SEED);
     Map<Outcome, List<String>> lines = new EnumMap<>(Outcome.class);
-    for (int i = 0; i < COUNT; i++) {
+    for (int i = 0; i < count; i++) {
       String name = pick(random, NAMES);
       String text = text(random);
       lines
@@ -124,7 +134,7 @@ class ParameterNotationIT {
     }
     lines.forEach((outcome, all) -> LOG.info("seed {}: {} {}", SEED, all.size(), outcome));
     assertThat(lines.getOrDefault(Outcome.WRONG, List.of())).as("seed %d", SEED).isEmpty();
-    assertThat(lines.values()).hasSize(4).allMatch(all -> all.size() > COUNT / 50);
+    assertThat(lines.values()).hasSize(4).allMatch(all -> all.size() > count / 50);
   }
 
   private static Outcome compare(String name, String text) throws Exception {

@@ -31,13 +31,13 @@ class RestoreSpeedIT {
   private static final int GIGABYTES = Integer.getInteger("regent.gigabytes", 1);
   private static final int ROWS = GIGABYTES * 910_000;
 
-  /** Below this size, the second or so of planning is a large part of the restore. */
-  private static final int GIGABYTES_OF_THE_LIMIT = 10;
+  /** Planning takes about a second, which exceeds a tenth of a small restore. */
+  private static final double PLANNING_SECONDS = 2;
 
   @TempDir Path folder;
 
   @Test
-  void takesAtMostATenthLongerThanPgBackRestByHand() throws Exception {
+  void takesAtMostATenthOrTwoSecondsLongerThanPgBackRestByHand() throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
       one.commit("create table t (n int, x text)");
       one.commit(insert(ROWS));
@@ -56,9 +56,7 @@ class RestoreSpeedIT {
       System.out.printf(
           "%d GB: by hand %.1f s, Regent %.1f s, ratio %.2f%n",
           GIGABYTES, byHand, regent, regent / byHand);
-      if (GIGABYTES >= GIGABYTES_OF_THE_LIMIT) {
-        assertThat(regent / byHand).isLessThanOrEqualTo(1.1);
-      }
+      assertThat(regent - byHand).isLessThanOrEqualTo(Math.max(byHand / 10, PLANNING_SECONDS));
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.node.addon.pooler.filter.WireClient.Answer;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
+import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,7 +37,6 @@ import org.slf4j.LoggerFactory;
 @NeedsPostgres
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class StatementFilterIT {
-  private static final int CASES = Integer.getInteger("filter.cases", 1500);
   private static final long SEED = Long.getLong("filter.seed", 0);
   private static final String STATE =
       """
@@ -117,14 +117,24 @@ class StatementFilterIT {
   }
 
   @Test
-  @Timeout(value = 2, unit = TimeUnit.HOURS)
   void exactlyTheStatementsThatChangeTheSessionAreRejected() throws IOException {
+    compare(200);
+  }
+
+  @Test
+  @Area("postgres")
+  @Timeout(value = 2, unit = TimeUnit.HOURS)
+  void exactlyTheStatementsThatChangeTheSessionAreRejectedInALongSeries() throws IOException {
+    compare(Integer.getInteger("filter.cases", 1500));
+  }
+
+  private void compare(int cases) throws IOException {
     List<String> failures = new ArrayList<>();
     int valid = 0;
     int changing = 0;
     try (WireClient direct = new WireClient(server)) {
       Answer clean = direct.query(STATE).answer();
-      for (long seed = SEED; seed < SEED + CASES; seed++) {
+      for (long seed = SEED; seed < SEED + cases; seed++) {
         RandomStatements random = new RandomStatements(seed);
         Protocol protocol = Protocol.values()[Math.floorMod(seed, Protocol.values().length)];
         String sql = protocol == Protocol.SIMPLE ? random.message() : random.statement();
@@ -146,10 +156,10 @@ class StatementFilterIT {
       }
     }
     LoggerFactory.getLogger(getClass())
-        .info("{} cases, {} valid, {} change the session", CASES, valid, changing);
+        .info("{} cases, {} valid, {} change the session", cases, valid, changing);
     assertThat(failures.stream().limit(5)).as("%d failures", failures.size()).isEmpty();
-    assertThat(valid).isGreaterThanOrEqualTo(CASES * 3 / 4);
-    assertThat(changing).isBetween(CASES / 5, CASES * 4 / 5);
+    assertThat(valid).isGreaterThanOrEqualTo(cases * 3 / 4);
+    assertThat(changing).isBetween(cases / 5, cases * 4 / 5);
   }
 
   private enum Protocol {
