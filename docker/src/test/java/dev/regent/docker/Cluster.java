@@ -3,6 +3,7 @@ package dev.regent.docker;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.SpeedLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -72,6 +73,12 @@ public final class Cluster {
   /** Removes all members and data, and selects the services of the operations test. */
   public void emptyForOperations() {
     empty(Profile.OPERATIONS, CommitLevel.REMOTE_APPLY, NEVER);
+  }
+
+  /** Like {@link #emptyForOperations}, but with new disks, which the caller must close. */
+  public LoopDisks emptyForPowerCuts() {
+    empty(Profile.POWER_CUTS, CommitLevel.REMOTE_APPLY, NEVER);
+    return LoopDisks.create(this, profile.members());
   }
 
   /** Runs a Compose command that must succeed. */
@@ -402,7 +409,8 @@ public final class Cluster {
 
   /**
    * A primary keeps a longer lease for a minute after a delay, which an earlier test may have
-   * caused. A test that limits the time of a failover calls this just before its fault.
+   * caused. A test that limits the time of a failover calls this just before its fault. It waits
+   * only if the limit is enforced.
    */
   ConfiguredLease awaitConfiguredLease(Member primary) {
     Await slow = await.every(REDUNDANCY_POLL_INTERVAL);
@@ -411,7 +419,7 @@ public final class Cluster {
         TIMEOUT,
         () ->
             Optional.of(new ConfiguredLease(logs(), primary, Instant.now()))
-                .filter(since -> status().hasConfiguredLease(primary)));
+                .filter(since -> !SpeedLimit.isEnforced() || status().hasConfiguredLease(primary)));
   }
 
   /** Waits until every member that answers reports this problem of these members first. */

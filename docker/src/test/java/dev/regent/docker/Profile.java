@@ -26,11 +26,13 @@ enum Profile {
   ZONES,
 
   /** All volumes are small, and a subscriber runs next to the members. */
-  OPERATIONS;
+  OPERATIONS,
+  /** Like {@link #OPERATIONS}, but each member's volume is one of the {@link LoopDisks}. */
+  POWER_CUTS;
 
   List<Member> members() {
     return switch (this) {
-      case NONE, SMALL_DISK, ZONES, OPERATIONS -> List.of(PG_MASTER, PG_SLAVE, ARBITER);
+      case NONE, SMALL_DISK, ZONES, OPERATIONS, POWER_CUTS -> List.of(PG_MASTER, PG_SLAVE, ARBITER);
       case QUORUM -> List.of(PG_MASTER, PG_SLAVE, ARBITER, PG_SLAVE_NEW, ARBITER_NEW);
       case TWO_SITES -> List.of(PG_MASTER, PG_SLAVE, ARBITER, PG_SLAVE_NEW);
     };
@@ -63,6 +65,9 @@ enum Profile {
           Files.isDirectory(root.resolve("target/postgresql/18"))
               ? List.of(usual, beside(root, "operations.yml"), beside(root, "two-versions.yml"))
               : List.of(usual, beside(root, "operations.yml"));
+      case POWER_CUTS ->
+          Stream.concat(OPERATIONS.files(root).stream(), Stream.of(beside(root, "power-cuts.yml")))
+              .toList();
     };
   }
 

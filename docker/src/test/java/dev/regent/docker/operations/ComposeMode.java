@@ -15,20 +15,27 @@ import java.util.function.Consumer;
 final class ComposeMode implements Mode<Operation> {
   private final Deployment deployment;
   private final Optional<Release> release;
+  private final boolean hasPowerCuts;
 
-  private ComposeMode(Cluster cluster, Optional<Release> release) {
+  private ComposeMode(Cluster cluster, Optional<Release> release, boolean hasPowerCuts) {
     this.deployment = new Deployment(cluster);
     this.release = release;
+    this.hasPowerCuts = hasPowerCuts;
   }
 
   /** Returns a run on a cluster that this release creates, or else the checkout. */
   static Run<Operation> run(Cluster cluster, Optional<Release> release, String name) {
-    return new Run<>(() -> new ComposeMode(cluster, release), name);
+    return new Run<>(() -> new ComposeMode(cluster, release, false), name);
+  }
+
+  /** Returns a run in which every fault during a command is a power cut. */
+  static Run<Operation> withPowerCuts(Cluster cluster, String name) {
+    return new Run<>(() -> new ComposeMode(cluster, Optional.empty(), true), name);
   }
 
   @Override
   public void start(Consumer<String> journal) {
-    deployment.start(release);
+    deployment.start(release, hasPowerCuts);
     Operator first = new Operator(deployment, new Step<>(Operation.INSPECT, 0, false), journal);
     if (release.isEmpty()) {
       Backups.awaitFirstBackup(first);
@@ -61,7 +68,8 @@ final class ComposeMode implements Mode<Operation> {
 
   @Override
   public String replayCommand(String steps) {
-    return "./regent test 'LongOperationsIT#replay' -Doperations.replay="
+    return "./regent test '%s#replay' -Doperations.replay="
+            .formatted(hasPowerCuts ? "PowerCutsIT" : "LongOperationsIT")
         + steps
         + release.map(it -> " -Doperations.release=" + it).orElse("");
   }

@@ -8,6 +8,7 @@ import static dev.regent.docker.Member.PG_SLAVE_NEW;
 import dev.regent.docker.Await;
 import dev.regent.docker.Cluster;
 import dev.regent.docker.ConfigurationFile;
+import dev.regent.docker.LoopDisks;
 import dev.regent.docker.Member;
 import dev.regent.docker.Program;
 import dev.regent.docker.Release;
@@ -72,14 +73,21 @@ final class Deployment implements AutoCloseable {
   boolean hasHadForcedPromotion;
   long system;
 
+  /** The disks whose power can be cut. Without them, the volumes are in memory. */
+  Optional<LoopDisks> disks = Optional.empty();
+
   Deployment(Cluster cluster) {
     this.cluster = cluster;
   }
 
-  void start(Optional<Release> release) {
+  void start(Optional<Release> release, boolean hasPowerCuts) {
     release.ifPresent(Release::build);
     runsFormerRelease = release.isPresent();
-    cluster.emptyForOperations();
+    if (hasPowerCuts) {
+      disks = Optional.of(cluster.emptyForPowerCuts());
+    } else {
+      cluster.emptyForOperations();
+    }
     cluster.useImage(release.map(Release::image).orElse(cluster.image()));
     ConfigurationFile.add(SETTINGS + (runsFormerRelease ? "" : BACKUPS));
     ConfigurationFile.writePooler("");
@@ -145,7 +153,10 @@ final class Deployment implements AutoCloseable {
 
   /** Runs a script in a member's volume, even if the member is stopped. */
   String onDisk(Member member, String script) {
-    return subscriber.exec("sh", "-ec", "cd /disks/%s; %s".formatted(member, script));
+    return disks
+        .map(it -> it.run(member, script))
+        .orElseGet(
+            () -> subscriber.exec("sh", "-ec", "cd /disks/%s; %s".formatted(member, script)));
   }
 
   /** Repeats assertions until they hold, and otherwise throws their last failure. */
@@ -157,5 +168,6 @@ final class Deployment implements AutoCloseable {
   public void close() {
     application.close();
     shells.values().forEach(Shell::close);
+    disks.ifPresent(LoopDisks::close);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.docker.Await;
 import dev.regent.docker.Cluster;
+import dev.regent.docker.LoopDisks;
 import dev.regent.docker.Member;
 import dev.regent.docker.Program;
 import java.time.Duration;
@@ -138,7 +139,11 @@ final class Operator {
     Duration length = Duration.ofMillis(random.nextLong(6000));
     CompletableFuture<Program.Result> command = new CompletableFuture<>();
     Runnable start = () -> command.completeAsync(() -> attempt(member, arguments));
-    if (arguments.equals("remove " + victim)) {
+    if (deployment.disks.isPresent()) {
+      start.run();
+      Await.elapse(delay);
+      cutPower(deployment.disks.get(), victim, length);
+    } else if (arguments.equals("remove " + victim)) {
       // The fault comes first, because the member's container exits during the command.
       fault.during(
           this,
@@ -154,6 +159,19 @@ final class Operator {
     }
     new Await().until("regent %s ends".formatted(arguments), Deployment.PATIENCE, command::isDone);
     return command.join().succeeded();
+  }
+
+  /** Cuts the power of the victim, and of each other member with a probability of one half. */
+  private void cutPower(LoopDisks disks, Member victim, Duration length) {
+    Member[] victims =
+        deployment.members().stream()
+            .filter(each -> random.nextBoolean() || each == victim)
+            .toArray(Member[]::new);
+    note("power cut of " + List.of(victims));
+    disks.cutPower(victims);
+    Await.elapse(length);
+    disks.restorePower(victims);
+    note("the power is back, and each canary has lost its contents");
   }
 
   boolean isFaultDue() {
