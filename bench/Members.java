@@ -262,7 +262,8 @@ class Members {
           Optional.empty(),
           false,
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          List.of());
     }
 
     CompletionStage<Map<MemberId, Answer>> ask(Set<MemberId> whom, Request request) {

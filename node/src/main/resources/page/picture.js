@@ -26,8 +26,9 @@ function card(name) {
   parts.lease.append(make('span', {className: 'bar'}, parts.bar), parts.leaseText);
   parts.slots = make('p', {className: 'slots'});
   parts.misses = make('p', {className: 'misses'});
+  parts.saved = make('p', {className: 'saved'});
   parts.trouble = make('p', {className: 'trouble'});
-  parts.item = make('li', {}, make('header', {}, parts.name, parts.role), parts.phase, facts, parts.slots, parts.misses, parts.trouble);
+  parts.item = make('li', {}, make('header', {}, parts.name, parts.role), parts.phase, facts, parts.slots, parts.misses, parts.saved, parts.trouble);
   list.append(parts.item);
   return parts;
 }
@@ -52,6 +53,12 @@ function nearMisses(day, leaseMillis) {
     longest(day.longestRoundTripMillis, 'round trip'), longest(day.longestFsyncMillis, 'fsync'),
   ].filter(part => part);
   return parts.length ? `Near misses in 24 h: ${parts.join(', ')}` : '';
+}
+
+/** Lists the folders in which a member has saved commits that the primary lacks. */
+function savedWal(folders) {
+  const named = folders.map(({folder, commits}) => `${commits ?? 'an unknown number of'} commit${commits === 1 ? '' : 's'} in ${folder}`);
+  return named.length ? `Saved WAL that the primary lacks: ${named.join('; ')}. Clients may have seen these commits succeed.` : '';
 }
 
 /** Returns the members that this one does not reach. Its gossip omits those that were stopped gracefully. */
@@ -105,6 +112,7 @@ function update(parts, member, status) {
   parts.cache.parentNode.hidden = !cache(member);
   say(parts.slots, readers(member));
   say(parts.misses, nearMisses(member.nearMisses, status.leaseMillis));
+  say(parts.saved, savedWal(member.savedWal ?? []));
   const codes = (status.findings ?? []).filter(finding => finding.members.includes(member.member)).map(finding => finding.code);
   say(parts.trouble, [...new Set(codes)].join(', '));
 }

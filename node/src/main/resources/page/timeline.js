@@ -84,7 +84,7 @@ function rows(entries) {
     run = [];
   };
   for (const each of entries) {
-    if (NOTEWORTHY.has(each.entry.kind)) {
+    if (NOTEWORTHY.has(each.entry.kind) || each.entry.facts?.step?.startsWith('wal-')) {
       close();
       all.push(each.element);
     } else {

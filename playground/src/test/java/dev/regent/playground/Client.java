@@ -9,7 +9,9 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
+import java.util.Optional;
 
 /** A client of one member's PostgreSQL, whether or not that is the primary. */
 final class Client implements AutoCloseable {
@@ -52,6 +54,15 @@ final class Client implements AutoCloseable {
   void run(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);
+    }
+  }
+
+  /** Runs the statement with a deadline, at which the driver sends a cancel request. */
+  Optional<SQLWarning> runUntil(int seconds, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.setQueryTimeout(seconds);
+      statement.execute(sql);
+      return Optional.ofNullable(statement.getWarnings());
     }
   }
 

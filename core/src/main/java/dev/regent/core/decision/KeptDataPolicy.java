@@ -20,9 +20,11 @@ import java.util.stream.IntStream;
 /**
  * Decides what a rewind or a clone must preserve of this member's data directory (S16).
  *
- * <p>WAL that the primary lacks may be discarded only if its commits were never acknowledged. The
- * only proof of that is a regular failover, in which another member of the in-sync set was elected
- * (S4). Without that proof there is a <em>doubt</em>, which is a clause for the operator's message.
+ * <p>WAL that the primary lacks may be deleted automatically only if no standby had confirmed its
+ * commits. A client that cancelled its wait has still seen success, so saved WAL is always
+ * reported. The only proof that the commits were unconfirmed is a regular failover, in which
+ * another member of the in-sync set was elected (S4). Without that proof there is a <em>doubt</em>,
+ * which is a clause for the operator's message.
  */
 final class KeptDataPolicy {
   private KeptDataPolicy() {}

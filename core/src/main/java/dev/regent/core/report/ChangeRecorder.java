@@ -327,7 +327,8 @@ public final class ChangeRecorder {
     boolean news = bytes != undone && bytes > 0;
     undone = bytes;
     return news
-        ? "; %d bytes of WAL that only this member had were discarded".formatted(bytes)
+        ? "; %d bytes of WAL that only this member had are no longer in its data directory"
+            .formatted(bytes)
         : "";
   }
 

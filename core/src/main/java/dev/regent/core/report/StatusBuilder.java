@@ -97,7 +97,8 @@ public final class StatusBuilder {
             Optional.empty(),
             facts.failover().manual(),
             Waits.of(rules, state, now),
-            Waits.replay(state, now));
+            Waits.replay(state, now),
+            List.of());
     // Other members decide by this finding, so a more urgent one must not hide it.
     Optional<Finding> fault =
         facts.health().fault().found().map(it -> MemberFindings.damagedServer(it.reason()));

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres;
 
+import dev.regent.core.report.Change;
 import dev.regent.core.values.Health;
 import dev.regent.node.api.ServerExtension;
 import dev.regent.node.database.config.MainFile;
@@ -14,16 +15,17 @@ import dev.regent.node.postgres.health.Probes;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.replication.ArchiveCheck;
 import dev.regent.node.postgres.roles.PasswordCheck;
-import dev.regent.node.postgres.wal.SavedWal;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.status.SavedWalFolder;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Implements {@link Diagnostics}. */
@@ -84,7 +86,7 @@ final class DiagnosticOperations implements Diagnostics {
         "looking for settings under which commits may be lost",
         Timeouts.SHORT,
         () -> {
-          List<Finding> all = new ArrayList<>(new SavedWal(files.data()).caveats());
+          List<Finding> all = new ArrayList<>(files.savedWal().caveats());
           all.addAll(files.folder().side.kept.caveats());
           if (!process.isRunning()) {
             return all;
@@ -96,6 +98,16 @@ final class DiagnosticOperations implements Diagnostics {
           all.addAll(missingLocales.caveats());
           return all;
         });
+  }
+
+  @Override
+  public List<SavedWalFolder> savedWal() {
+    return files.savedWal().folders();
+  }
+
+  @Override
+  public void onSavedWalChange(Consumer<Change> listener) {
+    files.savedWal().onChange(listener);
   }
 
   @Override

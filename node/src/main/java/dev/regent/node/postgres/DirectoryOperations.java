@@ -84,7 +84,7 @@ final class DirectoryOperations implements Directory {
             me, folder, preparation, files.versions().commands(), sql.conninfo(), sessions);
     finalArchiving = new FinalArchiving(files.data(), files.commands());
     restoreSwitch = new RestoreSwitch(me, folder);
-    preservation = new Preservation(folder, sessions);
+    preservation = new Preservation(folder, sessions, files.savedWal());
     replacements = new Replacements(files.extensions());
   }
 

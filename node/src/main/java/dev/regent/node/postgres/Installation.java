@@ -10,6 +10,7 @@ import dev.regent.node.database.programs.SingleUser;
 import dev.regent.node.database.roles.RolesAndDatabases;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.process.Initdb;
+import dev.regent.node.postgres.wal.SavedWal;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.MemberId;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 record Installation(
     MemberId me,
     DataFolder folder,
+    SavedWal savedWal,
     Configuration configuration,
     Secrets secrets,
     InstalledVersions versions,
@@ -39,6 +41,7 @@ record Installation(
     return new Installation(
         me,
         new DataFolder(me, data, versions),
+        new SavedWal(data),
         configuration,
         secrets,
         versions,

@@ -8,9 +8,11 @@ import dev.regent.node.observation.status.Statuses;
 import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.NearMisses;
+import dev.regent.protocol.status.SavedWalFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -72,6 +74,10 @@ class ApiDocumentTest {
         Statuses.document(
             MemberStatusBuilder.from(Statuses.arbiter())
                 .nearMisses(Optional.of(new NearMisses(0, 0, 2100, 0, 0, 0)))
+                .savedWal(
+                    List.of(
+                        new SavedWalFolder("/a", Optional.of(1L)),
+                        new SavedWalFolder("/b", Optional.empty())))
                 .build()),
         "Status");
   }

@@ -8,6 +8,7 @@ import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.status.NearMisses;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ReplayStatus;
+import dev.regent.protocol.status.SavedWalFolder;
 import dev.regent.protocol.status.Wait;
 import dev.regent.protocol.text.PlainText;
 import dev.regent.protocol.values.ClusterState;
@@ -56,6 +57,7 @@ import java.util.stream.Stream;
  * @param waitingFor what keeps it from being or following a primary, or from having a synchronous
  *     standby
  * @param replay its unreplayed WAL; empty unless it is a standby that knows its replayed position
+ * @param savedWal its newest folders with saved commits; empty in Regent 0.5.0 or earlier
  */
 @RecordBuilder
 public record MemberStatus(
@@ -90,7 +92,8 @@ public record MemberStatus(
     Optional<LongerLease> longerLease,
     boolean manualFailover,
     Optional<Wait> waitingFor,
-    Optional<ReplayStatus> replay) {
+    Optional<ReplayStatus> replay,
+    List<SavedWalFolder> savedWal) {
 
   /**
    * The maximum length of {@code trouble} and {@code loss}, in characters. The limit is needed
@@ -114,6 +117,7 @@ public record MemberStatus(
     longerLease = longerLease == null ? Optional.empty() : longerLease;
     waitingFor = waitingFor == null ? Optional.empty() : waitingFor;
     replay = replay == null ? Optional.empty() : replay;
+    savedWal = savedWal == null ? List.of() : List.copyOf(savedWal);
     nearMisses = nearMisses == null ? Optional.empty() : nearMisses;
     slots = slots == null ? List.of() : List.copyOf(slots);
     unreachable = unreachable == null ? Set.of() : Set.copyOf(unreachable);

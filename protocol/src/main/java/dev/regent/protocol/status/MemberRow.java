@@ -37,6 +37,7 @@ import java.util.Optional;
  * @param waitingFor what keeps it from being or following a primary, or from having a synchronous
  *     standby
  * @param replay its unreplayed WAL; empty unless it is a standby that knows its replayed position
+ * @param savedWal its newest folders with saved commits; empty in Regent 0.5.0 or earlier
  */
 @RecordBuilder
 public record MemberRow(
@@ -83,7 +84,8 @@ public record MemberRow(
     Optional<LongerLease> longerLease,
     boolean manualFailover,
     Optional<Wait> waitingFor,
-    Optional<ReplayStatus> replay) {
+    Optional<ReplayStatus> replay,
+    List<SavedWalFolder> savedWal) {
 
   /** Fills in the fields that another version does not send. */
   public MemberRow {
@@ -101,6 +103,7 @@ public record MemberRow(
     longerLease = longerLease == null ? Optional.empty() : longerLease;
     waitingFor = waitingFor == null ? Optional.empty() : waitingFor;
     replay = replay == null ? Optional.empty() : replay;
+    savedWal = savedWal == null ? List.of() : List.copyOf(savedWal);
     nearMisses = nearMisses == null ? Optional.empty() : nearMisses;
     trouble = trouble == null ? Optional.empty() : trouble;
     findings =

@@ -7,6 +7,7 @@ import dev.regent.protocol.status.NearMisses;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.status.ReplayStatus;
+import dev.regent.protocol.status.SavedWalFolder;
 import dev.regent.protocol.status.Wait;
 import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterHash;
@@ -202,7 +203,10 @@ final class Samples {
         false,
         Optional.of(
             new Wait(WaitReason.REPLAY, "pg-slave", "pg-slave waits", 3000, Optional.of(9000L))),
-        Optional.of(new ReplayStatus(1L << 30, Optional.empty())));
+        Optional.of(new ReplayStatus(1L << 30, Optional.empty())),
+        List.of(
+            new SavedWalFolder("/data.kept/unconfirmed-2-0-3000100", Optional.of(4L)),
+            new SavedWalFolder("/data.kept/timeline-3-0-4000100", Optional.empty())));
   }
 
   private static MemberStatus arbiter() {
@@ -238,6 +242,7 @@ final class Samples {
         Optional.empty(),
         false,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 }

@@ -19,8 +19,8 @@ import java.util.Optional;
  * @param lastError PostgreSQL's own error message about why it does not start or stream
  * @param failure why the last rewind, clone or {@code initdb} failed
  * @param retryAt the earliest time of the next rewind or clone
- * @param discardedBytes how many bytes of WAL existed only on this member and were discarded by a
- *     rewind or clone. {@code reset} keeps this value
+ * @param discardedBytes how many bytes of WAL existed only on this member and were removed from its
+ *     data directory by a rewind or clone. {@code reset} keeps this value
  * @param kept why the data directory has diverged, as long as it is not set aside (S16)
  */
 @RecordBuilder

@@ -9,7 +9,9 @@ import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.status.ReplayStatus;
+import dev.regent.protocol.status.SavedWalFolder;
 import dev.regent.protocol.values.Epoch;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -83,6 +85,7 @@ final class StatusTable {
     sites.lags().forEach(lag -> text.append(lag).append('\n'));
     CacheLines.of(status).forEach(line -> text.append(line).append('\n'));
     NearMissLines.of(status).forEach(line -> text.append(line).append('\n'));
+    savedWal().forEach(line -> text.append(line).append('\n'));
     fences().forEach(fence -> text.append(fence).append('\n'));
     if (!status.findings().isEmpty()) {
       text.append('\n').append(FindingText.of(status.findings())).append('\n');
@@ -90,6 +93,22 @@ final class StatusTable {
       text.append("Run regent explain CODE for details on a problem.\n");
     }
     return text.append("as seen by %s\n".formatted(status.answeredBy())).toString();
+  }
+
+  /** Lists the saved WAL. Most failovers under load leave some, so it is not a problem as such. */
+  private List<String> savedWal() {
+    List<String> lines = new ArrayList<>();
+    for (MemberRow member : status.members()) {
+      member
+          .savedWal()
+          .forEach(
+              it -> lines.add("saved WAL of %s: %s".formatted(member.member(), it.describe())));
+    }
+    if (!lines.isEmpty()) {
+      lines.add(
+          "    %s; see regent explain %s".formatted(SavedWalFolder.MEANING, ProblemCode.WAL_KEPT));
+    }
+    return lines;
   }
 
   private String rootCauses() {

@@ -25,7 +25,12 @@ public final class Timelines {
   private final Path wal;
 
   public Timelines(Path data) {
-    this.wal = data.resolve("pg_wal");
+    this(data, "pg_wal");
+  }
+
+  /** Uses the history files in another subdirectory than {@code pg_wal}. */
+  Timelines(Path parent, String name) {
+    this.wal = parent.resolve(name);
   }
 
   /** The name of a timeline's history file. */

@@ -149,8 +149,11 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
     return data.getInt(fields + offset);
   }
 
-  private boolean isOwnMessage() {
+  /** Whether this is the logical message that the node writes to force a WAL flush. */
+  public boolean isOwnMessage() {
     int start = data.limit() - OWN_MESSAGE.length;
-    return start > 0 && data.slice(start, OWN_MESSAGE.length).equals(ByteBuffer.wrap(OWN_MESSAGE));
+    return manager == MESSAGE
+        && start > 0
+        && data.slice(start, OWN_MESSAGE.length).equals(ByteBuffer.wrap(OWN_MESSAGE));
   }
 }

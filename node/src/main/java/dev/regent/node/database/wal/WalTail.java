@@ -1,9 +1,11 @@
 package dev.regent.node.database.wal;
 
 import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.disk.Folders;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -28,11 +30,13 @@ public final class WalTail {
   private static final int HEADER = 24;
   private static final int LONG_HEADER = 40;
 
-  /** This and the next two constants are offsets in a page header. */
+  /** This and the next three constants are offsets in a page header. */
   private static final int INFO = 2;
 
   private static final int ADDRESS = 8;
   private static final int REMAINING = 16;
+  private static final int BLOCK_SIZE = 36;
+  private static final int MAX_BLOCK_SIZE = 65_536;
   private static final int CONTINUES = 1;
   private static final int OVERWRITES = 8;
 
@@ -47,7 +51,7 @@ public final class WalTail {
   private static final int SWITCH = 0x40;
   private static final int WAL_MANAGER = 0;
 
-  private final Path data;
+  private final Path wal;
   private final Timelines timelines;
   private final long checkpoint;
   private final int blockSize;
@@ -76,13 +80,41 @@ public final class WalTail {
 
   /** Creates the reader without reading any WAL. */
   public WalTail(Path data, ControlFile control) {
-    this.data = data;
-    timelines = new Timelines(data);
-    blockSize = control.blockSize();
-    segmentSize = control.segmentSize();
+    this(
+        data.resolve("pg_wal"),
+        control.blockSize(),
+        control.segmentSize(),
+        control.reached(),
+        control.checkpoint().lsn());
+  }
+
+  private WalTail(Path wal, int blockSize, int segmentSize, Position reached, Lsn checkpoint) {
+    this.wal = wal;
+    this.blockSize = blockSize;
+    this.segmentSize = segmentSize;
+    this.reached = reached;
+    this.checkpoint = checkpoint.value();
+    timelines = new Timelines(wal, "");
     page = ByteBuffer.allocate(blockSize).order(ByteOrder.nativeOrder());
-    reached = control.reached();
-    checkpoint = control.checkpoint().lsn().value();
+  }
+
+  /**
+   * Creates a reader for copies of segments, which have no control file.
+   *
+   * @param start the position of a record, with the last timeline in the folder
+   */
+  public static WalTail ofCopies(Path folder, Position start) throws IOException {
+    Path segment = Folders.list(folder, "[0-9A-F]".repeat(24)).getFirst();
+    try (InputStream in = Files.newInputStream(segment)) {
+      ByteBuffer header =
+          ByteBuffer.wrap(in.readNBytes(LONG_HEADER)).order(ByteOrder.nativeOrder());
+      int blockSize = header.getInt(BLOCK_SIZE);
+      if (Integer.bitCount(blockSize) != 1 || blockSize > MAX_BLOCK_SIZE) {
+        throw new IOException(segment + " has a damaged header");
+      }
+      return new WalTail(
+          folder, blockSize, Math.toIntExact(Files.size(segment)), start, start.lsn());
+    }
   }
 
   /** Finds the end of the WAL, beginning at the latest checkpoint. */
@@ -310,7 +342,7 @@ public final class WalTail {
   }
 
   private Path pathOf(WalSegment segment) {
-    return data.resolve("pg_wal").resolve(segment.name());
+    return wal.resolve(segment.name());
   }
 
   private void close() throws IOException {

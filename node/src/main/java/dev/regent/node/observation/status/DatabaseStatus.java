@@ -9,6 +9,7 @@ import dev.regent.node.postgres.api.Running;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
+import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,6 +70,7 @@ public final class DatabaseStatus {
         .synchronousCommit(postgres.replication().synchronousCommit())
         .lastBackup(lastBackup().map(Instant::toString).orElse(""))
         .slots(slots.first(postgres.diagnostics().logicalSlots()))
+        .savedWal(postgres.diagnostics().savedWal())
         .build()
         .withFindings(loginProblem(status).stream().toList())
         .withFindings(postgres.diagnostics().settingsProblem().stream().toList())
@@ -100,7 +102,8 @@ public final class DatabaseStatus {
             (found, usage) -> {
               wal = usage;
               return Stream.concat(
-                      found.stream(),
+                      // Only the doctor shows hints.
+                      found.stream().filter(it -> it.tone() != Tone.GOOD),
                       Archiving.of(usage, settings.postgres().backupOverdue()).stream())
                   .toList();
             });

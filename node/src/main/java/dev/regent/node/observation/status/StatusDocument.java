@@ -219,6 +219,7 @@ public final class StatusDocument {
         .slots(Optional.of(answer.slots().stream().map(this::slot).toList()))
         .trouble(nonEmpty(answer.trouble()))
         .nearMisses(answer.nearMisses())
+        .savedWal(answer.savedWal())
         .cache(answer.cache())
         .longerLease(answer.longerLease())
         .manualFailover(answer.manualFailover())

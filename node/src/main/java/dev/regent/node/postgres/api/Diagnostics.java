@@ -1,13 +1,16 @@
 package dev.regent.node.postgres.api;
 
+import dev.regent.core.report.Change;
 import dev.regent.core.values.Health;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.database.values.WalUsage;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.SavedWalFolder;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Checks the running server without changing it. See {@code Postgres} for the rules of all calls.
@@ -27,6 +30,15 @@ public interface Diagnostics {
    * locale. May be called once a minute.
    */
   CompletionStage<List<Finding>> caveats();
+
+  /**
+   * Returns the newest folders with saved commits, as of the last rewind, clone or call of {@link
+   * #caveats}. Does not read the disk.
+   */
+  List<SavedWalFolder> savedWal();
+
+  /** Sets the listener for the history entries about WAL that is saved, deleted or lost. */
+  void onSavedWalChange(Consumer<Change> listener);
 
   /**
    * Runs a diagnostic query that an operator requested, and returns its rows as text; empty if the

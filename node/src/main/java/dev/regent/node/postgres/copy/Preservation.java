@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Saves the surplus WAL of a stopped server before a rewind or a clone, and finds out whether the
  * whole data directory must be set aside (S16).
  */
-public record Preservation(DataFolder folder, Sessions sessions) {
+public record Preservation(DataFolder folder, Sessions sessions, SavedWal savedWal) {
   private static final Logger LOG = LoggerFactory.getLogger(Preservation.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String ASYNCHRONOUS =
@@ -126,7 +126,7 @@ public record Preservation(DataFolder folder, Sessions sessions) {
     timelinesOf(source)
         .forEach((timeline, lsn) -> starts.putIfAbsent(Math.max(timeline, oldest), lsn));
     try {
-      new SavedWal(folder.data).save(starts, doubt);
+      savedWal.save(starts, doubt);
       return Optional.empty();
     } catch (IOException | RuntimeException e) { // The files may be damaged in any way.
       String failure = "its WAL cannot be saved: " + Failures.describe(e);

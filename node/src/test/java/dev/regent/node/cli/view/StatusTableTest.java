@@ -15,6 +15,7 @@ import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.MemberRowBuilder;
 import dev.regent.protocol.status.NearMisses;
+import dev.regent.protocol.status.SavedWalFolder;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,29 @@ class StatusTableTest {
         .containsExactly(
             "near misses of p in 24 h: 1 lease lapse, 3 late renewals, longest pause 2.1 s");
     assertThat(status.findings()).isEmpty();
+  }
+
+  @Test
+  void savedWalIsListedWithItsCommitsButIsNotAProblem() {
+    ClusterStatus status =
+        Statuses.status(
+            Statuses.primary(true),
+            MemberStatusBuilder.from(Statuses.standby(COPY_OF_S))
+                .savedWal(
+                    List.of(
+                        new SavedWalFolder("/a", Optional.of(1L)),
+                        new SavedWalFolder("/b", Optional.empty())))
+                .build(),
+            Statuses.arbiter());
+
+    assertThat(new StatusTable(status, false).render())
+        .contains(
+            """
+            saved WAL of s: 1 commit that the primary lacks in /a
+            saved WAL of s: an unknown number of commits that the primary lacks in /b
+                clients may have seen these commits succeed\
+            """)
+        .doesNotContain("Problems");
   }
 
   @Test

@@ -109,7 +109,8 @@ class StatusDocumentTest {
                 "longerLease": null,
                 "manualFailover": false,
                 "waitingFor": null,
-                "replay": null
+                "replay": null,
+                "savedWal": [ ]
               }, {
                 "member": "s",
                 "host": "127.0.0.2",
@@ -160,7 +161,8 @@ class StatusDocumentTest {
                 "longerLease": null,
                 "manualFailover": false,
                 "waitingFor": null,
-                "replay": null
+                "replay": null,
+                "savedWal": [ ]
               }, {
                 "member": "a",
                 "host": "127.0.0.3",
@@ -211,7 +213,8 @@ class StatusDocumentTest {
                 "longerLease": null,
                 "manualFailover": false,
                 "waitingFor": null,
-                "replay": null
+                "replay": null,
+                "savedWal": [ ]
               } ],
               "summary": [ {
                 "title": "Primary",

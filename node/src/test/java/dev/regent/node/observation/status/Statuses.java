@@ -121,7 +121,8 @@ public final class Statuses {
         Optional.empty(),
         false,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   public static MemberStatus standby(String copy) {
@@ -157,7 +158,8 @@ public final class Statuses {
         Optional.empty(),
         false,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /** Returns an arbiter that knows an older cluster state than the other members. */
@@ -194,6 +196,7 @@ public final class Statuses {
         Optional.empty(),
         false,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 }

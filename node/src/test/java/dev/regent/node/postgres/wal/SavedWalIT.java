@@ -3,11 +3,13 @@ package dev.regent.node.postgres.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.core.report.Change;
 import dev.regent.core.values.Health;
 import dev.regent.core.values.Retention;
 import dev.regent.node.database.config.AsynchronousMark;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.sql.Session;
+import dev.regent.node.database.sql.WalWrite;
 import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.disk.Durable;
@@ -17,8 +19,10 @@ import dev.regent.node.postgres.directory.ConfirmedWal;
 import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.status.SavedWalFolder;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
@@ -31,6 +35,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +121,69 @@ class SavedWalIT {
     }
   }
 
+  @Test
+  void theCommitsInSavedWalAreCountedAndNoFolderIsDeletedWithoutAHistoryEntry() throws Exception {
+    // The commits of an automatic analyze would be counted too.
+    Map<String, String> own = Map.of("max_prepared_transactions", "1", "autovacuum", "off");
+    try (TestMember one = TestMember.member("one", folder, own).asFirstPrimary();
+        Session session = one.superuser()) {
+      Path data = one.settings.dataDirectory();
+      Map<Integer, Lsn> recorded = new HashMap<>(new Timelines(data).startLsns(2));
+      List<Change> history = new ArrayList<>();
+      SavedWal wal = new SavedWal(data);
+      wal.onChange(history::add);
+      session.run("create table public.paid (id int)");
+      WalWrite.flush(session);
+      recorded.put(3, Lsn.parse(session.text("select pg_current_wal_insert_lsn()")));
+
+      WalWrite.replicate(session);
+      wal.save(recorded, DOUBT);
+      assertThat(wal.caveats()).as("the node's own commit is not saved").isEmpty();
+
+      session.run("begin; insert into public.paid values (0); rollback");
+      session.run("select pg_switch_wal()");
+      String insert = "insert into public.paid values (1)";
+      String prepare = "begin; %s; prepare transaction 'p'".formatted(insert);
+      for (String commit :
+          List.of(prepare, "commit prepared 'p'", insert, insert, insert, insert)) {
+        session.run(commit);
+        wal.save(recorded, Optional.empty());
+      }
+      List<SavedWalFolder> kept = wal.folders();
+      assertThat(kept)
+          .extracting(it -> it.commits().orElseThrow())
+          .containsExactly(2L, 3L, 4L, 5L, 6L);
+      assertThat(wal.caveats()).extracting(Finding::tone).containsExactly(Tone.GOOD);
+      String first = (String) history.getFirst().facts().get("folder");
+      assertThat(Path.of(first)).doesNotExist();
+      assertThat(history).hasSize(7);
+      assertThat(history.getLast().sentence())
+          .startsWith("deleting the saved WAL with 1 commit that the primary lacks in " + first);
+
+      // Version 0.5.0 stored no count. The segments of one of these folders are incomplete.
+      for (SavedWalFolder each : kept.subList(0, 2)) {
+        Files.delete(Path.of(each.folder(), "commits"));
+      }
+      Files.delete(
+          Collections.max(
+              Folders.list(Path.of(kept.getFirst().folder()), "????????????????????????")));
+      history.clear();
+      for (int start = 0; start < 2; start++) {
+        SavedWal restarted = new SavedWal(data);
+        restarted.onChange(history::add);
+        restarted.caveats();
+        assertThat(restarted.folders())
+            .startsWith(new SavedWalFolder(kept.getFirst().folder(), Optional.empty()))
+            .containsAll(kept.subList(1, 5));
+      }
+      assertThat(history)
+          .extracting(Change::facts)
+          .containsExactly(
+              Map.of("step", "wal-saved", "folder", kept.get(0).folder()),
+              Map.of("step", "wal-saved", "folder", kept.get(1).folder(), "commits", 3L));
+    }
+  }
+
   private void damagedCopiesAreSetAside(
       TestMember standby, TestMember primary, List<PromotionRecord> history) throws Exception {
     Path data = standby.settings.dataDirectory();
@@ -179,8 +248,14 @@ class SavedWalIT {
       String recycled = WalSegment.at(3, branch, ControlFile.of(data).segmentSize()).name();
       Files.delete(data.resolve("pg_wal").resolve(recycled));
     }
-    assertThatThrownBy(() -> new SavedWal(data).save(recorded, DOUBT))
-        .hasMessageStartingWith("pg_wal no longer has all WAL from " + recorded.get(4));
+    SavedWal wal = new SavedWal(data);
+    List<Change> history = new ArrayList<>();
+    wal.onChange(history::add);
+    for (Optional<String> doubt : List.of(DOUBT, Optional.<String>empty())) {
+      assertThatThrownBy(() -> wal.save(recorded, doubt))
+          .hasMessageStartingWith("pg_wal no longer has all WAL from " + recorded.get(4));
+    }
+    assertThat(history).extracting(Change::facts).containsExactly(Map.of("step", "wal-not-saved"));
     assertThat(saved(member)).isEmpty();
   }
 
@@ -199,7 +274,7 @@ class SavedWalIT {
 
   private static List<String> saved(TestMember member) {
     return member.ask("caveats", member.postgres.diagnostics().caveats()).stream()
-        .filter(finding -> finding.code() == ProblemCode.WAL_KEPT)
+        .filter(finding -> finding.code() == ProblemCode.WAL_KEPT && finding.tone() != Tone.GOOD)
         .map(Finding::problem)
         .toList();
   }

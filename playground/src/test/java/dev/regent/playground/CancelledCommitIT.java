@@ -1,0 +1,60 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.playground.cluster.Member;
+import dev.regent.playground.cluster.Members;
+import dev.regent.protocol.status.MemberRow;
+import dev.regent.protocol.status.SavedWalFolder;
+import dev.regent.testing.Area;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * PostgreSQL reports a cancelled commit as successful, and a failover loses it. The cluster is not
+ * shared, because earlier restarts or asynchronous commits make saved WAL a problem.
+ */
+@OnPlayground(patient = true)
+@Area("failover")
+final class CancelledCommitIT {
+
+  @Test
+  void theStatusAndTheHistoryNameTheSavedCommitWithoutReportingAProblem(TestCluster trial)
+      throws Exception {
+    Member primary = trial.primary();
+    Member standby = trial.standby();
+    Path password = trial.cluster().passwordFile();
+    trial.run("config set autovacuum off"); // The commit of an analyze would be counted too.
+    try (Client client = Client.of(primary, password)) {
+      client.run("create table paid (id int)");
+      Members.holdBackWal(primary);
+      assertThat(client.runUntil(2, "insert into paid values (1)").orElseThrow().getMessage())
+          .startsWith("canceling wait for synchronous replication");
+    }
+
+    primary.kill();
+    trial.await("the standby serves", now -> now.serves(standby.name()));
+    primary.start();
+    MemberRow former = trial.redundant().row(primary.name()).orElseThrow();
+
+    try (Client client = Client.of(standby, password)) {
+      assertThat(client.text("select count(*) from paid")).isEqualTo("0");
+    }
+    assertThat(former.savedWal()).hasSize(1);
+    SavedWalFolder saved = former.savedWal().getFirst();
+    assertThat(saved.folder()).contains("data.kept/unconfirmed-");
+    assertThat(Path.of(saved.folder(), "README")).content().contains("contains 1 commit ");
+    Operator operator = new Operator(trial.cluster(), "arbiter");
+    for (String command : List.of("status", "history", "doctor")) {
+      assertThat(operator.types(command).out())
+          .as(command)
+          .contains("1 commit that the primary lacks in " + saved.folder())
+          .doesNotContain("discarded");
+    }
+    assertThat(operator.types("doctor", "--json").json().path("findings").toString())
+        .doesNotContain("WAL_KEPT");
+    assertThat(operator.types("status", "--json").json().path("findings").toString())
+        .doesNotContain("WAL_KEPT");
+  }
+}
