@@ -202,6 +202,11 @@ final class FaultInjection implements ScenarioCluster {
   }
 
   @Override
+  public void upgrade() {
+    operators.upgrade(20 * Scheduler.SECOND);
+  }
+
+  @Override
   public void stop(Member victim) {
     world.trace(victim.me(), () -> "FAULT it is asked to stop");
     operators.stop(victim);

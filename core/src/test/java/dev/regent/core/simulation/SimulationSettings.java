@@ -221,9 +221,12 @@ public record SimulationSettings(
     return scenario == CHANGEABLE && seed % 2 == 0 ? 1 + (int) (seed / 2 % 3) : 200;
   }
 
-  /** Only a cluster without a subscription keeps its old primary electable during a promotion. */
+  /** A cluster with a subscription keeps fewer copies electable during a promotion. */
   boolean subscribes() {
-    return scenario.name().startsWith("BACKLOG") ? seed % 3 == 0 : seed % 9 != 2 && seed % 9 != 8;
+    if (scenario.name().startsWith("SUBSCRIBER")) {
+      return true;
+    }
+    return scenario.name().startsWith("BACKLOG") ? seed % 3 == 0 : seed % 9 != 2 && seed % 9 < 6;
   }
 
   boolean forgetsPromotions() {

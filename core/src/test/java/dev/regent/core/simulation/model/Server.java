@@ -70,6 +70,7 @@ public final class Server {
   private boolean skipsReplay;
 
   private boolean subscribes = true;
+  private long checkpointerBusyUntil;
   private long slowReplayUntil;
   private long recordsPerSecond;
 
@@ -215,6 +216,11 @@ public final class Server {
 
   public void subscribes(boolean next) {
     subscribes = next;
+  }
+
+  /** Whether a subscription's worker runs once the server is a primary. */
+  public boolean runsSubscriptions() {
+    return directory().runsSubscriptions();
   }
 
   public void skipReplay(boolean next) {
@@ -504,7 +510,14 @@ public final class Server {
           life, scheduler.between(0, Scheduler.MILLI), () -> sender.reload(directory().list));
     }
     long busy = scheduler.chance(0.1) ? 1000 : 30;
-    scheduler.in(life, scheduler.around(busy * Scheduler.MILLI), this::checkpointed);
+    long delay = scheduler.around(busy * Scheduler.MILLI);
+    scheduler.in(
+        life, Math.max(delay, checkpointerBusyUntil - scheduler.now()), this::checkpointed);
+  }
+
+  /** A checkpoint at full speed keeps the checkpointer from reading the configuration. */
+  public void occupyCheckpointer(long duration) {
+    checkpointerBusyUntil = scheduler.now() + duration;
   }
 
   /**

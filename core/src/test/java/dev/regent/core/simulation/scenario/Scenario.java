@@ -69,6 +69,10 @@ public enum Scenario {
   LAGGARD(ScenarioSettings.large(), SuccessionScenarios::laggard),
   BACKLOG(ScenarioSettings.small(), BacklogScenarios::successorFails),
   BACKLOG_AMONG_MANY(ScenarioSettings.large(), BacklogScenarios::successorFails),
+  SUBSCRIBER_REELECTED(ScenarioSettings.small(), SubscriptionScenarios::reelected),
+  SUBSCRIBER_WITH_BUSY_CHECKPOINTER(
+      ScenarioSettings.large(), SubscriptionScenarios::busyCheckpointer),
+  SUBSCRIBER_UPGRADED(ScenarioSettings.small(), SubscriptionScenarios::upgraded),
   UNRECORDED_PROMOTION(ScenarioSettings.of(4, 1, 1), SuccessionScenarios::unrecordedPromotion),
   SHORT_TERM(ScenarioSettings.of(4, 1, 1), SuccessionScenarios::shortTerm),
   CANDIDATE_AGAIN(ScenarioSettings.small(), SuccessionScenarios::candidateAgain),

@@ -82,6 +82,9 @@ public interface ScenarioCluster {
   /** Requests a switchover to this member. */
   void switchOver(Member to);
 
+  /** Requests an upgrade to another major version. */
+  void upgrade();
+
   /** Kills the container and deletes its witness record, if Regent claims to survive that now. */
   boolean loseRecord(Member victim);
 
