@@ -50,6 +50,11 @@ final class TestCluster implements AutoCloseable {
 
   /** Creates a cluster, and starts its members if the annotation asks for that. */
   static TestCluster open(OnPlayground wanted) {
+    return open(wanted, wanted.standbys(), Plan.arbitersFor(wanted.standbys()));
+  }
+
+  /** Creates a cluster of this size. */
+  static TestCluster open(OnPlayground wanted, int standbys, int arbiters) {
     StateFolder state = StateFolder.open(Path.of(System.getProperty("java.io.tmpdir")));
     PostgresBinaries postgres =
         state.withLock(
@@ -59,22 +64,26 @@ final class TestCluster implements AutoCloseable {
                     : wanted.embedded()
                         ? PostgresBinaries.embedded(state::embeddedPostgres)
                         : PostgresBinaries.choose(state::embeddedPostgres));
-    return open(wanted, state, postgres);
+    return open(wanted, state, postgres, standbys, arbiters);
   }
 
   /** Creates a cluster that runs the PostgreSQL programs in this folder. */
   static TestCluster open(OnPlayground wanted, Path programs) {
     StateFolder state = StateFolder.open(Path.of(System.getProperty("java.io.tmpdir")));
-    return open(wanted, state, PostgresBinaries.at(programs));
+    int standbys = wanted.standbys();
+    return open(wanted, state, PostgresBinaries.at(programs), standbys, Plan.arbitersFor(standbys));
   }
 
   private static TestCluster open(
-      OnPlayground wanted, StateFolder state, PostgresBinaries postgres) {
+      OnPlayground wanted,
+      StateFolder state,
+      PostgresBinaries postgres,
+      int standbys,
+      int arbiters) {
     Account account = Account.choose();
     LOG.info(
         "PostgreSQL {} ({}), as user {}", postgres.version(), postgres.origin(), account.name());
-    int arbiters = Plan.arbitersFor(wanted.standbys());
-    Plan plan = new Plan(wanted.commit(), wanted.standbys(), arbiters, account, postgres);
+    Plan plan = new Plan(wanted.commit(), standbys, arbiters, account, postgres);
     StateFolder.Claim claim = state.create();
     Cluster cluster = Cluster.prepare(plan, Path.of("..").toAbsolutePath(), claim.folder());
     TestCluster trial = new TestCluster(cluster, state, claim);

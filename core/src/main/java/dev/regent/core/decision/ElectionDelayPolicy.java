@@ -14,6 +14,7 @@ import dev.regent.core.decision.state.WitnessKnowledge;
 import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ public final class ElectionDelayPolicy {
   private ElectionDelayPolicy() {}
 
   private static final Duration LONGEST_YIELD = Duration.ofSeconds(15);
+  private static final Duration FIRST_POLL_TIMEOUT = Duration.ofMillis(500);
 
   /** Notes whether the last event has revealed that another member is requesting votes. */
   static void learn(Facts before, DecisionContext context) {
@@ -74,6 +76,7 @@ public final class ElectionDelayPolicy {
     }
     all.addAll(CandidatePriorityPolicy.delays(phase, state, context));
     SnapshotPolicy.delay(phase, state, context).ifPresent(all::add);
+    forFirstPoll(phase, state, context).ifPresent(all::add);
     if (facts.failover().awaitsCommand()) {
       String subject = "regent failover, because failover is manual";
       all.add(
@@ -93,6 +96,22 @@ public final class ElectionDelayPolicy {
         .ifPresent(it -> all.addFirst(it.cause()));
     forReplay(state, context).filter(it -> !isRequested).ifPresent(all::add);
     return all;
+  }
+
+  /**
+   * A restarted primary keeps its in-sync set only if it knows that it has no subscription (S4),
+   * which the first poll after the start shows.
+   */
+  private static Optional<Delay> forFirstPoll(
+      Standby phase, ClusterState state, DecisionContext context) {
+    if (!state.primary().equals(context.me())
+        || state.inSync().isEmpty()
+        || !context.facts().data().replayed().equals(Lsn.ZERO)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Delay.of(WaitReason.POSTGRES_START, context.me(), "PostgreSQL to answer", phase.since())
+            .endingAt(phase.since().plus(FIRST_POLL_TIMEOUT)));
   }
 
   /**

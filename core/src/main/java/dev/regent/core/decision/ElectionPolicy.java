@@ -6,6 +6,7 @@ import dev.regent.core.decision.state.Delay;
 import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Event.Directory;
 import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
@@ -148,15 +149,7 @@ final class ElectionPolicy {
     }
     SnapshotPolicy.checkVoters(voteRound, context);
     if (PrimaryCopy.isHere(bound, context)) {
-      // The primary was re-elected with its own data directory. The in-sync set stays as it is, and
-      // no standby has to detach.
-      context.log(
-          "re-elected primary for epoch %s by the votes of %s",
-          voteRound.epoch(), voters(voteRound));
-      ClusterState next = bound.succeededBy(voteRound.epoch(), context.me(), bound.inSync());
-      return PromotionPolicy.begin(
-          PrimaryCopy.isUpgraded(bound, context.facts()) ? next : next.withoutNextSystem(),
-          context);
+      return reelected(bound, voteRound, context);
     }
     boolean ended = OldPrimary.hasEnded(bound, context);
     String elected =
@@ -189,19 +182,38 @@ final class ElectionPolicy {
         context.now().plus(context.rules().detachTimeout()));
   }
 
+  /**
+   * Promotes the recorded primary again with its own data directory, so no standby has to detach.
+   *
+   * <p>S4: the standbys may lack the last recovered commits, which a subscription confirms as soon
+   * as it starts. They therefore stay in sync only if no such worker can start. An upgraded
+   * directory has no unconfirmed commit before its first promotion (S15).
+   */
+  private static Phase reelected(ClusterState bound, VoteRound voteRound, DecisionContext context) {
+    context.log(
+        "re-elected primary for epoch %s by the votes of %s", voteRound.epoch(), voters(voteRound));
+    Facts.Data data = context.facts().data();
+    boolean isUpgraded = PrimaryCopy.isUpgraded(bound, context.facts());
+    boolean isUnused = isUpgraded && data.directory().flatMap(Directory::promotion).isEmpty();
+    InSyncSet standbys =
+        data.mayStartWorkers(data.position()) && !isUnused ? InSyncSet.EMPTY : bound.inSync();
+    ClusterState next = bound.succeededBy(voteRound.epoch(), context.me(), standbys);
+    return PromotionPolicy.begin(isUpgraded ? next : next.withoutNextSystem(), context);
+  }
+
   static Phase elected(Elected phase, Event event, DecisionContext context) {
 
     return switch (event) {
-      case Event.Detached(var epoch, Position position) when epoch.equals(phase.epoch()) ->
+      case Event.Detached own when own.epoch().equals(phase.epoch()) ->
           context
               .emit(new Effect.RecordDetachment(phase.epoch()))
-              .to(phase.withOwn(Optional.of(position)));
+              .to(phase.withOwn(Optional.of(own)));
       case Event.DetachmentRecorded(var epoch)
           when epoch.equals(phase.epoch()) && phase.own().isPresent() -> {
         Copy copy = context.facts().copy().orElseThrow();
         yield chooseAmongDetached(
             phase.withDetachedStandby(
-                context.me(), new Answer.Detached(epoch, copy, phase.own().get())),
+                context.me(), new Answer.Detached(epoch, copy, phase.own().get().position())),
             context);
       }
       case Event.Answered(long round, MemberId from, Answer.Detached told)
@@ -322,10 +334,14 @@ final class ElectionPolicy {
       return backOff(
           phase.base(), Durations.fraction(context.rules().lease(), 1, 4), delay, context);
     }
+    // S4: a subscription commits as soon as PostgreSQL is promoted. Unless that commit is known to
+    // wait for them, no standbys can be in sync.
+    boolean isCovered =
+        phase.own().orElseThrow().commitsWait() || !context.facts().data().mayStartWorkers(mine);
     List<Copy> equals =
         counted.stream()
             .filter(told -> !told.copy().member().equals(context.me()))
-            .filter(told -> told.position().equals(mine))
+            .filter(told -> isCovered && told.position().equals(mine))
             .map(Answer.Detached::copy)
             .sorted()
             .toList();
@@ -337,10 +353,10 @@ final class ElectionPolicy {
   static Phase detaching(Detaching phase, Event event, DecisionContext context) {
 
     return switch (event) {
-      case Event.Detached(var epoch, Position position) when epoch.equals(phase.epoch()) ->
+      case Event.Detached own when own.epoch().equals(phase.epoch()) ->
           context
               .emit(new Effect.RecordDetachment(phase.epoch()))
-              .to(phase.withPosition(Optional.of(position)));
+              .to(phase.withPosition(Optional.of(own.position())));
       case Event.DetachmentRecorded(var epoch)
           when epoch.equals(phase.epoch()) && phase.position().isPresent() -> {
         Copy copy = context.facts().copy().orElseThrow();

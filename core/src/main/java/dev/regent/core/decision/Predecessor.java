@@ -1,7 +1,6 @@
 package dev.regent.core.decision;
 
 import dev.regent.core.decision.state.DecisionContext;
-import dev.regent.core.decision.state.Facts;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
@@ -27,10 +26,7 @@ final class Predecessor {
    */
   static ClusterState succeed(
       ClusterState bound, Epoch epoch, InSyncSet standbys, Position end, DecisionContext context) {
-    Facts.Data data = context.facts().data();
-    // A subscription confirms commits to its publisher as soon as PostgreSQL is promoted.
-    boolean acknowledgesNothing =
-        data.withoutSubscriptions() && !end.lsn().isAfter(data.replayed());
+    boolean acknowledgesNothing = !context.facts().data().mayStartWorkers(end);
     InSyncSet electable =
         copy(bound, context)
             .filter(copy -> acknowledgesNothing && mayTakeOver(copy.member(), context))

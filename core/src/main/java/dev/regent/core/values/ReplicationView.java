@@ -21,8 +21,8 @@ import java.util.Optional;
  *     ({@code latest_end_lsn}); zero while nothing is received
  * @param replayed on a standby, the replayed position; zero if it accepts no queries
  * @param remote on a standby whose primary is in another site, its replay delay and WAL source
- * @param withoutSubscriptions on a standby, whether the WAL up to {@code replayed} is known to have
- *     enabled no subscription
+ * @param withoutWorkers on a standby, whether a promotion at {@code replayed} is known to start no
+ *     background worker that may report commits to another system, as a subscription does
  */
 @RecordBuilder
 public record ReplicationView(
@@ -34,7 +34,7 @@ public record ReplicationView(
     Lsn sourceEnd,
     Lsn replayed,
     Remote remote,
-    boolean withoutSubscriptions)
+    boolean withoutWorkers)
     implements ReplicationViewBuilder.With {
 
   /** Creates the view of a server that is not a remote standby. */

@@ -100,7 +100,7 @@ record Description(String kind, Map<String, String> details) {
       case Phase.Elected p ->
           inTurn(
               "epoch", p.epoch(),
-              "own WAL ends at", p.own().map(Object::toString).orElse("?"),
+              "own WAL ends at", p.own().map(it -> it.position().toString()).orElse("?"),
               "told", names(p.detachedStandbys().keySet()));
       case Phase.Detaching p ->
           inTurn(

@@ -123,6 +123,7 @@ class ElectionDelayPolicyTest {
     TestNode node = TestNode.restarted(Fixtures.pair(MASTER), PAIR);
     for (int attempt = 1; attempt <= 2; attempt++) {
       node.knows(new Event.Started(Fixtures.at(2, "0/6000000")), TestNode.witnessed(attempt, PAIR));
+      node.knows(Fixtures.replayed(Fixtures.at(2, "0/6000000"), true));
       node.later(OUTAGE).in(Standby.begin(ServerState.RUNNING, node.now(), node.now()));
       node.electedIn(attempt + 1, ARBITER, PAIR).recordedBy(MASTER, ARBITER);
       node.on(slow).passes(Duration.ofSeconds(3L * attempt), slow);

@@ -374,6 +374,37 @@ class ElectionPolicyTest {
   }
 
   @Test
+  void s4AReelectedPrimaryWithASubscriptionBeginsWithoutInSyncStandbys() {
+    TestNode node = TestNode.restarted(Fixtures.pair(MASTER), PAIR);
+    node.knows(Fixtures.replayed(node.state().facts().data().position(), false));
+    node.electedIn(2, ARBITER, PAIR);
+    assertThat(node.phase(Promoting.class).clusterState().inSync()).isEqualTo(NOBODY);
+  }
+
+  @Test
+  void s4ARestartedPrimaryWaitsBrieflyForItsFirstPollAndThenAssumesASubscription() {
+    TestNode node = TestNode.restarted(Fixtures.pair(MASTER), PAIR);
+    node.knows(Fixtures.standbySees(node.state().facts().data().position(), false));
+    assertThat(node.on(new Event.Ticked()).phase()).isInstanceOf(Standby.class);
+
+    node.later(Duration.ofMillis(500)).electedIn(2, ARBITER, PAIR);
+    assertThat(node.phase(Promoting.class).clusterState().inSync()).isEqualTo(NOBODY);
+  }
+
+  @ParameterizedTest(name = "commits wait: {0}, without workers: {1} => stays in sync: {2}")
+  @CsvSource({"true, false, true", "false, true, true", "false, false, false"})
+  void s4AStandbyWithEqualWalStaysInSyncOnlyIfNoCommitCanBypassIt(
+      boolean commitsWait, boolean withoutWorkers, boolean stays) {
+    Position end = at(2, "0/7000000");
+    TestNode node = slaveOfThree(TRIO).knows(MASTER_LOST, Fixtures.replayed(end, withoutWorkers));
+    node.electedIn(2, THIRD, TRIO);
+    node.on(new Event.Detached(epoch(2), end, commitsWait), new Event.DetachmentRecorded(epoch(2)));
+    node.answered(THIRD, told(THIRDS, end));
+    assertThat(node.phase(Promoting.class).clusterState().inSync().contains(THIRDS))
+        .isEqualTo(stays);
+  }
+
+  @Test
   void s4AFormerPrimaryIsNotReelectedIfAVoteShowsANewerPrimary() {
     ClusterState newer = clusterState(2, 1, SLAVE, NOBODY);
     TestNode node =
@@ -406,7 +437,7 @@ class ElectionPolicyTest {
     node.on(new Event.DetachmentRecorded(epoch(2)));
     assertThat(node.phase()).as("nothing is detached yet").isInstanceOf(Elected.class);
 
-    node.on(new Event.Detached(epoch(2), at(2, "0/7000000")));
+    node.on(new Event.Detached(epoch(2), at(2, "0/7000000"), true));
     assertThat(node.effects()).containsExactly(new Effect.RecordDetachment(epoch(2)));
 
     node.on(new Event.DetachmentRecorded(epoch(2)));
@@ -477,7 +508,7 @@ class ElectionPolicyTest {
         .containsExactly(
             new Effect.BlockUpstream(Optional.of(MASTER)), new Effect.Detach(epoch(2)));
 
-    node.on(new Event.Detached(epoch(2), at(2, "0/7000000")));
+    node.on(new Event.Detached(epoch(2), at(2, "0/7000000"), true));
     assertThat(node.effects()).containsExactly(new Effect.RecordDetachment(epoch(2)));
 
     node.on(new Event.DetachmentRecorded(epoch(2)));

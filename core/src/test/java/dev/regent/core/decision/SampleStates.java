@@ -132,7 +132,8 @@ final class SampleStates {
             .granted(MASTER, 2, PAIR));
     all.put("pg-slave is elected and detaches", elected());
     all.put(
-        "pg-slave is elected and has detached", elected().on(new Event.Detached(epoch(2), END)));
+        "pg-slave is elected and has detached",
+        elected().on(new Event.Detached(epoch(2), END, true)));
     TestNode detaching = slave().on(new Event.DetachRequested(ARBITER, epoch(2), 77));
     all.put("pg-slave detaches for another's election", detaching);
     all.put(
@@ -140,7 +141,7 @@ final class SampleStates {
         slave()
             .on(
                 new Event.DetachRequested(ARBITER, epoch(2), 77),
-                new Event.Detached(epoch(2), END)));
+                new Event.Detached(epoch(2), END, true)));
   }
 
   private static void promoting(Map<String, TestNode> all) {
@@ -424,8 +425,8 @@ final class SampleStates {
     all.put("WAL found", new Event.WalFound(END));
     all.put("PostgreSQL has ended by itself", EXITED);
     all.put("follows pg-master", new Event.Followed(MASTER));
-    all.put("detached", new Event.Detached(epoch(2), END));
-    all.put("detached for an old epoch", new Event.Detached(epoch(1), END));
+    all.put("detached", new Event.Detached(epoch(2), END, true));
+    all.put("detached for an old epoch", new Event.Detached(epoch(1), END, true));
     all.put(
         "synchronous_standby_names is empty", new Event.SyncStandbysSet(NOBODY, lsn("0/7000000")));
     all.put(

@@ -380,7 +380,7 @@ class UpgradePolicyTest {
     again.granted(MASTER, 4, back).granted(ARBITER, 4, back);
     again.granted(SLAVE, 4, back);
     again.granted(MASTER, 4, back).granted(ARBITER, 4, back);
-    again.on(new Event.Detached(epoch(4), END), new Event.DetachmentRecorded(epoch(4)));
+    again.on(new Event.Detached(epoch(4), END, true), new Event.DetachmentRecorded(epoch(4)));
     ClusterState elected = again.phase(Promoting.class).clusterState();
     assertThat(elected.primary()).isEqualTo(SLAVE);
     assertThat(elected.inSync()).as("it does not wait for itself").isEqualTo(NOBODY);

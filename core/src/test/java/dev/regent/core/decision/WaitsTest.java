@@ -112,9 +112,7 @@ class WaitsTest {
     Event.ReplicationSeen seen = (Event.ReplicationSeen) unreplayed(megabytes);
     TestNode node =
         TestNode.standby(Fixtures.pair(SLAVE), PAIR)
-            .knows(
-                MASTER_LOST,
-                new Event.ReplicationSeen(seen.view().withWithoutSubscriptions(without)));
+            .knows(MASTER_LOST, new Event.ReplicationSeen(seen.view().withWithoutWorkers(without)));
     node.electedIn(2, ARBITER, PAIR).detachedIn(2, END);
     assertThat(node.phase(Phase.Promoting.class).clusterState().inSync().contains(MASTERS))
         .isEqualTo(electable);

@@ -303,7 +303,7 @@ class ChangeRecorderTest {
     Watched slave = watch(node).later(300).on(reason);
     slave.later(10).granted(SLAVE).granted(ARBITER); // Pre-vote.
     slave.granted(SLAVE).granted(ARBITER);
-    slave.later(20).on(new Event.Detached(epoch(2), at(2, "0/5000000")));
+    slave.later(20).on(new Event.Detached(epoch(2), at(2, "0/5000000"), true));
     slave.on(new Event.DetachmentRecorded(epoch(2)));
     slave.later(30).recorded(SLAVE).recorded(ARBITER);
     slave.on(new Event.SyncStandbysSet(NOBODY, lsn("0/5000000")));

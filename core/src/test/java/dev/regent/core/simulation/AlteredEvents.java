@@ -37,12 +37,14 @@ final class AlteredEvents {
     boolean less =
         event instanceof Answered(long round, var from, Answer.Detached told)
             && state.phase() instanceof Phase.Elected phase
-            && phase.own().filter(own -> own.isAfter(told.position())).isPresent();
+            && phase.own().filter(own -> own.position().isAfter(told.position())).isPresent();
     if (less
         && event instanceof Answered(long round, var from, Answer.Detached told)
         && state.phase() instanceof Phase.Elected phase) {
       return new Answered(
-          round, from, new Answer.Detached(told.epoch(), told.copy(), phase.own().orElseThrow()));
+          round,
+          from,
+          new Answer.Detached(told.epoch(), told.copy(), phase.own().orElseThrow().position()));
     }
     return event;
   }
@@ -229,10 +231,17 @@ final class AlteredEvents {
         : event;
   }
 
+  /** A standby always believes that its checkpointer has read its list. */
+  static Event commitsAlwaysWait(Rules rules, State state, Event event) {
+    return event instanceof Event.Detached it
+        ? new Event.Detached(it.epoch(), it.position(), true)
+        : event;
+  }
+
   /** A standby never sees a subscription. */
   static Event noSubscriptions(Rules rules, State state, Event event) {
     return event instanceof Event.ReplicationSeen(var view)
-        ? new Event.ReplicationSeen(view.withWithoutSubscriptions(true))
+        ? new Event.ReplicationSeen(view.withWithoutWorkers(true))
         : event;
   }
 }

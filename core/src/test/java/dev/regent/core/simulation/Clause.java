@@ -53,6 +53,10 @@ enum Clause {
       shell(ShellClause.S4_A_PRIMARY_IS_ITSELF_AFTER_ANY_BOOT), Scenario.PRIMARY_POWER_CUT),
   S4_A_SUBSCRIPTION_EXCLUDES_THE_PREDECESSOR(
       core(lying(AlteredEvents::noSubscriptions)), Scenario.BACKLOG),
+  S4_A_REELECTED_SUBSCRIBER_BEGINS_ALONE(
+      core(lying(AlteredEvents::noSubscriptions)), Scenario.SUBSCRIBER_REELECTED),
+  S4_A_SUBSCRIBER_BEGINS_ALONE_UNLESS_COMMITS_WAIT(
+      core(lying(AlteredEvents::commitsAlwaysWait)), Scenario.SUBSCRIBER_WITH_BUSY_CHECKPOINTER),
   S4_NOTED_BEFORE_RELIED_ON(
       shell(ShellClause.S4_NOTED_BEFORE_RELIED_ON), Scenario.COMMITS_FROM_MEMORY),
   S4_ASKED_BEFORE_STREAMING(
@@ -117,6 +121,8 @@ enum Clause {
   S14_ANOTHER_SITE_HAS_ALL(core(lying(AlteredEvents::standbysHaveAll)), Scenario.SITE_MOVED),
   S14_A_RESIGNED_EPOCH_IS_OVER(
       ballot(MutatedVoter.deafToResignations()), Scenario.STOPPED_AND_LATE),
+  S15_SUBSCRIPTIONS_DRAINED(
+      shell(ShellClause.S15_SUBSCRIPTIONS_DRAINED), Scenario.SUBSCRIBER_UPGRADED),
   S16_A_REELECTION_PROVES_NOTHING(
       core(disobeying(AlteredOrders::settingNothingAside)), Scenario.SNAPSHOT),
   S16_A_FORCED_PROMOTION_PROVES_NOTHING(

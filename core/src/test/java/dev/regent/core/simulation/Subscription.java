@@ -25,7 +25,7 @@ final class Subscription {
   /** The commit records of all workers, whether or not a standby has confirmed them. */
   private final Map<Timeline, NavigableSet<Long>> commits = new HashMap<>();
 
-  /** The run of each server in which a worker has last started. */
+  /** The worker that has last started on each server. */
   private final Map<MemberId, Life> started = new HashMap<>();
 
   Subscription(World world) {
@@ -37,15 +37,17 @@ final class Subscription {
     for (MemberId member : world.setting().data()) {
       Server server = world.server(member);
       if (server.isPrimary() && server.answers() && server.runsSubscriptions()) {
-        apply(server, server.life());
+        apply(server);
       }
     }
     scheduler.after(scheduler.around(PAUSE), this::next);
   }
 
-  private void apply(Server server, Life life) {
+  private void apply(Server server) {
+    Life life = server.life();
+    Life worker = server.workers();
     Point end = server.directory().written();
-    if (started.put(server.me(), life) != life) {
+    if (started.put(server.me(), worker) != worker) {
       // A worker that starts confirms its replication origin. That needs no commit, so it waits for
       // no standby.
       origin(end).ifPresent(index -> confirm(server, life, index));

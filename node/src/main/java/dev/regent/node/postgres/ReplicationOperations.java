@@ -258,7 +258,12 @@ final class ReplicationOperations implements Replication {
     return Calls.call(
         "setting synchronous_standby_names for " + list,
         Timeouts.LONG,
-        () -> synchronousStandbys.setSyncStandbys(list, isCurrent));
+        synchronousStandbys.request(list, isCurrent));
+  }
+
+  @Override
+  public boolean commitsWait() {
+    return synchronousStandbys.isFlagged();
   }
 
   @Override

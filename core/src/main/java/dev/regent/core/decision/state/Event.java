@@ -157,8 +157,13 @@ public sealed interface Event {
   /** PostgreSQL is configured to stream from this member. */
   record Followed(MemberId upstream) implements FromDatabase {}
 
-  /** PostgreSQL has stopped receiving WAL. Its WAL ends at this position. */
-  record Detached(Epoch epoch, Position position) implements FromDatabase {}
+  /**
+   * PostgreSQL has stopped receiving WAL. Its WAL ends at this position.
+   *
+   * @param commitsWait whether the first commit after a promotion is known to wait for {@code
+   *     synchronous_standby_names}, because the checkpointer has read a list that is not empty (S7)
+   */
+  record Detached(Epoch epoch, Position position, boolean commitsWait) implements FromDatabase {}
 
   /** The list of synchronous standbys is in force for all commits after this LSN. */
   record SyncStandbysSet(InSyncSet list, Lsn after) implements FromDatabase {}

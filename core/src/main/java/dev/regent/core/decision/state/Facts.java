@@ -90,7 +90,7 @@ public record Facts(
    * @param source the end of the primary's WAL, as of the last time that this standby received WAL
    * @param replayed the replayed position; zero if it is not known
    * @param remote the replay delay and the WAL source of a standby whose primary is in another site
-   * @param withoutSubscriptions whether the replayed WAL is known to have enabled no subscription
+   * @param withoutWorkers see {@link ReplicationView#withoutWorkers}
    * @param backlog the unreplayed WAL, if there is much
    * @param onDisk the end of the last complete WAL record, if it was read before its replay
    */
@@ -108,7 +108,7 @@ public record Facts(
       Optional<Source> source,
       Lsn replayed,
       ReplicationView.Remote remote,
-      boolean withoutSubscriptions,
+      boolean withoutWorkers,
       Optional<Backlog> backlog,
       Optional<Position> onDisk)
       implements DataBuilder.With {
@@ -127,6 +127,14 @@ public record Facts(
 
     public Data replayed(Lsn seen, ReplicationView.Remote how) {
       return DataBuilder.from(this).replayed(seen).remote(how).build();
+    }
+
+    /**
+     * Whether a promotion with the WAL up to this position may start a background worker that
+     * reports commits to another system. Such a worker does not wait until clients are admitted.
+     */
+    public boolean mayStartWorkers(Position end) {
+      return !withoutWorkers || end.lsn().isAfter(replayed);
     }
 
     public Data diskSpaceSeen(Optional<String> why, Moment now) {
@@ -365,7 +373,7 @@ public record Facts(
         data.at(view.position(), view.receiving())
             .withRejoinAttempts(rejoinAttempts)
             .replayed(view.replayed(), view.remote())
-            .withWithoutSubscriptions(view.withoutSubscriptions())
+            .withWithoutWorkers(view.withoutWorkers())
             .withBacklog(Backlog.seen(data.backlog(), view, now));
     Position end = new Position(view.timeline(), view.sourceEnd());
     boolean told = view.receiving() && view.sourceEnd().isAfter(Lsn.ZERO);

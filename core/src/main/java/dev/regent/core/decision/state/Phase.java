@@ -240,6 +240,7 @@ public sealed interface Phase {
   /**
    * The member was elected, and detaches the in-sync set from the old primary (S5).
    *
+   * @param own the result of this member's own detachment
    * @param detachedStandbys the answers of the in-sync standbys that have detached, including this
    *     member. Each answer contains the standby's WAL position
    * @param refused whether a standby has answered that it cannot detach
@@ -250,7 +251,7 @@ public sealed interface Phase {
       Epoch epoch,
       ClusterState newestClusterState,
       long round,
-      Optional<Position> own,
+      Optional<Event.Detached> own,
       Map<MemberId, Answer.Detached> detachedStandbys,
       boolean refused,
       Moment until)

@@ -129,7 +129,7 @@ final class Databases {
         if (play.keeps(ShellClause.S5_DETACH_BEFORE_TELLING)) {
           streams.upstream(who, Optional.empty());
         }
-        play.soon(who, new Event.Detached(epoch, play.host(who).data().wal().position()));
+        play.soon(who, new Event.Detached(epoch, play.host(who).data().wal().position(), true));
       }
       case Effect.SetSyncStandbys(InSyncSet list) -> setSyncStandbys(who, list);
       case Effect.Promote(Epoch epoch, int timeline) -> promote(who, epoch, timeline);

@@ -205,20 +205,21 @@ final class Streams {
     Position end = play.host(who).data().wal().position();
     return new Event.ReplicationSeen(
         new ReplicationView(
-            server.recovery(),
-            end.timeline(),
-            end.lsn(),
-            server.senders().entrySet().stream()
-                .map(
-                    each ->
-                        new ReplicationView.Standby(
-                            each.getKey().applicationName(),
-                            "streaming",
-                            Point.lsn(each.getValue()),
-                            Point.lsn(each.getValue())))
-                .toList(),
-            server.receiver().isPresent(),
-            Lsn.ZERO,
-            Lsn.ZERO));
+                server.recovery(),
+                end.timeline(),
+                end.lsn(),
+                server.senders().entrySet().stream()
+                    .map(
+                        each ->
+                            new ReplicationView.Standby(
+                                each.getKey().applicationName(),
+                                "streaming",
+                                Point.lsn(each.getValue()),
+                                Point.lsn(each.getValue())))
+                    .toList(),
+                server.receiver().isPresent(),
+                Lsn.ZERO,
+                server.recovery() ? end.lsn() : Lsn.ZERO)
+            .withWithoutWorkers(server.recovery()));
   }
 }

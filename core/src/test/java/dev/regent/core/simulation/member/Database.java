@@ -16,12 +16,14 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Starts, stops, kills and polls the local PostgreSQL. */
 public final class Database {
   private static final long STOP_DEADLINE = 3 * Scheduler.SECOND;
   private static final long START_DEADLINE = 20 * Scheduler.SECOND;
+  private static final long DRAIN_TIME = 400 * Scheduler.MILLI;
   private static final long LOOK = 5 * Scheduler.MILLI;
   private static final Duration REPLAY_PATIENCE = Duration.ofMillis(500);
 
@@ -82,7 +84,7 @@ public final class Database {
       case Effect.Rewind(var primary, var retention) -> directories.rewindTo(primary, retention);
       case Effect.Clone(var source, var retention) -> directories.cloneFrom(source, retention);
       case Effect.PrepareUpgrade prepare -> checkpoint();
-      case Effect.DrainConsumers drain -> checkpoint();
+      case Effect.DrainConsumers drain -> drain();
       case Effect.Upgrade upgrade -> directories.upgrade();
       case Effect.UseUpgraded use -> directories.useUpgraded();
       case Effect.PrepareRestore(String systemId, String kept) -> {
@@ -194,6 +196,24 @@ public final class Database {
               new Event.Checkpointed(
                   failed ? Optional.of("the checkpoint failed") : Optional.empty()));
         });
+  }
+
+  /** S15: the standbys get all commits of a subscription before an upgrade stops the server. */
+  private void drain() {
+    if (!server.subscribes() || !node.environment().keeps(ShellClause.S15_SUBSCRIPTIONS_DRAINED)) {
+      checkpoint();
+      return;
+    }
+    AtomicBoolean isDrained = new AtomicBoolean();
+    if (server.isPrimary() && server.answers()) {
+      server.drainWorkers(2 * STOP_DEADLINE, () -> isDrained.set(true));
+    }
+    node.later(
+        DRAIN_TIME,
+        () ->
+            node.tell(
+                new Event.Checkpointed(
+                    Optional.of("no standby has confirmed").filter(it -> !isDrained.get()))));
   }
 
   private void stop(Optional<Copy> successor) {

@@ -13,6 +13,7 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -116,18 +117,20 @@ final class Streaming {
   /** Reading the WAL that has not been replayed takes time, and may exceed the deadline. */
   private void verifyWal(Epoch epoch) {
     long time = server.replayTime() / VERIFICATION_SPEED;
-    Event detached = new Event.Detached(epoch, server.directory().written().position());
+    Position end = server.directory().written().position();
+    Runnable report = () -> node.tell(new Event.Detached(epoch, end, flagged));
     if (time == 0) {
-      node.tell(detached);
+      report.run();
     } else if (time > DETACH_DEADLINE) {
       node.later(DETACH_DEADLINE, () -> fail(Operation.DETACH, "timed out"));
     } else {
-      step(Operation.DETACH, time / Scheduler.MILLI, () -> node.tell(detached));
+      step(Operation.DETACH, time / Scheduler.MILLI, report);
     }
   }
 
   void setSyncStandbys(InSyncSet list) {
     long mine = ++syncStandbysOrders;
+    flagged &= !list.isEmpty();
     if (!node.environment().keeps(ShellClause.S7_IN_FORCE_BEFORE_REPORTED)) {
       node.later(
           Scheduler.MILLI,
@@ -140,7 +143,6 @@ final class Streaming {
           if (mine != syncStandbysOrders) {
             return;
           }
-          flagged &= !list.isEmpty();
           server.list(list);
           step(Operation.SET_SYNC_STANDBYS, 4, () -> reloaded(list, mine));
         });

@@ -54,6 +54,7 @@ public final class Server {
   private @Nullable WalReceiver reception;
   private @Nullable Commits commits;
   private Life life = new Life();
+  private Life workers = new Life();
   private boolean accepting;
   private long stalledUntil;
 
@@ -220,7 +221,28 @@ public final class Server {
 
   /** Whether a subscription's worker runs once the server is a primary. */
   public boolean runsSubscriptions() {
-    return directory().runsSubscriptions();
+    return directory().runsSubscriptions() && workers.runs(scheduler.now());
+  }
+
+  /** The present run of the subscription's worker, which ends with the server or a drain. */
+  public Life workers() {
+    return workers;
+  }
+
+  /**
+   * Stops the subscription's worker, and runs the action once the standbys have all of its commits.
+   * The worker starts again after that, unless the server has stopped within the delay.
+   */
+  public void drainWorkers(long delay, Runnable drained) {
+    workers.end();
+    Life ended = workers;
+    log();
+    waiting.await(
+        inserted(),
+        () -> {
+          scheduler.in(life, delay, () -> workers = workers == ended ? new Life() : workers);
+          drained.run();
+        });
   }
 
   public void skipReplay(boolean next) {
@@ -366,6 +388,7 @@ public final class Server {
   /** The process starts in recovery (S8), without an upstream (S5). */
   public void start(boolean inRecovery, boolean withoutUpstream, Runnable recovered) {
     life = new Life();
+    workers = new Life();
     kernel.serverStarts();
     directory().usedAt(level);
     recovery = inRecovery || !directory().isPrimarys();
@@ -624,7 +647,7 @@ public final class Server {
                 isReceiving(),
                 reception == null ? Lsn.ZERO : reception.sourceEnd(),
                 reception == null || !recovery ? Lsn.ZERO : Point.lsn(reception.replayed()))
-            .withWithoutSubscriptions(!subscribes && !locked));
+            .withWithoutWorkers(!subscribes && !locked));
   }
 
   /** Adds WAL that was copied from another member, and replays it. */

@@ -64,6 +64,8 @@ final class SubscriptionScenarios {
     cluster.once(
         it -> it.orders(Effect.DrainConsumers.class),
         () -> cluster.isolate(roles.standby(), 2 * OUTAGE));
+    // The WAL sender times out, so the shutdown is clean.
+    cluster.once(it -> it.orders(Effect.Stop.class), roles.primary().server()::replaceWalsenders);
     cluster.once(
         it -> it.orders(Effect.Promote.class), () -> cluster.isolate(roles.primary(), OUTAGE / 4));
     failAfterPromotion(cluster);

@@ -288,7 +288,8 @@ public final class ServerActuator {
           report(
               Operation.DETACH,
               postgres.replication().detach(),
-              position -> new Event.Detached(epoch, position));
+              position ->
+                  new Event.Detached(epoch, position, postgres.replication().commitsWait()));
       case Effect.SetSyncStandbys(InSyncSet list) ->
           report(
               Operation.SET_SYNC_STANDBYS,

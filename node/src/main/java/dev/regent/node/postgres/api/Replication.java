@@ -73,6 +73,12 @@ public interface Replication {
   CompletionStage<Lsn> setSyncStandbys(InSyncSet list);
 
   /**
+   * Whether commits are known to wait for {@code synchronous_standby_names}, or would after a
+   * promotion (S7). False from the moment at which an empty list is requested. Does not block.
+   */
+  boolean commitsWait();
+
+  /**
    * Waits until the successor has synchronized the logical replication slots that must survive a
    * failover. After the timeout, fails with the names of the slots that are still missing.
    */

@@ -63,6 +63,17 @@ public final class ReplicationQuery {
           from pg_stat_get_activity(null) where wait_event = 'SyncRep') end""";
 
   /**
+   * Selects whether a promotion may start a background worker that reports commits to another
+   * system (S4). Besides a subscription, any preloaded library can have one, as pglogical and
+   * pg_cron do. The listed libraries are known to have none.
+   */
+  private static final String WORKERS =
+      """
+      exists(select from pg_subscription where subenabled)
+        or not string_to_array(translate(current_setting('shared_preload_libraries'), ' "', ''), ',')
+          <@ '{auth_delay, auto_explain, passwordcheck, pg_prewarm, pg_stat_statements, pgaudit}'""";
+
+  /**
    * The query for the replication state. Some functions work only in recovery and others only
    * outside it, so they are guarded by {@code case} expressions.
    *
@@ -89,7 +100,7 @@ public final class ReplicationQuery {
         (select latest_end_lsn from pg_stat_wal_receiver) as source_end,
         pg_last_wal_replay_lsn() as replayed,
         (select string_agg(pid::text, ',') from pg_stat_get_subscription(null)) as subscriptions,
-        exists(select from pg_subscription where subenabled) as subscribes,
+        WORKERS as workers,
         (IMPOSTORS) as impostors,
         standby.pid, standby.application_name, standby.state, standby.flush_lsn, standby.replay_lsn,
         CONFIRMED as confirmed, standby.sync_priority > 0 as synchronous, WAITING as waiting,
@@ -128,7 +139,7 @@ public final class ReplicationQuery {
   /** The processes of this server's own subscriptions at the last query. */
   private volatile String subscriptions = "";
 
-  /** The replayed position at the last query. */
+  /** The replayed position at the last query, or at the end of the start. */
   private volatile Lsn lastReplayed = Lsn.ZERO;
 
   private final AtomicBoolean newSubscriptions = new AtomicBoolean();
@@ -160,6 +171,7 @@ public final class ReplicationQuery {
   public void reached(Position end) {
     timelineFloor = end.timeline();
     known = end;
+    lastReplayed = end.lsn();
   }
 
   /**
@@ -198,6 +210,7 @@ public final class ReplicationQuery {
         SQL.replace("CONFIRMED", confirmation(level))
             .replace("DELAY", delay(level))
             .replace("WAITING", WAITING)
+            .replace("WORKERS", WORKERS)
             .replace("IMPOSTORS", impostors.query()),
         rows -> read(rows, readsArchive));
   }
@@ -288,8 +301,8 @@ public final class ReplicationQuery {
     subscriptions = running;
     impostors.report(Objects.requireNonNullElse(rows.getString("impostors"), ""));
     // The query's snapshot is older than its replayed position, unless replay has not advanced.
-    boolean withoutSubscriptions =
-        inRecovery && replayed.equals(lastReplayed) && !rows.getBoolean("subscribes");
+    boolean withoutWorkers =
+        inRecovery && replayed.equals(lastReplayed) && !rows.getBoolean("workers");
     lastReplayed = replayed;
     int receiver = rows.getInt("receiver");
     // A WAL receiver that gets no WAL, or cannot write it, also reports streaming for a moment
@@ -322,7 +335,7 @@ public final class ReplicationQuery {
     senders = streaming;
     commits = new ReplayLag.Commits(synchronous, hasOldWaiters);
     return new ReplicationView(inRecovery, timeline, lsn, standbys, receiving, sourceEnd, replayed)
-        .withWithoutSubscriptions(withoutSubscriptions);
+        .withWithoutWorkers(withoutWorkers);
   }
 
   private static Lsn lsn(@Nullable String text) {

@@ -19,6 +19,7 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -53,7 +54,7 @@ public final class SynchronousStandbys {
   private final AtomicLong unflagged = new AtomicLong(1);
 
   /** The value of {@link #unflagged} when the flag was last known to be set. */
-  private volatile long flagged;
+  private final AtomicLong flagged = new AtomicLong();
 
   public SynchronousStandbys(
       DataFolder folder,
@@ -77,22 +78,26 @@ public final class SynchronousStandbys {
     unflagged.incrementAndGet();
   }
 
-  public Lsn setSyncStandbys(InSyncSet list, BooleanSupplier newest) throws Exception {
-    try {
-      return apply(list, newest);
-    } catch (PostgresException | SQLException e) {
-      if (newest.getAsBoolean()) {
-        throw e;
+  /**
+   * Returns the work that sets the list. The counter is read in the order of the requests, so that
+   * an earlier request cannot report the flag as set after a later one has cleared it.
+   */
+  public Callable<Lsn> request(InSyncSet list, BooleanSupplier newest) {
+    long current = list.isEmpty() ? unflagged.incrementAndGet() : unflagged.get();
+    return () -> {
+      try {
+        return apply(list, current, newest);
+      } catch (PostgresException | SQLException e) {
+        if (newest.getAsBoolean()) {
+          throw e;
+        }
+        throw new SupersededException("the change of synchronous_standby_names");
       }
-      throw new SupersededException("the change of synchronous_standby_names");
-    }
+    };
   }
 
-  private Lsn apply(InSyncSet list, BooleanSupplier newest) throws Exception {
+  private Lsn apply(InSyncSet list, long current, BooleanSupplier newest) throws Exception {
     String names = SynchronousNames.of(list);
-    if (list.isEmpty()) {
-      unflagged.incrementAndGet();
-    }
     // Consumers of logical slots must not receive changes that the next primary may lack, so
     // synchronized_standby_slots changes in the same step.
     String slots =
@@ -107,13 +112,14 @@ public final class SynchronousStandbys {
     if (!isPrimary && !list.isEmpty() && !isFlagged()) {
       // On a standby, the wait for the checkpointer's flag starts now, in the background. After a
       // promotion, clients then need not wait for the flag.
-      var unused = Calls.run("waiting for the checkpointer", AHEAD, this::awaitFlag);
+      var unused = Calls.run("waiting for the checkpointer", AHEAD, () -> awaitFlag(current));
     }
     if (!isPrimary) {
       return Lsn.ZERO;
     }
     if (!list.isEmpty()) {
-      awaitProcesses(list);
+      awaitFlag(current);
+      awaitOrReplaceWalsenders(list);
     }
     if (!newest.getAsBoolean()) {
       throw new SupersededException("the change of synchronous_standby_names");
@@ -123,8 +129,7 @@ public final class SynchronousStandbys {
     return server.end().lsn();
   }
 
-  private void awaitProcesses(InSyncSet list) throws Exception {
-    awaitFlag();
+  private void awaitOrReplaceWalsenders(InSyncSet list) throws Exception {
     try {
       awaitWalsenders(list);
     } catch (SQLException e) {
@@ -133,22 +138,22 @@ public final class SynchronousStandbys {
     }
   }
 
-  private boolean isFlagged() {
-    return flagged == unflagged.get();
+  /** Whether the checkpointer's flag is known to be set. */
+  public boolean isFlagged() {
+    return flagged.get() == unflagged.get();
   }
 
   /**
    * Waits until the checkpointer has reloaded the configuration. During a checkpoint that runs at
    * full speed, it reloads only when the checkpoint ends.
    */
-  private void awaitFlag() throws Exception {
-    long current = unflagged.get();
+  private void awaitFlag(long current) throws Exception {
     Progress progress = new Progress("checkpoint", checkpointer.process(), IDLE);
     while (!isFlagged() && !checkpointer.hasReadConfiguration()) {
       progress.require();
       Deadline.pause(POLL_INTERVAL);
     }
-    flagged = current;
+    flagged.accumulateAndGet(current, Math::max);
   }
 
   /**

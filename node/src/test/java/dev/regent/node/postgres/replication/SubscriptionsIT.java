@@ -2,9 +2,18 @@ package dev.regent.node.postgres.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.core.values.ReplicationView;
+import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.api.Replication;
 import dev.regent.node.postgres.process.Polling;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
@@ -16,9 +25,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
@@ -61,6 +72,66 @@ class SubscriptionsIT {
       one.ask("slots", one.postgres.runMaintenance());
       assertThat(pair.target.text(LEVEL)).as("a stronger one stays").isEqualTo("remote_apply");
     }
+  }
+
+  /** S4: the first poll after a start decides whether a re-elected primary keeps its standbys. */
+  @Test
+  void aRestartedServerKnowsAtOnceWhetherASubscriptionWouldStart() throws Exception {
+    try (Pair pair = Pair.start(folder)) {
+      pair.subscribe("enabled = false");
+      assertThat(mayStartWorkersAfterACrash(pair.one)).isFalse();
+
+      pair.one.ask("promote", pair.one.postgres.server().promote(new Epoch(2), 3));
+      try (Session session = pair.one.superuser()) {
+        session.run("alter subscription s enable");
+      }
+      assertThat(mayStartWorkersAfterACrash(pair.one)).isTrue();
+    }
+  }
+
+  /** Any library may have a worker. The one that is used here has none, but is not listed. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"pg_stat_statements, \"auto_explain\" | false", "auto_explain,dblink | true"})
+  void anUnknownPreloadedLibraryCountsAsASubscription(String libraries, boolean mayStart)
+      throws Exception {
+    Map<String, String> settings = Map.of("shared_preload_libraries", libraries);
+    try (TestMember one = TestMember.member("one", folder, settings).asFirstPrimary()) {
+      assertThat(mayStartWorkersAfterACrash(one)).isEqualTo(mayStart);
+    }
+  }
+
+  /** S4: a new primary with a subscription keeps its standbys only if this is true. */
+  @Test
+  void aStandbyKnowsThatCommitsWouldWaitOnlyOnceItsCheckpointerHasReadTheList() throws Exception {
+    InSyncSet list = InSyncSet.of(List.of(new Copy(new MemberId("two"), "2".repeat(16))), 1);
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.ask("stop", one.postgres.server().stop());
+      one.ask("start", one.postgres.server().start());
+      Replication replication = one.postgres.replication();
+      String checkpointer =
+          one.superuserText("select pid from pg_stat_activity where backend_type = 'checkpointer'");
+      Processes.signal("STOP", Long.parseLong(checkpointer));
+      awaitSuspended(checkpointer);
+      one.ask("list", replication.setSyncStandbys(list));
+      assertThat(replication.commitsWait()).isFalse();
+
+      Processes.signal("CONT", Long.parseLong(checkpointer));
+      await("the checkpointer reads the list", replication::commitsWait);
+
+      CompletionStage<Lsn> emptied = replication.setSyncStandbys(InSyncSet.EMPTY);
+      assertThat(replication.commitsWait()).isFalse();
+      one.ask("no list", emptied);
+    }
+  }
+
+  private static boolean mayStartWorkersAfterACrash(TestMember member) throws Exception {
+    member.ask("kill", member.postgres.server().kill());
+    Position end = member.ask("start", member.postgres.server().start());
+    ReplicationView view = member.ask("poll", member.postgres.replication().poll());
+    assertThat(view.replayed()).isEqualTo(end.lsn());
+    return !view.withoutWorkers();
   }
 
   /** The same setting is a standby's reconnect delay, which has to be short. */

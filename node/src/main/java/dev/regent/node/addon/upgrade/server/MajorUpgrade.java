@@ -86,14 +86,16 @@ public final class MajorUpgrade implements ServerExtension.Replacement {
   /**
    * Blocks writers, and waits until the logical replication consumers have confirmed the last
    * change. Fails if a prepared transaction exists. Does nothing on a server that has no logical
-   * slots and allows no prepared transactions.
+   * slots or subscriptions, and allows no prepared transactions.
    */
   @Override
   public synchronized void drain() throws Exception {
     sessions.resumeLogins();
     try (Session session = sessions.open(RunningServer.TIMEOUT)) {
       slots = LogicalSlot.all(session);
-      if (slots.isEmpty() && session.text("show max_prepared_transactions").equals("0")) {
+      if (slots.isEmpty()
+          && !WriterBlock.hasSubscriptions(session)
+          && session.text("show max_prepared_transactions").equals("0")) {
         return;
       }
       Duration delay = Duration.ZERO;

@@ -5,12 +5,14 @@ import dev.regent.node.database.config.FormerConfiguration;
 import dev.regent.node.database.config.MainFile;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.sql.WalWrite;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.Threads;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,11 +52,13 @@ final class WriterBlock {
 
   /**
    * Terminates the backends that can write, and counts them. Idle background workers are left
-   * running, because PostgreSQL would not restart some of them.
+   * running, because PostgreSQL would not restart some of them. A commit may finish its wait for
+   * the standbys, because a worker that restarts would confirm that commit to its publisher.
    */
   private static final String TERMINATE_WRITERS =
       """
-      select count(pg_terminate_backend(pid)) from pg_stat_activity
+      select count(case wait_event when 'SyncRep' then false else pg_terminate_backend(pid) end)
+        from pg_stat_activity
         where datid is not null
           and not coalesce(client_port = -1 and application_name in ('%s', '%s'), false)
           and case backend_type
@@ -102,6 +106,29 @@ final class WriterBlock {
           "some sessions did not end within %d s: look for them in pg_stat_activity"
               .formatted(TIMEOUT.toSeconds()));
     }
+    try {
+      replicateSubscriptions(TIMEOUT);
+    } catch (SQLException e) {
+      throw new PostgresException(
+          "the standbys have not confirmed the last commits: check them with regent status", e);
+    }
+  }
+
+  static boolean hasSubscriptions(Session session) throws SQLException {
+    return session.isTrue("select exists(select from pg_subscription where subenabled)");
+  }
+
+  /**
+   * S15: waits until the standbys have the last commit of each terminated subscription worker. The
+   * next worker confirms that commit to its publisher as soon as it starts, in either version.
+   */
+  private void replicateSubscriptions(Duration timeout) throws SQLException {
+    try (Session session = server.sessions().open(TIMEOUT)) {
+      if (hasSubscriptions(session)) {
+        session.timeout(timeout);
+        WalWrite.replicate(session);
+      }
+    }
   }
 
   /** Admits writers again after the delay, unless {@link #keep} is called first. */
@@ -112,11 +139,23 @@ final class WriterBlock {
         () -> {
           try {
             Deadline.pause(delay);
+            if (generation.get() == mine) {
+              awaitStandbys();
+            }
             Deadline.none().await(RETRY_DELAY, () -> end(mine));
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           }
         });
+  }
+
+  /** Waits without a limit, because no client could commit before the standbys confirm either. */
+  private void awaitStandbys() {
+    try {
+      replicateSubscriptions(Duration.ZERO);
+    } catch (SQLException e) {
+      LOG.warn("cannot check that the standbys have all commits: {}", Failures.describe(e));
+    }
   }
 
   /** Keeps writers blocked until the server has stopped. */

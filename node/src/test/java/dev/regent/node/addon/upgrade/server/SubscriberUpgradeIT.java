@@ -1,13 +1,18 @@
 package dev.regent.node.addon.upgrade.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
+import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.InSyncSet;
+import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +62,41 @@ class SubscriberUpgradeIT {
         awaitRows(local, "incoming", "1,2,3");
         awaitRows(remote, "outgoing", "1,2,3");
       }
+    }
+  }
+
+  /** S15: a worker that starts, in either version, confirms the last commit to its publisher. */
+  @Test
+  void anUpgradeNeedsTheStandbysToHaveEveryCommitOfASubscription() throws Exception {
+    Map<String, String> logical = Map.of("wal_level", "logical");
+    InSyncSet absent = InSyncSet.of(List.of(new Copy(new MemberId("two"), "2".repeat(16))), 1);
+    String waiting =
+        "select pid from pg_stat_activity where wait_event = 'SyncRep' and backend_type ~ 'logical'";
+    try (TestMember other = TestMember.member("other", folder, logical).asFirstPrimary();
+        TestMember one = TestMember.ofVersion(16, "one", folder).asFirstPrimary();
+        Session remote = other.superuser();
+        Session local = one.superuser()) {
+      remote.run(TABLES + "; create publication p for table public.incoming");
+      local.run(TABLES);
+      local.run(subscriptionTo(other).replace("false", "false, synchronous_commit = on"));
+      one.ask("prepare", one.postgres.directory().prepareUpgrade(18));
+      one.ask("list", one.postgres.replication().setSyncStandbys(absent));
+      remote.run("insert into public.incoming values (1)");
+      Upgrades.await("the worker waits", () -> !local.text(waiting).isEmpty());
+      String worker = local.text(waiting);
+
+      assertThatThrownBy(() -> one.ask("drain", one.postgres.directory().drainConsumers()))
+          .hasMessageContaining("some sessions did not end");
+      assertThat(local.text(waiting)).as("a waiting worker is not terminated").isEqualTo(worker);
+
+      local.run("select pg_terminate_backend(%s)".formatted(worker));
+      assertThatThrownBy(() -> one.ask("drain", one.postgres.directory().drainConsumers()))
+          .hasMessageContaining("the standbys have not confirmed");
+      assertThat(local.text("show wal_retrieve_retry_interval")).isEqualTo("20d");
+
+      one.ask("no list", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
+      remote.run("insert into public.incoming values (2)");
+      awaitRows(local, "incoming", "1,2");
     }
   }
 
