@@ -18,6 +18,7 @@ import dev.regent.core.voter.SimulatedWitness;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import java.util.Comparator;
@@ -188,7 +189,7 @@ final class Operators {
         kept.get().contains("the promotions after its timeline")
             && facts
                 .clusterState()
-                .filter(it -> it.formerSystem().isEmpty())
+                .filter(it -> !it.formerSystem().map(DatabaseSystem::id).equals(system))
                 .filter(it -> !it.systemId().equals(system))
                 .isPresent();
     if (!world.setting().scenario().leavesCommitsBehind()
