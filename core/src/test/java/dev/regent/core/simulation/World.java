@@ -279,14 +279,17 @@ final class World implements Environment, Overview, Watch {
                     transition.next().phase()));
   }
 
-  /** S18: a restored member waits for all data members, which no ordinary fault may require. */
-  private static void expectNotRestored(Member member, Facts facts) {
+  /**
+   * S18: a restored member waits for all data members, which no ordinary fault may require. A
+   * record that was rebuilt without one of the member's own revisions did go back in time.
+   */
+  private void expectNotRestored(Member member, Facts facts) {
     SnapshotCheck check = facts.snapshotCheck();
     boolean waits =
         SnapshotPolicy.problem(member.rules(), facts).isPresent()
             && member.server().hasDirectory()
             && member.server().directory().written().position().equals(check.reached());
-    if (check.restored() || waits) {
+    if ((check.restored() || waits) && !history().hasLostOwnRevision(member.me())) {
       throw new Violation(
           "RestoredWithoutCause", "%s: %s, %s".formatted(member.me(), check, facts.clusterState()));
     }

@@ -70,6 +70,14 @@ public final class History {
         });
   }
 
+  /**
+   * Whether the member has lost its record with a revision of its own that was still in transit.
+   */
+  public boolean hasLostOwnRevision(MemberId member) {
+    return lostBy.entrySet().stream()
+        .anyMatch(it -> it.getKey().primary().equals(member) && it.getValue().contains(member));
+  }
+
   /** Records were restored from snapshots, so that only what is on the disks now counts. */
   public void reverted(List<Member> members) {
     recordedBy.clear();

@@ -77,7 +77,9 @@ final class SnapshotScenarios {
     // The commits that the primary has acknowledged alone are lost with its disk.
     Point kept = roles.standby().server().directory().written();
     kept.timeline().forfeitAfter(kept.index());
-    cluster.revert(snapshot, true, cluster.scheduler().chance(0.7));
+    // The first two revisions may precede the promotion, so only the record can reveal the restore.
+    boolean isEarly = cluster.inForce().orElseThrow().revision() <= 2;
+    cluster.revert(snapshot, true, cluster.scheduler().chance(0.7) || isEarly);
     long connected = cluster.millis(0, 2500);
     cluster.isolate(roles.primary(), connected);
     cluster.isolate(roles.standby(), connected + cluster.millis(0, 6000));
