@@ -44,11 +44,15 @@ final class RejoinPolicy {
 
   /**
    * Whether an upgrade is being rolled back, and this member must switch to the data directory that
-   * it kept from before the upgrade.
+   * it kept from before the upgrade. If that fails while there is a primary, the member is cloned
+   * instead, because in strict mode it would stay in the in-sync set for ever.
    */
   static boolean needsRollback(ClusterState clusterState, DecisionContext context) {
+    RejoinAttempts attempts = context.facts().data().rejoinAttempts();
     return HistoryPolicy.isOfAnotherSystem(context.facts().data(), clusterState)
-        && context.facts().data().rejoinAttempts().isDue(context.now())
+        && clusterState.formerSystem().isEmpty()
+        && attempts.isDue(context.now())
+        && (attempts.failure().isEmpty() || confirmed(context).isEmpty())
         && clusterState.inSync().copyOf(context.me()).isPresent();
   }
 

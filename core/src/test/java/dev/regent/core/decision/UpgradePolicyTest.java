@@ -13,6 +13,7 @@ import static dev.regent.core.decision.Fixtures.epoch;
 import static dev.regent.core.decision.Fixtures.lsn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Event.Directory;
@@ -364,6 +365,23 @@ class UpgradePolicyTest {
     assertThat(slave.effects()).contains(new Effect.UseFormer());
     slave.on(new Event.DirectoryMade(Fixtures.directory(SLAVES)));
     assertThat(slave.effects()).contains(new Effect.Start());
+  }
+
+  @Test
+  void s15AStandbyWhoseFormerCopyIsUnusableRetriesAfterADelayUntilThereIsAPrimary() {
+    ClusterState back = after().rolledBack();
+    TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), after(), Fixtures.SLAVES_CLONE);
+    slave.holds(SLAVES_UPGRADED);
+    slave.on(TestNode.witnessed(back)).on(new Event.Stopped(Optional.empty()));
+    slave.on(new Event.Failed(Event.Operation.CLONE, "there is no former directory"));
+    assertThat(slave.on(new Event.Ticked()).phase()).isInstanceOf(Phase.Standby.class);
+
+    slave.later(Duration.ofSeconds(1));
+    DecisionContext alone = new DecisionContext(slave.rules(), slave.state().facts(), slave.now());
+    assertThat(RejoinPolicy.needsRollback(back, alone)).isTrue();
+    slave.knows(new Event.HeartbeatHeard(MASTER, back.epoch(), Fixtures.LEASE));
+    DecisionContext led = new DecisionContext(slave.rules(), slave.state().facts(), slave.now());
+    assertThat(RejoinPolicy.needsRollback(back, led)).isFalse();
   }
 
   /** After a failover the primary may be the member that has kept the former system. */

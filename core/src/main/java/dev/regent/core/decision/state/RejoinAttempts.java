@@ -91,7 +91,7 @@ public record RejoinAttempts(
     return RejoinAttemptsBuilder.from(this)
         .ofPrimary(false)
         .failure(Optional.of(reason))
-        .retryAt(backoff(Math.max(clones, rewinds), now))
+        .retryAt(backoff(Math.max(1, Math.max(clones, rewinds)), now))
         .build();
   }
 
