@@ -26,6 +26,7 @@ public final class History {
   private final TreeMap<ClusterState, Set<MemberId>> recordedBy = new TreeMap<>();
   private final Map<ClusterState, Set<MemberId>> confirmedBy = new HashMap<>();
   private final Map<ClusterState, Set<MemberId>> lostBy = new HashMap<>();
+  private final Set<MemberId> lostOwnRevision = new HashSet<>();
   private final List<Begun> begun = new ArrayList<>();
   private final Map<Epoch, MemberId> promoted = new HashMap<>();
   private Optional<ClusterState> inForce = Optional.empty();
@@ -63,6 +64,9 @@ public final class History {
   public void forgotten(MemberId by) {
     recordedBy.forEach(
         (clusterState, all) -> {
+          if (clusterState.primary().equals(by) && all.equals(Set.of(by))) {
+            lostOwnRevision.add(by);
+          }
           boolean counts = confirmedBy.getOrDefault(clusterState, Set.of()).contains(by);
           if (!counts && !clusterState.voters().hasMajority(all) && all.remove(by)) {
             lostBy.computeIfAbsent(clusterState, first -> new HashSet<>()).add(by);
@@ -74,8 +78,7 @@ public final class History {
    * Whether the member has lost its record with a revision of its own that was still in transit.
    */
   public boolean hasLostOwnRevision(MemberId member) {
-    return lostBy.entrySet().stream()
-        .anyMatch(it -> it.getKey().primary().equals(member) && it.getValue().contains(member));
+    return lostOwnRevision.contains(member);
   }
 
   /** Records were restored from snapshots, so that only what is on the disks now counts. */
