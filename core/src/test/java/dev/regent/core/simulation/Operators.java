@@ -202,7 +202,8 @@ final class Operators {
         && !world.setting().forgetsPromotions()) {
       throw new Violation("KeptWithoutCause", "%s: %s".formatted(member.me(), kept.get()));
     }
-    if (world.laws().isBeyondGuarantees()
+    // A history of only a few promotions may lack the timeline of a primary that is being promoted.
+    if ((world.laws().isBeyondGuarantees() || world.setting().forgetsPromotions())
         && attempts.kept().isPresent()
         && attempts.ofPrimary()
         && keeping.add(member.me())) {

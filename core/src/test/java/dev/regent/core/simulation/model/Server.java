@@ -143,10 +143,10 @@ public final class Server {
     return former;
   }
 
-  /** Whether this copy is the data directory or the former one. */
+  /** Whether this copy is the data directory or the former one. A lost disk has neither. */
   public boolean has(Copy copy) {
-    return (directory != null && directory.copy().equals(copy))
-        || (former != null && former.copy().equals(copy));
+    return directory != null
+        && (directory.copy().equals(copy) || (former != null && former.copy().equals(copy)));
   }
 
   public void dropFormer() {
