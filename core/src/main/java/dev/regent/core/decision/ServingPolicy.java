@@ -183,8 +183,7 @@ final class ServingPolicy {
       return MembershipPolicy.change(phase, memberList.get(), context);
     }
     InSyncSet set = phase.committed().inSync();
-    Standbys standbys = replication.standbys();
-    List<Copy> wanted = wanted(set, standbys, context);
+    List<Copy> wanted = wanted(phase, context);
     boolean unproven =
         replication.effectiveAfter().isEmpty() && wanted.stream().anyMatch(set::contains);
     // After a promotion, it is unknown from which LSN on commits wait for the standbys in
@@ -206,8 +205,18 @@ final class ServingPolicy {
    * The standbys that should be in sync. With {@code replication.strict}, the last in-sync standbys
    * stay in the set, even if they have failed, until another standby has joined.
    */
-  private static List<Copy> wanted(InSyncSet set, Standbys standbys, DecisionContext context) {
-    List<Copy> wanted = standbys.wanted(set, context.rules(), context.now());
+  private static List<Copy> wanted(Primary phase, DecisionContext context) {
+    InSyncSet set = phase.committed().inSync();
+    Standbys standbys = phase.replication().standbys();
+    Lsn promoted = phase.promotion().switchLsn();
+    // S18: an in-sync standby without the WAL up to the promotion counts as restored. Only the
+    // first standby has to confirm later WAL before it is recorded.
+    List<Copy> wanted =
+        standbys.wanted(set, context.rules(), context.now()).stream()
+            .filter(
+                it ->
+                    set.isEmpty() || set.contains(it) || !promoted.isAfter(standbys.confirmed(it)))
+            .toList();
     Rules.Commits commits = context.rules().commits();
     // Strict mode does not apply to asynchronous commits. No commit waits for the standby, so a
     // standby that always stayed in the set could lag without limit.

@@ -68,6 +68,26 @@ class PrimaryPolicyTest {
   }
 
   @Test
+  void s18ASecondStandbyJoinsOnlyWithTheWalUpToThePromotion() {
+    TestNode node =
+        TestNode.newPrimary(
+            Fixtures.trio(MASTER, 1), Fixtures.clusterState(1, 4, MASTER, ONLY_SLAVE));
+    node.on(primarySees("0/2000100", streaming(SLAVES, "0/2000100")));
+    node.on(new Event.SyncStandbysSet(ONLY_SLAVE, lsn("0/2000100")));
+
+    node.on(
+        primarySees(
+            "0/2000100", streaming(SLAVES, "0/2000100"), streaming(Fixtures.THIRDS, "0/1FFFFFF")));
+    assertThat(node.phase(Primary.class).clusterState().inSync()).isEqualTo(ONLY_SLAVE);
+
+    node.on(
+        primarySees(
+            "0/2000100", streaming(SLAVES, "0/2000100"), streaming(Fixtures.THIRDS, "0/2000000")));
+    assertThat(node.phase(Primary.class).clusterState().inSync().contains(Fixtures.THIRDS))
+        .isTrue();
+  }
+
+  @Test
   void s7NothingElseIsProposedWhileARevisionIsUnanswered() {
     TestNode node = alone();
     node.on(primarySees("0/6000000", streaming(SLAVES, "0/6000000")));

@@ -379,7 +379,7 @@ class UpgradePolicyTest {
     slave.later(Duration.ofSeconds(1));
     DecisionContext alone = new DecisionContext(slave.rules(), slave.state().facts(), slave.now());
     assertThat(RejoinPolicy.needsRollback(back, alone)).isTrue();
-    slave.knows(new Event.HeartbeatHeard(MASTER, back.epoch(), Fixtures.LEASE));
+    slave.knows(Fixtures.heartbeat(MASTER, back.epoch()));
     DecisionContext led = new DecisionContext(slave.rules(), slave.state().facts(), slave.now());
     assertThat(RejoinPolicy.needsRollback(back, led)).isFalse();
   }
