@@ -250,7 +250,9 @@ final class Operators {
             .map(former -> former.inSync().copies())
             .orElse(List.of());
     long missing = holders.stream().filter(copy -> !world.server(copy.member()).has(copy)).count();
-    if (missing > Math.min(1, holders.size() - 1)) {
+    // A member that has not cloned the restored database yet may still replace its kept copy.
+    boolean isCloning = holders.stream().anyMatch(it -> world.server(it.member()).runsOn(it));
+    if (missing > Math.min(isCloning ? 0 : 1, holders.size() - 1)) {
       return;
     }
     allowReplacement();

@@ -21,7 +21,9 @@ public final class OnlyEligibleMembersArePromoted implements Invariant {
     Collection<ClusterState> bound = all.history().boundBefore(epoch);
     boolean eligible =
         bound.isEmpty()
-            || own.filter(m -> m.epoch().equals(epoch) && isUpgraded(server, m)).isPresent()
+            // A later epoch may be in force by the time that the promotion completes.
+            || all.history().boundBefore(epoch.next()).stream()
+                .anyMatch(m -> m.epoch().equals(epoch) && isUpgraded(server, m))
             || bound.stream()
                 .anyMatch(
                     clusterState ->

@@ -5,6 +5,7 @@ import dev.regent.core.simulation.model.Server;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import java.util.Collection;
@@ -19,6 +20,9 @@ import java.util.Set;
 public final class SitesAreApart implements Invariant {
   private final Set<String> promoted = new HashSet<>();
 
+  /** An operator's rollback makes these sets current again, in whichever site they are. */
+  private final Set<InSyncSet> kept = new HashSet<>();
+
   @Override
   public void recorded(Member member, Overview all) {
     Optional<ClusterState> recorded = member.record().flatMap(it -> it.clusterState());
@@ -29,8 +33,9 @@ public final class SitesAreApart implements Invariant {
     MemberList members = member.rules().memberList();
     String site = members.siteOf(clusterState.primary());
     promoted.add(site);
+    clusterState.formerSystem().ifPresent(former -> kept.add(former.inSync()));
     for (Copy copy : clusterState.inSync().copies()) {
-      if (!members.siteOf(copy.member()).equals(site)) {
+      if (!members.siteOf(copy.member()).equals(site) && !kept.contains(clusterState.inSync())) {
         throw violated("%s is in sync with a primary in another site: %s", copy, clusterState);
       }
     }
@@ -51,6 +56,7 @@ public final class SitesAreApart implements Invariant {
                 .anyMatch(
                     before ->
                         members.siteOf(server.me()).equals(members.siteOf(before.primary()))
+                            || (!before.inSync().isEmpty() && kept.contains(before.inSync()))
                             || OrderedPromotion.is(server, epoch, before, all));
     if (!stays) {
       throw violated("%s is promoted in epoch %s after %s", server.me(), epoch, bound);

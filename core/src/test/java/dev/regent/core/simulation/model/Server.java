@@ -149,6 +149,11 @@ public final class Server {
         && (directory.copy().equals(copy) || (former != null && former.copy().equals(copy)));
   }
 
+  /** Whether this copy is the data directory. */
+  public boolean runsOn(Copy copy) {
+    return directory != null && directory.copy().equals(copy);
+  }
+
   public void dropFormer() {
     former = null;
   }
