@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A cluster of each released version is updated to this one and keeps its data. */
 @OnContainers
+@Order(Order.DEFAULT + 5) // It needs clusters of its own.
 @Area("releases")
 final class FormerReleasesIT {
   private static final Duration LONGEST_OUTAGE = Duration.ofSeconds(2);
@@ -92,6 +94,7 @@ final class FormerReleasesIT {
   void aRollingUpdateAndItsRollbackUnderLoadLoseNoCommit(Release release, Cluster cluster) {
     release.build();
     cluster.fresh(CommitLevel.REMOTE_APPLY, release.image());
+    cluster.spoil(); // The members end with the former image.
     RunningWriter run = cluster.write().start();
     for (String image : List.of(cluster.image(), release.image())) {
       Member primary = cluster.primary();
