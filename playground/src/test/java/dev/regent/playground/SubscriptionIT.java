@@ -36,12 +36,13 @@ final class SubscriptionIT {
       String secondRow;
       try (Client session = superuser(trial, primary)) {
         others.reversed().forEach(Member::kill);
-        secondRow = publisher.text("insert into event values (2) returning pg_current_wal_lsn()");
+        publisher.run("insert into event values (2)");
+        secondRow = publisher.text("select pg_current_wal_lsn()");
         String waits = "select count(*) > 0 from pg_stat_activity where wait_event = 'SyncRep'";
         await(trial, "the second row waits for a standby", session, waits, "t");
       }
       String isConfirmed =
-          "select confirmed_flush_lsn > '%s' from pg_replication_slots".formatted(secondRow);
+          "select confirmed_flush_lsn >= '%s' from pg_replication_slots".formatted(secondRow);
       primary.kill();
       assertThat(publisher.text(isConfirmed)).isEqualTo("f");
 
