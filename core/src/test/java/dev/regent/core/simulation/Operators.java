@@ -226,8 +226,14 @@ final class Operators {
     order(new OperatorCommand.Upgrade(18, limit / Scheduler.MILLI));
   }
 
-  /** Like the real command, repeats the request if the check for writes takes long. */
+  /**
+   * Like the real command, this first checks that no kept copy is missing, and repeats the request
+   * if the check for writes takes long.
+   */
   void undoUpgrade() {
+    if (!keptCopies().stream().allMatch(this::isIntact)) {
+      return;
+    }
     order(new OperatorCommand.UndoUpgrade(false));
     scheduler.after(
         scheduler.between(0, 50 * Scheduler.MILLI),
@@ -242,14 +248,8 @@ final class Operators {
 
   /** Like the command, this first checks that at most one of several kept copies is missing. */
   void undoRestore() {
-    List<Copy> holders =
-        world
-            .history()
-            .inForce()
-            .flatMap(ClusterState::formerSystem)
-            .map(former -> former.inSync().copies())
-            .orElse(List.of());
-    long missing = holders.stream().filter(copy -> !world.server(copy.member()).has(copy)).count();
+    List<Copy> holders = keptCopies();
+    long missing = holders.stream().filter(copy -> !isIntact(copy)).count();
     // A member that has not cloned the restored database yet may still replace its kept copy.
     boolean isCloning = holders.stream().anyMatch(it -> world.server(it.member()).runsOn(it));
     if (missing > Math.min(isCloning ? 0 : 1, holders.size() - 1)) {
@@ -257,6 +257,19 @@ final class Operators {
     }
     allowReplacement();
     order(new OperatorCommand.UndoRestore());
+  }
+
+  private List<Copy> keptCopies() {
+    return world
+        .history()
+        .inForce()
+        .flatMap(ClusterState::formerSystem)
+        .map(former -> former.inSync().copies())
+        .orElse(List.of());
+  }
+
+  private boolean isIntact(Copy copy) {
+    return world.server(copy.member()).hasIntact(copy);
   }
 
   void finishRestore() {

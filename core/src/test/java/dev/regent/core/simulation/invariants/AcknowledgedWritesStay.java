@@ -29,8 +29,10 @@ public final class AcknowledgedWritesStay implements Invariant {
 
   @Override
   public void read(Server from, Point seen, Overview all) {
-    if (from.isConfirmed(seen.timeline())) {
-      seen.timeline().show(seen.index());
+    // Until its first write, an upgraded database shows nothing that a rollback would lose.
+    Point data = from.directory().isWritten() ? seen : seen.at(seen.timeline().switchAt());
+    if (from.isConfirmed(data.timeline())) {
+      data.timeline().show(data.index());
     }
   }
 

@@ -144,9 +144,9 @@ public final class Server {
   }
 
   /** Whether this copy is the data directory or the former one. A lost disk has neither. */
-  public boolean has(Copy copy) {
-    return directory != null
-        && (directory.copy().equals(copy) || (former != null && former.copy().equals(copy)));
+  public boolean hasIntact(Copy copy) {
+    DataDirectory kept = runsOn(copy) ? directory : former;
+    return directory != null && kept != null && kept.copy().equals(copy) && !kept.isDamaged();
   }
 
   /** Whether this copy is the data directory. */
