@@ -209,6 +209,7 @@ class Members {
                         new PendingReplies(peers),
                         noted -> {},
                         () -> CompletableFuture.completedStage(status(me)),
+                        suspect -> Optional.empty(),
                         (request, reply) -> {},
                         (from, request) -> {},
                         () -> {})),

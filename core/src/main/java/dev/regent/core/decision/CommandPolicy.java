@@ -288,6 +288,16 @@ final class CommandPolicy {
     if (without) {
       context.recordRejoinAttempts(RejoinAttempts::reset);
     }
+    // With repair = report, only this command replaces a directory that cannot be read.
+    if (without
+        && context.facts().health().fault().reportsOnly()
+        && context.facts().damage().isPresent()) {
+      if (RejoinPolicy.confirmed(context).isEmpty()) {
+        return reply.defer("%s is not following a primary", me);
+      }
+      reply.accept("%s is being cloned again", me);
+      return RejoinPolicy.copy(context);
+    }
     if (without || phase instanceof Phase.Rejoining) {
       return reply.accept("%s is already being cloned", me);
     }

@@ -62,6 +62,7 @@ public final class FailoverPolicy {
       context.emit(new Effect.DropFormer());
     }
     RejoinPolicy.learn(state.facts(), context);
+    ServerFaultPolicy.learn(state.phase(), event, context);
     SiteRestartPolicy.learn(state.phase(), event, context);
     SnapshotPolicy.learn(state, event, context);
     ElectionDelayPolicy.learn(state.facts(), context);
@@ -96,6 +97,10 @@ public final class FailoverPolicy {
             "%s was elected primary for epoch %s: blocking clients and stopping PostgreSQL here",
             successor.get().primary(), successor.get().epoch());
         return DemotionPolicy.demote(DemotionReason.REPLACED, writable.clusterState(), context);
+      }
+      Optional<Phase> demoted = ServerFaultPolicy.demoteIfRowsAreLost(writable, context);
+      if (demoted.isPresent()) {
+        return demoted.get();
       }
     } else {
       PrimaryCopy.logProblemOnce(before.facts(), context);

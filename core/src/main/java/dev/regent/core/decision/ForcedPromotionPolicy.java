@@ -153,14 +153,16 @@ final class ForcedPromotionPolicy {
     }
     Set<MemberId> on = context.rules().members();
     on.removeAll(off);
-    boolean outdated = SnapshotPolicy.problem(context.rules(), context.facts()).isPresent();
+    boolean unfit =
+        SnapshotPolicy.problem(context.rules(), context.facts()).isPresent()
+            || context.facts().health().fault().hasLostRows();
     long holders = last.inSync().members().stream().filter(on::contains).count();
-    // An outdated standby is not a candidate, but it still detaches for another in-sync standby.
-    boolean withoutCandidate = outdated && holders == 1 && context.facts().isNamedIn(last);
+    // Such a standby is not a candidate, but it still detaches for another in-sync standby.
+    boolean withoutCandidate = unfit && holders == 1 && context.facts().isNamedIn(last);
     boolean electable =
         // The old primary can be re-elected only if it is this member. Any other old primary is
         // powered off, as checked above.
-        (PrimaryCopy.isHere(last, context) && !outdated)
+        (PrimaryCopy.isHere(last, context) && !unfit)
             || (!last.inSync().isEmpty()
                 && holders >= last.inSync().votersNeeded()
                 && !withoutCandidate);

@@ -229,7 +229,9 @@ final class RejoinPolicy {
   private static Optional<MemberId> standbyToClone(MemberId primary, DecisionContext context) {
     Facts facts = context.facts();
     boolean adopting = facts.data().directory().flatMap(Directory::toAdopt).isPresent();
-    if (adopting || !facts.data().rejoinAttempts().mayCloneStandby()) {
+    // Only the primary is known to have an intact copy of a damaged file.
+    boolean repairs = facts.health().fault().found().isPresent();
+    if (adopting || repairs || !facts.data().rejoinAttempts().mayCloneStandby()) {
       return Optional.empty();
     }
     return facts.clusterState().map(ClusterState::inSync).orElse(InSyncSet.EMPTY).members().stream()

@@ -83,6 +83,9 @@ public final class StandbyPolicy {
           case Event.FromOperator other -> before;
         };
     FullDiskPolicy.askToLeaveInSyncSet(phase, event, context);
+    if (context.facts().health().fault().hasLostRows() && context.facts().data().readers()) {
+      context.emit(new Effect.AdmitReaders(false)); // S20
+    }
     boolean out = MembershipPolicy.isRemovalComplete(context);
     boolean ends = context.facts().stopping() || out;
     if (!ends && phase.leaving().isPresent() && isNeeded(phase, event, context)) {
@@ -96,14 +99,13 @@ public final class StandbyPolicy {
     if (out) {
       context.warn("this member was removed from the cluster: stopping");
     }
-    boolean needed = isNeeded(phase, event, context);
-    if (ends
-        || phase.leaving().isPresent()
-        || (!needed && ServerFaultPolicy.needsRestart(phase, context))) {
+    if (ends || phase.leaving().isPresent()) {
       return leave(phase, context);
     }
     Optional<Phase> repair =
-        needed ? Optional.empty() : ServerFaultPolicy.replace(phase, event, context);
+        isNeeded(phase, event, context)
+            ? Optional.empty()
+            : ServerFaultPolicy.standby(phase, event, it -> leave(it, context), context);
     return repair.isPresent() ? repair.get() : next(phase, context);
   }
 
@@ -272,7 +274,8 @@ public final class StandbyPolicy {
     boolean recorded =
         context.facts().isNamedIn(clusterState) || OldPrimary.hasSentAllWal(clusterState, context);
     boolean free = !clusterState.paused() || phase.isCandidacyRequested(context.now());
-    return ready && (PrimaryCopy.isHere(clusterState, context) || (recorded && free));
+    boolean isComplete = !context.facts().health().fault().hasLostRows(); // S20
+    return ready && isComplete && (PrimaryCopy.isHere(clusterState, context) || (recorded && free));
   }
 
   /**

@@ -35,13 +35,20 @@ final class StreamingPolicy {
         data.rejoinAttempts().isDue(context.now())
             && !clusterState.paused()
             && data.shortage().isEmpty();
+    boolean repairs = !context.facts().health().fault().reportsOnly();
     if (phase.server() == ServerState.ABSENT) {
-      return due ? RejoinPolicy.copy(context) : phase;
+      return due && (repairs || context.facts().damage().isEmpty())
+          ? RejoinPolicy.copy(context)
+          : phase;
     }
     boolean named = context.facts().isNamedIn(clusterState);
     // In strict mode the last standby stays in the in-sync set, even if it cannot be promoted.
     boolean free = !named || context.rules().commits().strict();
-    if (phase.server() == ServerState.FAILED && data.rejoinAttempts().isBroken() && due && free) {
+    if (phase.server() == ServerState.FAILED
+        && data.rejoinAttempts().isBroken()
+        && due
+        && free
+        && repairs) {
       return RejoinPolicy.replace("PostgreSQL does not start: " + lastError(context), context);
     }
     if (!phase.isRunning()
@@ -147,7 +154,8 @@ final class StreamingPolicy {
     }
     if (context.facts().data().receiving()) {
       boolean isDelayed = !context.facts().data().remote().delay().isZero();
-      if (!context.facts().data().readers() && !isDelayed) {
+      boolean hasLostRows = context.facts().health().fault().hasLostRows();
+      if (!context.facts().data().readers() && !isDelayed && !hasLostRows) {
         // S9: read-only clients are admitted only while the standby streams from the primary named
         // in the cluster state.
         // They can connect before the fence has reported back, so that is noted at once.

@@ -129,22 +129,14 @@ public final class MemberFindings {
         "correct that, or move the data directory away to get a clone; then restart this member's node");
   }
 
-  static Finding damagedDirectory(String reason) {
+  static Finding damagedDirectory(String reason, boolean reportsOnly) {
     return warning(
         ProblemCode.POSTGRES_DAMAGED,
         reason,
-        "PostgreSQL cannot start here; Regent sets the directory aside and clones the primary",
+        reportsOnly
+            ? "PostgreSQL cannot start here, and the setting repair is report; regent reinit replaces the directory"
+            : "PostgreSQL cannot start here; Regent sets the directory aside and clones the primary",
         "check this member's disk. If no other member can become the primary, restore that file and restart this node. If the file is lost, run regent explain PRIMARY_DATA_MISSING");
-  }
-
-  static Finding damagedServer(String reason) {
-    return warning(
-        ProblemCode.POSTGRES_DAMAGED,
-        "PostgreSQL is damaged: " + reason,
-        "Regent switches over to an undamaged standby, then restarts this server and, if necessary, clones it",
-        reason.contains("shared memory segment")
-            ? "a program has deleted PostgreSQL's files in /dev/shm: set RemoveIPC=no in /etc/systemd/logind.conf, and exclude them from cleanup jobs"
-            : "check this member's disk. If the problem remains, no other member has an intact copy: rebuild a damaged index with REINDEX, or run regent restore");
   }
 
   /** The last clone has failed with this error. */

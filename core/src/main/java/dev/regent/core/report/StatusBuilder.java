@@ -101,7 +101,16 @@ public final class StatusBuilder {
             List.of());
     // Other members decide by this finding, so a more urgent one must not hide it.
     Optional<Finding> fault =
-        facts.health().fault().found().map(it -> MemberFindings.damagedServer(it.reason()));
+        facts
+            .health()
+            .fault()
+            .found()
+            .map(
+                it ->
+                    DamageFinding.of(
+                        facts.health().fault(),
+                        rules.of(facts.clusterState()),
+                        state.phase() instanceof Phase.Serving));
     return status.withFindings(
         Stream.concat(finding(rules, state, now).stream(), fault.stream()).toList());
   }
@@ -126,7 +135,14 @@ public final class StatusBuilder {
         .shortage()
         .map(MemberFindings::diskAlmostFull)
         .or(() -> refusal(state).map(MemberFindings::foreignDirectory))
-        .or(() -> facts.damage().map(MemberFindings::damagedDirectory))
+        .or(
+            () ->
+                facts
+                    .damage()
+                    .map(
+                        it ->
+                            MemberFindings.damagedDirectory(
+                                it, facts.health().fault().reportsOnly())))
         .or(
             () ->
                 PrimaryCopy.problem(facts, me)

@@ -1,5 +1,7 @@
 package dev.regent.core.values;
 
+import dev.regent.protocol.values.Suspect;
+
 /** The result of probing a PostgreSQL server. */
 public sealed interface Health {
 
@@ -25,8 +27,13 @@ public sealed interface Health {
    * Load, locks and rejected passwords never have this result.
    *
    * @param ofData whether a new data directory may remove the fault
+   * @param suspect what another member must find intact before it replaces this member's data
    */
-  record Faulty(String reason, Extent extent, boolean ofData) implements Health {}
+  record Faulty(String reason, Extent extent, boolean ofData, Suspect suspect) implements Health {
+    public Faulty(String reason, Extent extent, boolean ofData) {
+      this(reason, extent, ofData, Suspect.SERVER);
+    }
+  }
 
   /** The part of a server that a fault makes unusable. */
   enum Extent {
@@ -34,7 +41,11 @@ public sealed interface Health {
     SERVER,
     /** One database accepts no new sessions. */
     DATABASE,
-    /** Clients can log in, and one file is damaged. */
-    FILE
+    /** Clients can log in, and one file is damaged. Queries that need it fail. */
+    FILE,
+    /** Committed rows are lost, and queries would omit them without an error. */
+    ROWS,
+    /** Clients can log in, but the node cannot, because its socket was deleted. */
+    SOCKET
   }
 }

@@ -6,6 +6,7 @@ import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.RejoinAttempts;
+import dev.regent.core.decision.state.ServerFault;
 import dev.regent.core.decision.state.State;
 import dev.regent.core.decision.state.SyncReplication;
 import dev.regent.core.decision.state.VoteRound;
@@ -36,6 +37,8 @@ record Description(String kind, Map<String, String> details) {
     details.put("to stop", mark(facts.stopping()));
     details.put("unhealthy", mark(facts.health().since().isPresent()));
     details.put("read-only clients let in", mark(facts.data().readers()));
+    ServerFault.Step repair = facts.health().fault().step();
+    details.put("repair", repair == ServerFault.Step.OBSERVING ? "" : repair.name());
     details.put("rejoin", rejoinAttempts(facts.data().rejoinAttempts(), now));
     details.values().removeIf(String::isEmpty);
     return new Description(state.phase().getClass().getSimpleName(), details);

@@ -2,6 +2,8 @@ package dev.regent.core.decision;
 
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
+import dev.regent.core.decision.state.Facts;
+import dev.regent.core.decision.state.ServerFault;
 import dev.regent.core.decision.state.State;
 import dev.regent.core.decision.state.Transition;
 import java.util.ArrayList;
@@ -72,7 +74,11 @@ final class GoldenTable {
   private static List<String> outcome(TestNode node, Event event) {
     Transition transition = FailoverPolicy.decide(node.rules(), node.state(), event, node.now());
     Description before = Description.of(node.state(), node.now());
-    State next = new State(node.state().facts(), transition.next().phase());
+    // Of the facts, only the step of a repair is a decision.
+    Facts facts = node.state().facts();
+    ServerFault repair = transition.next().facts().health().fault();
+    State next =
+        new State(facts.withHealth(facts.health().withFault(repair)), transition.next().phase());
     String known =
         node.state().facts().clusterState().map(Object::toString).orElse("no cluster state");
     List<String> outcome = new ArrayList<>();

@@ -23,9 +23,11 @@ import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.VoteRound;
+import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.values.Health;
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.protocol.messages.Answer;
+import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.values.ClusterState;
@@ -34,12 +36,14 @@ import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
+import dev.regent.protocol.values.Suspect;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** One state of every kind, and one event of every kind, for the golden table. */
 final class SampleStates {
@@ -65,7 +69,71 @@ final class SampleStates {
     primary(all);
     stopping(all);
     upgrading(all);
+    repairing(all);
     return all;
+  }
+
+  /** Each state is about to reach the step that the next probe or answer leads to. */
+  private static void repairing(Map<String, TestNode> all) {
+    Event file = faulty(Health.Extent.FILE);
+    Event lost = faulty(Health.Extent.ROWS);
+    all.put("pg-master has a damaged file", damagedPrimary(file));
+    all.put(
+        "pg-master has a damaged file, and repair is report",
+        damagedPrimary(file).on(new Event.RepairModeSet(true)));
+    all.put(
+        "pg-master has a damaged file within an hour of a switchover",
+        damagedPrimary(file).on(new Event.ExaminationRequested(MASTER), file));
+    all.put("pg-slave has a damaged file, and is in sync", damagedStandby(PAIR, file));
+    all.put(
+        "pg-slave has a damaged file, and has left the in-sync set", damagedStandby(ALONE, file));
+    all.put(
+        "pg-slave rejects all logins",
+        slave()
+            .passes(
+                Duration.ofMillis(4900),
+                Fixtures.heartbeat(MASTER, epoch(1)),
+                faulty(Health.Extent.SERVER))
+            .later(Duration.ofMillis(300)));
+    all.put("pg-slave has lost rows, and pg-master is lost", slave().on(lost, LOST));
+  }
+
+  private static Event faulty(Health.Extent extent) {
+    return new Event.Probed(new Health.Faulty("a reason", extent, true));
+  }
+
+  private static TestNode damagedPrimary(Event fault) {
+    TestNode node = primary(PAIR);
+    return node.on(new Event.LeaseExtended(epoch(1), node.now().plus(Duration.ofSeconds(7))))
+        .passes(
+            Duration.ofSeconds(6), primarySees("0/7000000", streaming(SLAVES, "0/7000000")), fault);
+  }
+
+  private static TestNode damagedStandby(ClusterState state, Event fault) {
+    return TestNode.standby(Fixtures.pair(SLAVE), state)
+        .passes(
+            Duration.ofSeconds(6),
+            Fixtures.heartbeat(MASTER, epoch(1)),
+            standbySees(END, true),
+            fault);
+  }
+
+  /** Only a member with a fault asks for an examination, so only it gets these answers. */
+  private static void examinations(Map<String, Event> all, TestNode node, MemberId other) {
+    TestNode healthy = other.equals(SLAVE) ? slave() : primary(PAIR);
+    MemberStatus status = StatusBuilder.of(healthy.rules(), healthy.state(), healthy.now());
+    BiConsumer<String, Optional<Boolean>> answer =
+        (text, intact) ->
+            all.put(
+                other + text,
+                new Event.Answered(
+                    node.round(),
+                    other,
+                    new Answer.StatusReported(
+                        status, intact.map(it -> new Suspect.Examined(Suspect.SERVER, it)))));
+    answer.accept(" has not examined its copy", Optional.empty());
+    answer.accept(" has an intact copy", Optional.of(true));
+    answer.accept(" has the same damage", Optional.of(false));
   }
 
   private static void beginning(Map<String, TestNode> all) {
@@ -348,6 +416,10 @@ final class SampleStates {
     all.put("asked to detach for epoch 8", new Event.DetachRequested(other, epoch(8), 99));
     all.put("asked to become a candidate", new Event.CandidacyRequested(other, epoch(2)));
     all.put("pg-slave is about to stop", new Event.LeaveRequested(SLAVE));
+    all.put(other + " asks for an examination", new Event.ExaminationRequested(other));
+    if (node.state().facts().health().fault().found().isPresent()) {
+      examinations(all, node, other);
+    }
     all.put("gossip lost " + other, new Event.GossipObserved(Set.of(other)));
   }
 
@@ -452,6 +524,8 @@ final class SampleStates {
     all.put("a pooler asks", new Event.PoolerSeen("a pooler", false));
     all.put("a pooler has paused", new Event.PoolerSeen("a pooler", true));
     all.put("probes succeed", new Event.Probed(new Health.Well()));
+    all.put("a file is damaged", faulty(Health.Extent.FILE));
+    all.put("rows are lost", faulty(Health.Extent.ROWS));
     all.put("there is no disk space", NO_SPACE);
     all.put("there is disk space", new Event.DiskSpaceSeen(Optional.empty()));
     all.put("probes fail", new Event.Probed(new Health.Unresponsive("a reason")));
@@ -507,6 +581,7 @@ final class SampleStates {
     all.put(
         "a restart was ordered", new Event.CommandReceived(new OperatorCommand.Restart(SLAVE), 77));
     all.put("commits do not wait any more", new Event.CommitsChanged(NO_WAITING));
+    all.put("repair is report", new Event.RepairModeSet(true));
     all.put("failover is manual", new Event.FailoverModeSet(true));
     all.put(
         "a failover was ordered",

@@ -15,21 +15,25 @@ import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.ServerFault;
+import dev.regent.core.decision.state.ServerFault.Step;
 import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.values.Health;
 import dev.regent.core.values.Health.Extent;
 import dev.regent.core.values.ReplicationView;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Suspect;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A fault of one machine leads to a restart, a switchover or a clone; a shared fault does not. */
@@ -51,8 +55,19 @@ class ServerFaultPolicyTest {
     return StatusBuilder.of(node.rules(), node.state(), node.now());
   }
 
+  /** The answer of a member that has found the place of the fault intact, unless it has a fault. */
   private static Answer reported(TestNode node) {
-    return new Answer.StatusReported(status(node));
+    boolean intact = node.state().facts().health().fault().found().isEmpty();
+    return new Answer.StatusReported(
+        status(node), Optional.of(new Suspect.Examined(Suspect.SERVER, intact)));
+  }
+
+  private static Step step(TestNode node) {
+    return node.state().facts().health().fault().step();
+  }
+
+  private static Finding finding(TestNode node) {
+    return status(node).findings().getLast();
   }
 
   private static TestNode primary(ClusterState state) {
@@ -98,7 +113,9 @@ class ServerFaultPolicyTest {
     node.passes(HALF, Fixtures.primarySees("0/6000000"), NO_LOGINS);
     node.answered(SLAVE, reported(standby().on(Fixtures.standbySees(at(2, "0/6000000"), false))));
     assertThat(node.phase(Phase.Primary.class).update()).isEmpty();
-    assertThat(node.passes(HALF, NO_LOGINS).effects()).contains(new Effect.Kill());
+    node.passes(HALF, NO_LOGINS)
+        .answered(SLAVE, reported(standby().on(Fixtures.standbySees(at(2, "0/6000000"), false))));
+    assertThat(node.effects()).contains(new Effect.Kill());
     assertThat(node.phase(Phase.Demoting.class).alone()).isFalse();
   }
 
@@ -142,7 +159,7 @@ class ServerFaultPolicyTest {
 
     node.on(TestNode.witnessed(ALONE), NO_LOGINS).answered(MASTER, reported(primary(ALONE)));
     assertThat(node.phase()).isInstanceOf(Phase.Rejoining.class);
-    assertThat(node.state().facts().health().fault().tried()).isEqualTo(ServerFault.Repair.CLONE);
+    assertThat(step(node)).isEqualTo(Step.CLONING);
   }
 
   @Test
@@ -162,6 +179,147 @@ class ServerFaultPolicyTest {
     TestNode node = stillFaultyAfterRestart().on(delayed, TestNode.witnessed(ALONE), NO_LOGINS);
     node.answered(MASTER, reported(primary(ALONE)));
     assertThat(node.phase()).isInstanceOf(Phase.Standby.class);
+  }
+
+  private static TestNode primaryWithADamagedFile(Event... before) {
+    return primary(REDUNDANT).on(before).passes(HALF, KEEPS_UP, fault(Extent.FILE));
+  }
+
+  @Test
+  void s20APrimaryChangesNothingUntilTheStandbyHasExaminedTheSameFile() {
+    TestNode node = primaryWithADamagedFile();
+    assertThat(node.asked())
+        .containsOnly(TestNode.asked(new Request.ReportStatus(Optional.of(Suspect.SERVER)), SLAVE));
+    Suspect.Examined another = new Suspect.Examined(Suspect.ofFile("base/5/1259", 0), true);
+    for (Optional<Suspect.Examined> examined :
+        List.of(Optional.<Suspect.Examined>empty(), Optional.of(another))) {
+      node.passes(TIMEOUT, KEEPS_UP, fault(Extent.FILE));
+      node.answered(SLAVE, new Answer.StatusReported(status(standby()), examined));
+      assertThat(step(node)).isEqualTo(Step.COMPARING);
+    }
+    assertThat(finding(node).meaning()).startsWith("pg-slave has not examined its copy");
+    assertThat(finding(node).remedy())
+        .startsWith("check the disk of pg-master,")
+        .doesNotContain("restore");
+
+    assertThat(node.answered(SLAVE, reported(standby())).phase())
+        .isInstanceOf(Phase.HandingOver.class);
+  }
+
+  @Test
+  void s20ARestoreIsAdvisedOnlyIfEveryMemberHasTheSameDamage() {
+    TestNode damaged = standby().on(fault(Extent.FILE));
+    TestNode node =
+        primaryWithADamagedFile().answered(SLAVE, new Answer.StatusReported(status(damaged)));
+    assertThat(step(node)).isEqualTo(Step.BOTH_DAMAGED);
+    assertThat(finding(node).remedy()).doesNotContain("restore");
+
+    node.answered(SLAVE, reported(damaged));
+    assertThat(node.phase()).isInstanceOf(Phase.Primary.class);
+    assertThat(finding(node).meaning()).startsWith("pg-slave has the same damage");
+    assertThat(finding(node).remedy()).contains("disk of pg-master and pg-slave", "regent restore");
+  }
+
+  @Test
+  void damageCausesAtMostOneSwitchoverPerHour() {
+    TestNode successor = standby().on(new Event.ExaminationRequested(MASTER));
+    ServerFault noted = successor.state().facts().health().fault();
+    assertThat(noted.switchedOverAt()).contains(successor.now());
+
+    TestNode node =
+        primaryWithADamagedFile(
+            new Event.ExaminationRequested(MASTER), new Event.Probed(new Health.Well()));
+    node.answered(SLAVE, reported(standby()));
+    assertThat(step(node)).isEqualTo(Step.RATE_LIMITED);
+    assertThat(finding(node).remedy()).endsWith("regent switchover");
+
+    node.later(Duration.ofHours(1))
+        .knows(new Event.LeaseExtended(epoch(1), node.now().plus(TIMEOUT)));
+    node.on(KEEPS_UP, fault(Extent.FILE)).answered(SLAVE, reported(standby()));
+    assertThat(step(node)).isEqualTo(Step.SWITCHING_OVER);
+  }
+
+  @Test
+  void theSettingReportPreventsEveryRepair() {
+    Event report = new Event.RepairModeSet(true);
+    TestNode node = primaryWithADamagedFile(report).answered(SLAVE, reported(standby()));
+    assertThat(step(node)).isEqualTo(Step.DISABLED);
+    assertThat(finding(node).meaning()).startsWith("pg-slave has an intact copy");
+
+    TestNode follower =
+        standby().on(report).passes(TIMEOUT.multipliedBy(2), HEARTBEAT, STREAM, NO_LOGINS);
+    assertThat(step(follower.answered(MASTER, reported(primary(REDUNDANT)))))
+        .isEqualTo(Step.DISABLED);
+
+    TestNode unreadable = startedWithDamage(ALONE.systemId().orElseThrow()).on(report, HEARTBEAT);
+    assertThat(unreadable.effects(Effect.Clone.class)).isEmpty();
+    unreadable.on(new Event.CommandReceived(new OperatorCommand.Reinitialize(SLAVE, false), 1));
+    assertThat(unreadable.effects(Effect.Clone.class)).hasSize(1);
+  }
+
+  private static TestNode cloned(TestNode node) {
+    node.passes(HALF.plusSeconds(1), HEARTBEAT, STREAM, fault(Extent.FILE));
+    return node.answered(MASTER, reported(primary(ALONE))).on(new Event.Stopped(Optional.empty()));
+  }
+
+  private static TestNode running(TestNode node) {
+    return node.on(
+        new Event.Started(at(2, "0/6000000")), HEARTBEAT, new Event.Followed(MASTER), STREAM);
+  }
+
+  @Test
+  void aFailedCloneIsRepeatedWithAGrowingDelay() {
+    TestNode node = TestNode.standby(Fixtures.pair(SLAVE), ALONE);
+    for (int seconds : List.of(1, 2, 4)) {
+      assertThat(cloned(node).effects(Effect.Clone.class)).hasSize(1);
+      node.on(new Event.Failed(Event.Operation.CLONE, "the connection was lost"));
+      assertThat(node.state().facts().data().rejoinAttempts().retryAt())
+          .contains(node.now().plus(Duration.ofSeconds(seconds)));
+      running(node.passes(Duration.ofMillis(1200), HEARTBEAT));
+      assertThat(status(node).ready()).isFalse();
+      assertThat(status(node).findings())
+          .extracting(Finding::code)
+          .containsExactly(ProblemCode.CLONE_FAILED, ProblemCode.POSTGRES_DAMAGED);
+      assertThat(finding(node).remedy()).endsWith("regent reinit pg-slave");
+    }
+  }
+
+  @Test
+  void aCloneThatDoesNotRemoveTheFaultIsNotRepeated() {
+    TestNode node = cloned(TestNode.standby(Fixtures.pair(SLAVE), ALONE));
+    running(node.on(new Event.DirectoryMade(Fixtures.directory(SLAVES))));
+    node.passes(TIMEOUT, HEARTBEAT, STREAM, fault(Extent.FILE))
+        .answered(MASTER, reported(primary(ALONE)));
+    assertThat(step(node)).isEqualTo(Step.EXHAUSTED);
+  }
+
+  @Test
+  void aMissingLocaleRestartsNoStandby() {
+    Event locale = new Event.Probed(new Health.Faulty("no such locale", Extent.DATABASE, false));
+    TestNode node = standby().passes(TIMEOUT, HEARTBEAT, STREAM, locale);
+    assertThat(step(node.answered(MASTER, reported(primary(REDUNDANT))))).isEqualTo(Step.EXHAUSTED);
+  }
+
+  @Test
+  void s20AMemberThatHasLostRowsServesNoClientAndIsNoCandidate() {
+    Event lost = fault(Extent.ROWS);
+    assertThat(primary(ALONE.withPaused(true)).on(new Event.RepairModeSet(true), lost).effects())
+        .contains(new Effect.BlockClientAccess(), new Effect.Kill());
+
+    TestNode reader = standby().on(new Event.ReaderAccessChanged(true), lost);
+    assertThat(reader.effects()).contains(new Effect.AdmitReaders(false));
+    reader.on(new Event.ReaderAccessChanged(false), STREAM);
+    assertThat(reader.effects()).doesNotContain(new Effect.AdmitReaders(true));
+    assertThat(reader.passes(TIMEOUT, lost).phase()).isInstanceOf(Phase.Standby.class);
+
+    TestNode former = TestNode.restarted(Fixtures.pair(MASTER), ALONE).knows(lost);
+    assertThat(former.passes(TIMEOUT, lost).phase()).isInstanceOf(Phase.Standby.class);
+    assertThat(finding(former).remedy()).endsWith("regent promote --accept-data-loss pg-master");
+    former.on(
+        new Event.CommandReceived(new OperatorCommand.ForcePromotion(MASTER, Set.of(SLAVE), 1), 1),
+        lost);
+    assertThat(former.effects()).contains(new Effect.AcceptLoss());
+    assertThat(former.phase()).isInstanceOf(Phase.Promoting.class);
   }
 
   private static TestNode startedWithDamage(String systemId) {

@@ -15,6 +15,7 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.Resignation;
+import dev.regent.protocol.values.Suspect;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -242,6 +243,31 @@ final class AlteredEvents {
   static Event noSubscriptions(Rules rules, State state, Event event) {
     return event instanceof Event.ReplicationSeen(var view)
         ? new Event.ReplicationSeen(view.withWithoutWorkers(true))
+        : event;
+  }
+
+  /** S20: a member that has not examined its copy seems to have found it intact. */
+  static Event everyCopyIsIntact(Rules rules, State state, Event event) {
+    return event instanceof Answered(long round, var from, Answer.StatusReported told)
+        ? new Answered(
+            round,
+            from,
+            new Answer.StatusReported(
+                told.status(),
+                state.facts().health().fault().suspect().map(it -> new Suspect.Examined(it, true))))
+        : event;
+  }
+
+  /** S20: a standby does not learn that its primary is damaged. */
+  static Event noExaminationIsRequested(Rules rules, State state, Event event) {
+    return event instanceof Event.ExaminationRequested ? new Event.Ticked() : event;
+  }
+
+  /** S20: lost rows seem to be an ordinary damaged file. */
+  static Event noRowsAreLost(Rules rules, State state, Event event) {
+    return event instanceof Event.Probed(Health.Faulty fault)
+            && fault.extent() == Health.Extent.ROWS
+        ? new Event.Probed(new Health.Faulty(fault.reason(), Health.Extent.DATABASE, true))
         : event;
   }
 }

@@ -146,6 +146,17 @@ enum Clause {
       shell(ShellClause.S16_THE_LEVEL_OF_THE_WAL_COUNTS), Scenario.LEVEL_RAISED),
   S16_A_SECOND_PRIMARY_KEEPS_ITS_DATA(
       core(disobeying(AlteredOrders::settingNothingAside)), Scenario.DECLARED_OFF),
+  S16_THE_FINISHED_CLONE_DECIDES(
+      shell(ShellClause.S16_THE_FINISHED_CLONE_DECIDES), Scenario.SOURCE_DAMAGED),
+  S16_ONLY_A_DAMAGED_COPY_IS_DELETED_FOR_SPACE(
+      shell(ShellClause.S16_ONLY_A_DAMAGED_COPY_IS_DELETED_FOR_SPACE), Scenario.SOURCE_DAMAGED),
+  S20_THE_SUCCESSOR_EXAMINES_ITS_COPY(
+      core(lying(AlteredEvents::everyCopyIsIntact)), Scenario.FILES_DAMAGED),
+  S20_ONE_SWITCHOVER_PER_HOUR(
+      core(lying(AlteredEvents::noExaminationIsRequested)), Scenario.FILES_DAMAGED),
+  S20_A_MEMBER_THAT_HAS_LOST_ROWS_IS_NOT_PROMOTED(
+      core(lying(AlteredEvents::noRowsAreLost)), Scenario.ROWS_LOST),
+
   S17_A_RESTARTED_SITE_WAITS(
       core(lying(AlteredEvents::everybodyHeardAPrimary)), Scenario.SITE_LOST_WITH_COMMITS);
 

@@ -250,6 +250,23 @@ final class FaultInjection implements ScenarioCluster {
   }
 
   @Override
+  public void damageFile(Member victim, int file) {
+    victim
+        .files()
+        .ifPresent(
+            files -> {
+              world.trace(victim.me(), () -> "FAULT its file %d is damaged".formatted(file));
+              files.damage(file);
+              world.repairs().damaged(files, file, scheduler().now(), members());
+            });
+  }
+
+  @Override
+  public void reinitialize(Member standby) {
+    operators.reinitialize(standby);
+  }
+
+  @Override
   public void recycleWal(Member member) {
     if (!member.server().hasDirectory()) {
       return;

@@ -303,6 +303,7 @@ final class Faults {
     injection.end();
     world.calm();
     for (Member member : world.members()) {
+      member.spareCopies(Integer.MAX_VALUE);
       scheduler.after(duration(), () -> operators.mend(member));
     }
     scheduler.after(15 * Scheduler.SECOND, operators::addAll);

@@ -13,6 +13,7 @@ import dev.regent.core.simulation.engine.Scheduler;
 import dev.regent.core.simulation.engine.Trace;
 import dev.regent.core.simulation.invariants.History;
 import dev.regent.core.simulation.invariants.Overview;
+import dev.regent.core.simulation.invariants.RepairsDoNoHarm;
 import dev.regent.core.simulation.invariants.Violation;
 import dev.regent.core.simulation.member.Environment;
 import dev.regent.core.simulation.member.Member;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A cluster in simulated time, with its clients, faults and invariants. */
 final class World implements Environment, Overview, Watch {
+  private final RepairsDoNoHarm repairs = new RepairsDoNoHarm();
   private final SimulationSettings setting;
   private final Mutation mutation;
   private final Trace trace;
@@ -259,7 +261,17 @@ final class World implements Environment, Overview, Watch {
   }
 
   @Override
+  public void deleted() {
+    repairs.checkFiles(members());
+  }
+
+  RepairsDoNoHarm repairs() {
+    return repairs;
+  }
+
+  @Override
   public void decided(Node node, Event event, Transition transition) {
+    repairs.decided(node, transition, members());
     if (!setting.scenario().revertsDisks()) {
       expectNotRestored(node.member(), transition.next().facts());
     }

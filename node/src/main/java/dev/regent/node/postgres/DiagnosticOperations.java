@@ -10,6 +10,7 @@ import dev.regent.node.postgres.api.Diagnostics;
 import dev.regent.node.postgres.catalog.Caveats;
 import dev.regent.node.postgres.catalog.DamagedFiles;
 import dev.regent.node.postgres.catalog.MissingLocales;
+import dev.regent.node.postgres.health.Examinations;
 import dev.regent.node.postgres.health.LoginProbe;
 import dev.regent.node.postgres.health.Probes;
 import dev.regent.node.postgres.process.Calls;
@@ -19,6 +20,7 @@ import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.status.SavedWalFolder;
+import dev.regent.protocol.values.Suspect;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -36,6 +38,7 @@ final class DiagnosticOperations implements Diagnostics {
   private final ServerProcess process;
   private final ReplicationOperations replication;
   private final LoginProbe logins;
+  private final Examinations examinations;
   private final DamagedFiles damagedFiles;
   private final Caveats caveats;
   private final ArchiveCheck archiveCheck;
@@ -59,7 +62,13 @@ final class DiagnosticOperations implements Diagnostics {
             files.data(),
             files.settings().probeDeadline());
     logins =
-        new LoginProbe(sql.sessions(), files.folder(), sql.sockets().socket, process.postmaster());
+        new LoginProbe(
+            sql.sessions(),
+            files.folder(),
+            sql.sockets().socket,
+            process.postmaster(),
+            replication::upstream);
+    examinations = new Examinations(logins);
     damagedFiles = new DamagedFiles(files.data());
     caveats = new Caveats(files.data(), files.configuration()::synchronousCommit, sql.questions());
     archiveCheck = new ArchiveCheck(sql.questions(), files.configuration()::archiveCommand);
@@ -78,6 +87,16 @@ final class DiagnosticOperations implements Diagnostics {
   @Override
   public CompletionStage<Optional<Health.Faulty>> probeLogin() {
     return Calls.call("logging in", Timeouts.SHORT, logins::now);
+  }
+
+  @Override
+  public Optional<Health.Faulty> loss() {
+    return logins.loss();
+  }
+
+  @Override
+  public Optional<Suspect.Examined> examine(Suspect suspect) {
+    return examinations.resultFor(suspect);
   }
 
   @Override

@@ -287,6 +287,14 @@ final class DirectoryOperations implements Directory {
 
   @Override
   public CompletionStage<Optional<String>> shortage() {
-    return Calls.repeat("checking free disk space", Timeouts.SHORT, diskSpace::shortage);
+    return Calls.repeat(
+        "checking free disk space",
+        Timeouts.SHORT,
+        () -> {
+          Optional<String> shortage = diskSpace.shortage();
+          return shortage.isEmpty()
+              ? shortage
+              : Optional.of(shortage.get() + files.folder().side.kept.usage());
+        });
   }
 }

@@ -101,7 +101,7 @@ final class MaintenanceJobs {
     // The old data is deleted only after the server has proved that the new data works.
     steps.add(
         Step.of(
-            "deleting the data that an upgrade replaced",
+            "deleting replaced data",
             () -> deleteReplacedInBackground(files.folder().side),
             session));
     return new Maintenance(steps, JOB_DEADLINE, process::isRunning, LOG::warn, health);
@@ -138,7 +138,7 @@ final class MaintenanceJobs {
             side.deleteReplaced();
           } catch (IOException e) {
             LOG.warn(
-                "cannot delete the data that an upgrade replaced, so it still uses disk space"
+                "cannot delete replaced data, so it still uses disk space"
                     + " until a later attempt succeeds: {}",
                 Failures.describe(e));
           }

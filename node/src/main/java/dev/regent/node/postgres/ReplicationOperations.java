@@ -67,6 +67,8 @@ final class ReplicationOperations implements Replication {
   private final Generation syncStandbysRequests = new Generation();
   private final List<Consumer<ProcessFailure>> complaintListeners = new CopyOnWriteArrayList<>();
 
+  private volatile boolean isStarting;
+
   /** The server from which this one streams. */
   private volatile Optional<Upstream> upstream = Optional.empty();
 
@@ -144,16 +146,33 @@ final class ReplicationOperations implements Replication {
     walUsage = new WalUsageQuery(sql.questions(), configuration::archivesAgain);
     slotStatus = new SlotStatus(data, walUsage);
     subscriptions = new Subscriptions(sql.maintenance(), configuration::synchronousCommit);
-    postmaster.onComplaint(this::reportFailure);
+    postmaster.onComplaint(this::reportLogged);
     streamCheck.onRefusal(this::reportFailure);
   }
 
   /** Discards everything that was cached about the previous run of the server. */
   void forgetServer() {
+    isStarting = true;
     synchronousStandbys.forget();
     failoverSlots.forget();
     slotStatus.forget();
     query.drop();
+  }
+
+  void started(Position end) {
+    isStarting = false;
+    query.reached(end);
+  }
+
+  /**
+   * Reports a failure from the server's log. A client can forge any line, so the log may blame the
+   * data only for a start, whose failure the node sees itself. For a running standby, {@link
+   * StreamCheck} asks the primary instead (S20).
+   */
+  private void reportLogged(ProcessFailure said) {
+    if (isStarting || !said.ofData()) {
+      reportFailure(said);
+    }
   }
 
   Optional<Upstream> upstream() {
@@ -181,7 +200,7 @@ final class ReplicationOperations implements Replication {
   }
 
   private synchronized ProcessFailure recordFailure(ProcessFailure said) {
-    boolean archived = said.isWalRemoved() && archivedWal.isConfigured();
+    boolean archived = said.ofData() && said.isWalRemoved() && archivedWal.isConfigured();
     upstreamLackingWal = archived ? upstream : Optional.empty();
     ProcessFailure told = said.isWalRemoved() ? said.withLimit() : said;
     return upstreamLackingWal.isPresent() ? told.withRestartMayHelp(true) : told;

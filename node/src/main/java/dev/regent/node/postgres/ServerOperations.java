@@ -3,6 +3,7 @@ package dev.regent.node.postgres;
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.api.ServerExtension;
 import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.directory.LossMark;
 import dev.regent.node.database.sql.Checkpoints;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.MissingWalException;
@@ -11,6 +12,7 @@ import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.api.Running;
 import dev.regent.node.postgres.api.Server;
 import dev.regent.node.postgres.directory.ConfirmedWal;
+import dev.regent.node.postgres.health.CommitLog;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.InternalWriters;
 import dev.regent.node.postgres.process.Postmaster;
@@ -124,10 +126,12 @@ final class ServerOperations implements Server {
     if (!process.isRunning()) {
       replication.archivedWal.fetch(lacked, isCurrent);
       requireWal();
+      new CommitLog(files.data()).checkBeforeStart();
       replication.unreplayedWal.beforeStart();
     }
     Position position = runStartup(isCurrent);
-    replication.query.reached(position);
+    replication.started(position);
+    files.folder().side.kept.cloneStarted();
     confirmed = confirmedWal.read();
     running = new Running(files.folder().binariesVersion(), running.starts() + 1);
     return position;
@@ -303,6 +307,12 @@ final class ServerOperations implements Server {
   @Override
   public void recordConfirmed(Position position) {
     Threads.virtual("confirmed-wal", () -> confirmedWal.write(position));
+  }
+
+  @Override
+  public CompletionStage<Void> acceptLoss() {
+    return Calls.run(
+        "accepting the loss of files", Timeouts.SHORT, LossMark.in(files.data())::clear);
   }
 
   @Override

@@ -32,7 +32,8 @@ public record NodeSettings(
     Management management,
     Tls tls,
     Hooks hooks,
-    Failover failover)
+    Failover failover,
+    Repair repair)
     implements NodeSettingsBuilder.With {
 
   public NodeSettings {
@@ -43,6 +44,12 @@ public record NodeSettings(
   public enum Failover {
     AUTOMATIC,
     MANUAL
+  }
+
+  /** Whether a damaged member is repaired automatically, or only reported. */
+  public enum Repair {
+    AUTOMATIC,
+    REPORT
   }
 
   /**

@@ -31,6 +31,7 @@ public record Setting(String key, Change change, Scope scope, SameOn sameOn) {
           new Setting("member", RESTART, MACHINE, NONE),
           new Setting("listen", RESTART, MACHINE, NONE),
           new Setting("failover", RELOAD, CLUSTER, DATA),
+          new Setting("repair", RELOAD, CLUSTER, DATA),
           new Setting("replication.synchronous-commit", RELOAD, CLUSTER, DATA),
           new Setting("replication.confirmations", RELOAD, CLUSTER, DATA),
           new Setting("replication.strict", RELOAD, CLUSTER, DATA),

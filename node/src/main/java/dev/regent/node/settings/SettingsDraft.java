@@ -85,6 +85,7 @@ final class SettingsDraft {
         // This key is only validated here. Pekko's configuration refers to it directly.
         "listen", ConfiguredMembers.HOST, ADDRESS);
     NodeSettings.Failover failover = regent.choice("failover", NodeSettings.Failover.values());
+    NodeSettings.Repair repair = regent.choice("repair", NodeSettings.Repair.values());
     replication = regent.section("replication");
     String synchronousCommit = replication.choice("synchronous-commit", SYNCHRONOUS_COMMITS);
     Map<String, Duration> delays = delays(replication);
@@ -132,7 +133,8 @@ final class SettingsDraft {
             management,
             tls,
             hooks,
-            failover);
+            failover,
+            repair);
   }
 
   NodeSettings settings() {

@@ -104,6 +104,7 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
     shared.keySet().removeIf(key -> !Setting.of(key).isCompared(data));
     // Regent 0.4.0 lacks this key and fails over automatically, which is not a difference.
     shared.remove("failover", "automatic");
+    shared.remove("repair", "automatic"); // The same holds for this key in Regent 0.5.0.
     // The commands that Regent generates, such as restore_command, contain the path of a directory
     // next to the data directory. That path may differ between members, so replace it with a
     // placeholder before the members' settings are compared.

@@ -159,7 +159,7 @@ final class Guardian {
   private Consumer<Effect.ToActuator> startActors(
       ActorContext<Coordinator.Command> context, ActorRef<Event> events) {
     Timing timing = settings.timing();
-    events.tell(failoverMode(settings)); // No sensor exists yet, so no election precedes this.
+    tellModes(settings, events); // No sensor exists yet, so no election precedes this.
     Peers peers =
         new Peers(
             context.getSystem(),
@@ -221,7 +221,7 @@ final class Guardian {
             addOns::checkReload,
             next -> {
               setTiming(next, coordinator, heartbeat);
-              events.tell(failoverMode(next));
+              tellModes(next, events);
             },
             events);
     ActorRef<SettingsReload.Command> settingsReload =
@@ -266,6 +266,7 @@ final class Guardian {
                     data.ifPresent(
                         it -> it.postgres().replication().confirmFromMemory().thenRun(noted)),
                 status,
+                suspect -> data.flatMap(it -> it.postgres().diagnostics().examine(suspect)),
                 clusterSettings::answer,
                 (from, request) -> {
                   clusterSettings.heard(from, request);
@@ -361,8 +362,9 @@ final class Guardian {
     coordinator.tell(new Coordinator.SetTiming(rules(inForce).timing()));
   }
 
-  private static Event failoverMode(NodeSettings settings) {
-    return new Event.FailoverModeSet(settings.failover() == NodeSettings.Failover.MANUAL);
+  private static void tellModes(NodeSettings settings, ActorRef<Event> events) {
+    events.tell(new Event.FailoverModeSet(settings.failover() == NodeSettings.Failover.MANUAL));
+    events.tell(new Event.RepairModeSet(settings.repair() == NodeSettings.Repair.REPORT));
   }
 
   private static Heartbeat.SetTiming heartbeats(Timing timing) {

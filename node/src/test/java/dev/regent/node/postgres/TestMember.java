@@ -8,6 +8,7 @@ import dev.regent.core.values.Retention;
 import dev.regent.node.addon.upgrade.server.UpgradeSteps;
 import dev.regent.node.database.catalog.Databases;
 import dev.regent.node.database.config.Secrets;
+import dev.regent.node.database.directory.SideFolder;
 import dev.regent.node.database.programs.ServerSocketFolder;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
@@ -208,6 +209,7 @@ public final class TestMember implements AutoCloseable {
     ask("start", postgres.server().start());
     ask("follow", postgres.replication().follow(primary.upstream()));
     primary.awaitStreaming(this);
+    new SideFolder(settings.dataDirectory()).kept.prune(); // A node does this periodically.
     return this;
   }
 

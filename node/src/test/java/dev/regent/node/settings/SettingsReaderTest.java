@@ -122,7 +122,8 @@ class SettingsReaderTest {
                     Path.of("/run/regent/tls"),
                     Path.of("/var/lib/regent/witness/spare-certificates")),
                 new Hooks(Duration.ofSeconds(10), Map.of()),
-                NodeSettings.Failover.AUTOMATIC));
+                NodeSettings.Failover.AUTOMATIC,
+                NodeSettings.Repair.AUTOMATIC));
   }
 
   @Test

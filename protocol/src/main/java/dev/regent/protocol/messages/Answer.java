@@ -10,6 +10,7 @@ import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.Resignation;
 import dev.regent.protocol.values.Shortfall;
+import dev.regent.protocol.values.Suspect;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
@@ -243,5 +244,20 @@ public sealed interface Answer {
     }
   }
 
-  record StatusReported(MemberStatus status) implements ToOperator {}
+  /**
+   * The member's status.
+   *
+   * @param examined the result for the request's suspect; empty until the member has examined it,
+   *     and in versions before 0.6.0
+   */
+  record StatusReported(MemberStatus status, Optional<Suspect.Examined> examined)
+      implements ToOperator {
+    public StatusReported {
+      examined = examined == null ? Optional.empty() : examined;
+    }
+
+    public StatusReported(MemberStatus status) {
+      this(status, Optional.empty());
+    }
+  }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Resignation;
+import dev.regent.protocol.values.Suspect;
 import java.util.List;
 import java.util.Optional;
 
@@ -125,8 +126,19 @@ public sealed interface Request {
   /**
    * Asks for the member's status. The status is shown to operators, and a member with a full disk
    * uses it to find a standby that can replace it.
+   *
+   * @param suspect the place of the sender's fault, which the member examines in the background.
+   *     Versions before 0.6.0 ignore this field
    */
-  record ReportStatus() implements ToNode {}
+  record ReportStatus(Optional<Suspect> suspect) implements ToNode {
+    public ReportStatus {
+      suspect = suspect == null ? Optional.empty() : suspect;
+    }
+
+    public ReportStatus() {
+      this(Optional.empty());
+    }
+  }
 
   /**
    * Asks the member to store those changes that supersede its own, and to return all that it has.

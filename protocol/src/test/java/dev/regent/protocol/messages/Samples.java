@@ -22,6 +22,7 @@ import dev.regent.protocol.values.MemberList;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.protocol.values.Resignation;
+import dev.regent.protocol.values.Suspect;
 import dev.regent.protocol.values.Voters;
 import java.util.Arrays;
 import java.util.List;
@@ -109,7 +110,8 @@ final class Samples {
         new Request.CheckSetting("timing.lease", Optional.of("2s")),
         new Request.CheckSetting("timing.lease", Optional.empty()),
         new Request.DescribeSettings(""),
-        new Request.ReportStatus());
+        new Request.ReportStatus(),
+        new Request.ReportStatus(Optional.of(Suspect.ofFile("base/5/16384", 7))));
   }
 
   private static List<ClusterSetting> clusterSettings() {
@@ -155,6 +157,8 @@ final class Samples {
             new Answer.SettingsStored(clusterSettings()),
             new Answer.SettingsDescribed(List.of(SettingValue.notSet("pg-1", "timing.lease"))),
             new Answer.StatusReported(status()),
+            new Answer.StatusReported(
+                status(), Optional.of(new Suspect.Examined(Suspect.ofDatabase("app"), true))),
             new Answer.StatusReported(arbiter()));
     Stream<Answer> refusals =
         Arrays.stream(Refusal.values())

@@ -81,7 +81,7 @@ public record DatabaseHealth(
 
   /** Clears the failed probes, because all processes of the probed server have exited. */
   public DatabaseHealth ended() {
-    return healthy().withFault(fault.restarted());
+    return healthy().withFault(fault.serverRestarted());
   }
 
   private DatabaseHealth healthy() {
@@ -96,7 +96,7 @@ public record DatabaseHealth(
 
   /** Describes a newly started server; only the crashes and the fault are remembered. */
   public DatabaseHealth started() {
-    return NONE.withCrashes(crashes).withFault(fault.restarted());
+    return NONE.withCrashes(crashes).withFault(fault.serverRestarted());
   }
 
   /** Whether PostgreSQL exited unexpectedly: neither this member nor its fence stopped it. */

@@ -137,6 +137,9 @@ public sealed interface Effect {
    */
   record RecordConfirmed(Position position) implements ToWal {}
 
+  /** Forgets the lost files of the data directory, because an operator has accepted their loss. */
+  record AcceptLoss() implements ToWal {}
+
   /** Sets {@code synchronous_standby_names} (S7). */
   record SetSyncStandbys(InSyncSet list) implements ToReplication {}
 

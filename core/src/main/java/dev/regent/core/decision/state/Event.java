@@ -85,6 +85,9 @@ public sealed interface Event {
   /** A standby is about to stop or has a full disk, and asks to leave the in-sync set. */
   record LeaveRequested(MemberId from) implements FromMembers {}
 
+  /** Another member has a fault, and has asked this member to examine the same place. */
+  record ExaminationRequested(MemberId from) implements FromMembers {}
+
   /** The members that are unreachable according to this node's gossip. */
   record GossipObserved(Set<MemberId> lost) implements FromMembers {}
 
@@ -265,6 +268,9 @@ public sealed interface Event {
 
   /** The setting {@code failover}. It is reported before any other event, and after each reload. */
   record FailoverModeSet(boolean manual) implements FromOperator {}
+
+  /** The setting {@code repair}. It is reported at the start, and after each reload. */
+  record RepairModeSet(boolean reportsOnly) implements FromOperator {}
 
   /**
    * An operator created the trigger file. That requests an election, and does not force a

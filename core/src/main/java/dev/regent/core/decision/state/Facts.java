@@ -206,6 +206,8 @@ public record Facts(
       case Event.StopRequested e -> withStoppingSince(stoppingSince.or(() -> Optional.of(now)));
       case Event.CommitsChanged e -> withCommits(Optional.of(e.commits()));
       case Event.FailoverModeSet e -> withFailover(failover.withManual(e.manual()));
+      case Event.RepairModeSet e ->
+          withHealth(health.withFault(health.fault().withReportsOnly(e.reportsOnly())));
       case Event.CommandReceived e -> this;
       case Event.PromotionRequested e -> this;
       case Event.Ticked e -> this;
@@ -232,6 +234,7 @@ public record Facts(
       case Event.DetachRequested e -> this;
       case Event.CandidacyRequested e -> this;
       case Event.LeaveRequested e -> this;
+      case Event.ExaminationRequested e -> this;
       case Event.LeaseExtended e -> this;
       case Event.WitnessBehind e -> this;
       case Event.PrimaryProbed e -> this;
@@ -367,8 +370,12 @@ public record Facts(
   }
 
   private Data seen(ReplicationView view, Moment now) {
-    RejoinAttempts rejoinAttempts =
-        view.receiving() ? data.rejoinAttempts().reset() : data.rejoinAttempts();
+    // A damaged standby streams between two attempts to clone it, which must not reset their delay.
+    boolean isIntact = health.fault().found().isEmpty();
+    RejoinAttempts rejoinAttempts = data.rejoinAttempts();
+    if (view.receiving()) {
+      rejoinAttempts = isIntact ? rejoinAttempts.reset() : rejoinAttempts.started();
+    }
     Data next =
         data.at(view.position(), view.receiving())
             .withRejoinAttempts(rejoinAttempts)

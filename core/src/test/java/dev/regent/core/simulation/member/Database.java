@@ -152,6 +152,9 @@ public final class Database {
   private void started(Life of) {
     if (!of.isDead() && server.life() == of) {
       starting = false;
+      if (server.directory().files().hasLostRows()) {
+        node.tell(new Event.Probed(server.directory().files().fault().orElseThrow()));
+      }
       node.tell(
           new Event.Started(
               server.directory().written().position(), server.directory().confirmed()));
@@ -338,7 +341,10 @@ public final class Database {
     if (server.answers() && server.isPrimary()) {
       server.log();
     }
-    return new Event.Probed(new Health.Well());
+    return new Event.Probed(
+        server.hasDirectory()
+            ? server.directory().files().fault().orElseGet(Health.Well::new)
+            : new Health.Well());
   }
 
   /** Sets how often replication is polled. */

@@ -7,10 +7,13 @@ import dev.regent.core.simulation.engine.Scheduler;
 import dev.regent.core.simulation.model.DataDirectory;
 import dev.regent.core.simulation.model.Point;
 import dev.regent.core.simulation.model.Server;
+import dev.regent.core.simulation.model.TableFiles;
 import dev.regent.core.simulation.model.Timeline;
 import dev.regent.core.values.Retention;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the data directory: by {@code initdb}, by a rewind, or as a clone, under a new copy id. */
@@ -55,7 +58,9 @@ final class Directories {
   void rewindTo(MemberId primary, Retention retention) {
     long mine = orders;
     Server source = node.environment().server(primary);
-    boolean refuses = preserve(retention, source) == Preserved.EVERYTHING;
+    boolean refuses =
+        preserve(retention, source) == Preserved.EVERYTHING
+            || (server.hasDirectory() && server.directory().files().hasLostRows());
     node.later(
         scheduler.around(5 * Scheduler.MILLI),
         () -> {
@@ -67,6 +72,8 @@ final class Directories {
             return;
           }
           int number = server.directory().written().timeline().number();
+          TableFiles files = server.directory().files();
+          node.member().rewinding(Optional.of(files));
           server.replaceDirectory(null);
           node.later(
               scheduler.around(100 * Scheduler.MILLI),
@@ -75,7 +82,12 @@ final class Directories {
                 if (!whole || source.directory().flushed().timeline().number() == number) {
                   fail(Operation.REWIND, "the rewind broke off");
                 } else {
-                  made(copyOf(source, copy()));
+                  // A rewind copies only the blocks that have changed, so the tables keep their
+                  // state.
+                  DataDirectory rewound = copyOf(source, copy());
+                  rewound.files().replaceBy(files);
+                  node.member().rewinding(Optional.empty());
+                  made(rewound);
                 }
               });
         });
@@ -110,9 +122,14 @@ final class Directories {
     long mine = orders;
     Server source = node.environment().server(from);
     preserve(retention, source);
+    boolean wasBetter = isBetterThan(source);
     node.later(
         scheduler.around(5 * Scheduler.MILLI),
         () -> {
+          if (!makeSpace()) {
+            fail(Operation.CLONE, "there is no disk space");
+            return;
+          }
           if (!reaches(source)) {
             fail(Operation.CLONE, "cannot reach " + from);
             return;
@@ -125,20 +142,50 @@ final class Directories {
           node.later(
               scheduler.around(node.environment().pace().copy() * Scheduler.MILLI),
               () ->
-                  cloned(source, mine, source.life() == life && source.isInRecovery() == recovery));
+                  cloned(
+                      source,
+                      mine,
+                      source.life() == life && source.isInRecovery() == recovery,
+                      wasBetter));
         });
   }
 
   /** A base backup fails if its session ends, or if its source is promoted. */
-  private void cloned(Server source, long mine, boolean same) {
+  private void cloned(Server source, long mine, boolean same, boolean wasBetter) {
     if (!same || breaksOff(source, mine)) {
       fail(Operation.CLONE, "the copy broke off");
       return;
     }
     Copy copy = !server.hasDirectory() || keepsCopiesApart() ? copy() : server.directory().copy();
     DataDirectory clone = copyOf(source, copy);
+    boolean decidesNow = node.environment().keeps(ShellClause.S16_THE_FINISHED_CLONE_DECIDES);
+    if (decidesNow ? isBetterThan(source) : wasBetter) {
+      node.member().kept().add(node.member().files().orElseThrow());
+    }
+    node.member().rewinding(Optional.empty());
     server.replaceByClone(clone);
+
+    node.environment().deleted();
     node.tell(new Event.DirectoryMade(clone.seen()));
+  }
+
+  private boolean isBetterThan(Server source) {
+    return source.hasDirectory()
+        && node.member()
+            .files()
+            .filter(it -> it.hasIntactFileThatIsDamagedIn(source.directory().files()))
+            .isPresent();
+  }
+
+  /** The disk has space for the data directory, a clone and a limited number of kept copies. */
+  private boolean makeSpace() {
+    List<TableFiles> kept = node.member().kept();
+    if (kept.size() > node.member().spareCopies()
+        && !node.environment().keeps(ShellClause.S16_ONLY_A_DAMAGED_COPY_IS_DELETED_FOR_SPACE)) {
+      kept.clear();
+      node.environment().deleted();
+    }
+    return kept.size() <= node.member().spareCopies();
   }
 
   private static DataDirectory copyOf(Server source, Copy copy) {

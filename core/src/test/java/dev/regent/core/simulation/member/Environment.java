@@ -68,6 +68,9 @@ public interface Environment {
   /** The member is about to rewind or replace its data directory. */
   void replacing(Node node, Preserved preserved);
 
+  /** A member has deleted a data directory. */
+  void deleted();
+
   void decided(Node node, Event event, Transition transition);
 
   void trace(MemberId who, Supplier<String> what);

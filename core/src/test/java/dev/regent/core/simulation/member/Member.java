@@ -6,10 +6,13 @@ import dev.regent.core.simulation.engine.Clock;
 import dev.regent.core.simulation.engine.Life;
 import dev.regent.core.simulation.model.Kernel;
 import dev.regent.core.simulation.model.Server;
+import dev.regent.core.simulation.model.TableFiles;
 import dev.regent.core.values.Pressure;
 import dev.regent.core.voter.SimulatedWitness;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,14 @@ public final class Member {
   private boolean adapts;
   private Optional<Pressure> pressure = Optional.empty();
   private boolean manualFailover;
+
+  /** The directories that were set aside because they have an intact file that the source lacks. */
+  private final List<TableFiles> kept = new ArrayList<>();
+
+  /** The directory of a rewind that is not complete. */
+  private Optional<TableFiles> rewinding = Optional.empty();
+
+  private int spareCopies = Integer.MAX_VALUE;
 
   /** The commit settings, if they were changed during the run. */
   private Optional<Rules.Commits> commits = Optional.empty();
@@ -137,6 +148,28 @@ public final class Member {
 
   boolean isFull(long now) {
     return now < fullUntil;
+  }
+
+  public List<TableFiles> kept() {
+    return kept;
+  }
+
+  /** The files that a clone would replace. */
+  public Optional<TableFiles> files() {
+    return server.hasDirectory() ? Optional.of(server.directory().files()) : rewinding;
+  }
+
+  void rewinding(Optional<TableFiles> files) {
+    rewinding = files;
+  }
+
+  /** Limits the disk space: a clone fails if more than this many copies are set aside. */
+  public void spareCopies(int count) {
+    spareCopies = count;
+  }
+
+  int spareCopies() {
+    return spareCopies;
   }
 
   public boolean isUp() {

@@ -17,6 +17,7 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Member.Role;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
+import dev.regent.protocol.values.Suspect;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -238,10 +239,20 @@ public final class Node {
       case Request.ExecuteCommand asked ->
           throw new IllegalStateException("no decision's: " + asked);
       case Request.ToSettings asked -> throw new IllegalStateException("no decision's: " + asked);
-      case Request.ReportStatus asked ->
-          reply.accept(
-              new Answer.StatusReported(
-                  StatusBuilder.of(member.rules(), state, new Moment(now()))));
+      case Request.ReportStatus(Optional<Suspect> suspect) -> {
+        suspect.ifPresent(it -> tell(new Event.ExaminationRequested(from)));
+        reply.accept(
+            new Answer.StatusReported(
+                StatusBuilder.of(member.rules(), state, new Moment(now())),
+                suspect
+                    // An examination takes time, so most answers have no result.
+                    .filter(
+                        it ->
+                            member.server().answers()
+                                && member.server().hasDirectory()
+                                && scheduler.chance(0.4))
+                    .map(it -> member.server().directory().files().examine(it))));
+      }
       case Request.ToWitness question ->
           witness.asked(
               from,

@@ -30,6 +30,11 @@ final class WalKeeping {
         }
       }
 
+      case Effect.AcceptLoss accept -> {
+        if (server.hasDirectory()) {
+          server.directory().files().acceptLoss();
+        }
+      }
       case Effect.FetchWal(List<MemberId> members) -> {
         Life life = server.life();
         server.upstream(Optional.empty());

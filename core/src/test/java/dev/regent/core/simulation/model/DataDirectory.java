@@ -48,6 +48,8 @@ public final class DataDirectory {
   /** Whether PostgreSQL cannot start with it. */
   private boolean damaged;
 
+  private final TableFiles files = new TableFiles();
+
   /** The WAL before this record has been recycled. */
   private long oldest;
 
@@ -95,6 +97,7 @@ public final class DataDirectory {
     clone.clientsWrote = clientsWrote;
     clone.keptSystemId = keptSystemId;
     clone.showsHistory = showsHistory;
+    clone.files.replaceBy(files);
     return clone;
   }
 
@@ -168,6 +171,10 @@ public final class DataDirectory {
     snapshot.confirmed = confirmed;
     snapshot.reported = reported;
     return snapshot;
+  }
+
+  public TableFiles files() {
+    return files;
   }
 
   public void damage() {

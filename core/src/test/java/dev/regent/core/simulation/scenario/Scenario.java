@@ -40,6 +40,10 @@ public enum Scenario {
   ANY_SNAPSHOTS_AMONG_MANY(ScenarioSettings.large(), SnapshotScenarios::anything),
   DECLARED_OFF(ScenarioSettings.small(), SnapshotScenarios::declaredOffComeBack),
   DAMAGED(ScenarioSettings.small(), RejoinScenarios::damaged),
+  FILES_DAMAGED(ScenarioSettings.small(), RepairScenarios::filesDamaged),
+  FILES_DAMAGED_AMONG_MANY(ScenarioSettings.large(), RepairScenarios::filesDamaged),
+  SOURCE_DAMAGED(ScenarioSettings.small(), RepairScenarios::sourceDamaged),
+  ROWS_LOST(ScenarioSettings.small(), RepairScenarios::rowsLost),
   SURPLUS_RECYCLED(
       ScenarioSettings.small().at(Level.LOCAL, Level.ON), RejoinScenarios::surplusRecycled),
   LEVEL_RAISED(ScenarioSettings.small().at(Level.LOCAL), RejoinScenarios::levelRaised),

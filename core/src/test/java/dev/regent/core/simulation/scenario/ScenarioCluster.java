@@ -76,6 +76,9 @@ public interface ScenarioCluster {
   /** Restarts the standby's PostgreSQL, as an operator would. */
   void restart(Member standby);
 
+  /** Runs {@code regent reinit} for the standby. */
+  void reinitialize(Member standby);
+
   /** Forces the standby's promotion while all other members are off. */
   void force(Member standby);
 
@@ -96,6 +99,9 @@ public interface ScenarioCluster {
 
   /** Kills the container and damages its data, if Regent claims to survive that now. */
   boolean damage(Member victim);
+
+  /** Damages a file of a member, whose server keeps running. */
+  void damageFile(Member victim, int file);
 
   /** Removes the WAL that the member needs neither for itself nor for an in-sync standby. */
   void recycleWal(Member member);

@@ -69,6 +69,11 @@ public record ControlFile(
    * @param checksum the offset of the checksum, which covers all preceding bytes
    */
   private record Layout(int minimum, int sizes, int checksum) {
+    /** The offset of the data block size. */
+    int pageSize() {
+      return minimum + 80;
+    }
+
     static Layout of(int version) {
       return switch (version) {
         case 1300, 1700 -> new Layout(136, 224, 288);
@@ -103,6 +108,24 @@ public record ControlFile(
   /** Reads the control file of a data directory. */
   public static ControlFile of(Path directory) throws InterruptedException {
     return parse(bytes(directory)).orElseThrow();
+  }
+
+  /**
+   * The transactions of the latest checkpoint.
+   *
+   * @param oldestActive the oldest running transaction; 0 after a shutdown
+   * @param next the next transaction id, without its epoch
+   * @param pageSize the size of a page of the commit log in bytes
+   */
+  public record Transactions(int oldestActive, int next, int pageSize) {
+    public static Transactions of(Path directory) throws InterruptedException {
+      ByteBuffer bytes = ByteBuffer.wrap(bytes(directory)).order(ByteOrder.nativeOrder());
+      Layout layout = Layout.of(bytes.getInt(VERSION));
+      return new Transactions(
+          bytes.getInt(layout.minimum() - 16),
+          (int) bytes.getLong(layout.minimum() - 72),
+          bytes.getInt(layout.pageSize()));
+    }
   }
 
   /** Whether the directory has this database system. False if pg_control is missing or damaged. */
@@ -198,8 +221,7 @@ public record ControlFile(
     Layout layout = Layout.of(version);
     ByteBuffer bytes = ByteBuffer.allocate(BLOCK).order(ByteOrder.nativeOrder());
     bytes.putLong(0, Long.parseUnsignedLong(systemId)).putInt(VERSION, version);
-    // The data block size is stored two fields before the WAL block size.
-    bytes.putInt(layout.sizes() - 8, BLOCK).putInt(layout.sizes(), BLOCK);
+    bytes.putInt(layout.pageSize(), BLOCK).putInt(layout.sizes(), BLOCK);
     bytes.putInt(layout.sizes() + 4, segmentSize);
     return bytes.putInt(layout.checksum(), checksum(bytes, layout.checksum())).array();
   }

@@ -8,29 +8,48 @@ import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The data directories that were set aside in {@code <data>.kept} when a clone replaced them (S16).
  * Regent never deletes a diverged directory. It deletes a damaged one when two newer ones exist, or
- * when a later clone needs its disk space.
+ * when its disk space is needed.
+ *
+ * <p>No directory is deleted before the clone that replaced it has started. A directory that is
+ * neither diverged nor damaged is kept only until then.
  */
 public final class KeptCopies {
   private static final Logger LOG = LoggerFactory.getLogger(KeptCopies.class);
   private static final String DIVERGED = "diverged-";
   private static final String DAMAGED = "damaged-";
+  private static final String REPLACED = "replaced-";
+
+  /** The file that is in a folder until a clone has started. */
+  private static final String AWAITS_CLONE = "awaits-clone";
+
+  /** Damaged directories are deleted if less than this is free, or a tenth of a small disk. */
+  private static final long RESERVE = 1L << 30;
+
   private static final String DATA = "data";
   private static final int MAX_DAMAGED = 2;
 
   private final Path data;
   private final Path kept;
+
+  /** The sizes in MB are cached, because a full disk is reported every second. */
+  private final Map<Path, Long> sizes = new ConcurrentHashMap<>();
 
   /**
    * Why a data directory is set aside.
@@ -45,17 +64,24 @@ public final class KeptCopies {
   }
 
   /** Creates a folder with a README, and returns the path in it for the data directory. */
-  Path prepare(Reason reason) throws IOException {
+  synchronized Path prepare(Optional<Reason> reason) throws IOException {
+    sizes.clear();
     int last = folders("").stream().mapToInt(KeptCopies::number).max().orElse(0);
-    Path folder = kept.resolve((reason.doubt().isPresent() ? DIVERGED : DAMAGED) + (last + 1));
+    String kind = reason.map(it -> it.doubt().isPresent() ? DIVERGED : DAMAGED).orElse(REPLACED);
+    Path folder = kept.resolve(kind + (last + 1));
     OwnerOnly.makeFolder(kept);
     Durable.syncFolder(data.resolveSibling(""));
     OwnerOnly.makeFolder(folder);
     Durable.syncFolder(kept);
+    Durable.write(folder.resolve(AWAITS_CLONE), "");
+    if (reason.isEmpty()) {
+      return folder.resolve(DATA);
+    }
     String why =
         reason
+            .get()
             .doubt()
-            .map(it -> "it may hold commits that the primary lacks: " + it)
+            .map(it -> "it may hold data that the primary lacks: " + it)
             .orElse("it is damaged or could not be read");
     Durable.write(
         folder.resolve("README"),
@@ -70,23 +96,82 @@ public final class KeptCopies {
     return folder.resolve(DATA);
   }
 
-  /** Deletes the damaged directories except for the newest ones. */
-  void prune() throws IOException {
-    List<Path> damaged = folders(DAMAGED);
-    damaged.subList(0, Math.max(0, damaged.size() - MAX_DAMAGED)).forEach(this::delete);
+  /**
+   * Whether the data directory is a clone that has never started, and the one before it is kept.
+   */
+  boolean awaitsClone() throws IOException {
+    return folders("").stream()
+        .anyMatch(it -> Files.exists(it.resolve(AWAITS_CLONE)) && Files.exists(it.resolve(DATA)));
   }
 
-  /** Deletes the oldest damaged directory, and returns whether that succeeded. */
-  public boolean freeSpace() throws IOException {
-    List<Path> damaged = folders(DAMAGED);
-    return !damaged.isEmpty() && delete(damaged.getFirst());
+  /** Notes that PostgreSQL has started in the data directory. */
+  public void cloneStarted() throws IOException {
+    for (Path folder : readableFolders()) {
+      Durable.delete(folder.resolve(AWAITS_CLONE));
+    }
+  }
+
+  /** A folder that this user cannot read must not keep the server from starting. */
+  private List<Path> readableFolders() throws IOException {
+    return Files.isReadable(kept)
+        ? folders("").stream().filter(Files::isReadable).toList()
+        : List.of();
+  }
+
+  /** Deletes the directories that are no longer needed, or whose disk space is. May take long. */
+  public void prune() throws IOException {
+    prune(Math.min(RESERVE, kept.toFile().getTotalSpace() / 10));
+  }
+
+  synchronized void prune(long reserve) throws IOException {
+    deletable(REPLACED).forEach(this::delete);
+    List<Path> damaged = deletable(DAMAGED);
+    damaged.subList(0, Math.max(0, damaged.size() - MAX_DAMAGED)).forEach(this::delete);
+    while (kept.toFile().getUsableSpace() < reserve && freeSpace()) {}
+  }
+
+  /** Deletes the oldest directory that may be deleted, and returns whether that succeeded. */
+  public synchronized boolean freeSpace() throws IOException {
+    Optional<Path> oldest =
+        Stream.concat(deletable(REPLACED).stream(), deletable(DAMAGED).stream()).findFirst();
+    return oldest.isPresent() && delete(oldest.get());
+  }
+
+  /** Names the directories and their sizes, as an addition to a report of a full disk. */
+  public String usage() throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (Path folder : readableFolders()) {
+      text.append(
+          "; the data that was set aside in %s takes %d MB"
+              .formatted(folder, sizes.computeIfAbsent(folder, KeptCopies::megabytes)));
+    }
+    return text.toString();
+  }
+
+  private static long megabytes(Path folder) {
+    try {
+      return Durable.sizeOf(folder) >> 20;
+    } catch (IOException | UncheckedIOException e) {
+      return 0; // The folder is damaged, or is being deleted.
+    }
+  }
+
+  private List<Path> deletable(String prefix) throws IOException {
+    return folders(prefix).stream()
+        .filter(it -> Files.notExists(it.resolve(AWAITS_CLONE)))
+        .toList();
   }
 
   private boolean delete(Path folder) {
     try {
-      LOG.warn("deleting the damaged data directory that was set aside in {}", folder);
+      boolean isDamaged = folder.toFile().getName().startsWith(DAMAGED);
+      LOG.atLevel(isDamaged ? Level.WARN : Level.INFO)
+          .log("deleting the old data directory in {}", folder);
       Tablespaces.deleteWithCopy(folder.resolve(DATA), data);
       Durable.deleteTree(folder);
+      if (Folders.list(kept).isEmpty()) {
+        Durable.delete(kept);
+      }
       return true;
     } catch (IOException e) {
       LOG.warn("cannot delete {}: {}", folder, Failures.describe(e));
@@ -97,7 +182,10 @@ public final class KeptCopies {
   /** Reports the directories until they are deleted. */
   public List<Finding> caveats() throws IOException {
     List<Finding> all = new ArrayList<>();
-    report(DIVERGED, "diverged", "it may hold acknowledged commits that the primary lacks")
+    report(
+            DIVERGED,
+            "diverged",
+            "it may hold acknowledged commits or intact pages that the primary lacks")
         .ifPresent(all::add);
     report(DAMAGED, "damaged", "it takes disk space, and this member's disk may be faulty")
         .ifPresent(all::add);
@@ -129,7 +217,11 @@ public final class KeptCopies {
       return List.of();
     }
     return Folders.list(kept, prefix + "*").stream()
-        .filter(it -> it.toFile().getName().matches("(%s|%s)\\d{1,9}".formatted(DIVERGED, DAMAGED)))
+        .filter(
+            it ->
+                it.toFile()
+                    .getName()
+                    .matches("(%s|%s|%s)\\d{1,9}".formatted(DIVERGED, DAMAGED, REPLACED)))
         .sorted(Comparator.comparingInt(KeptCopies::number))
         .toList();
   }

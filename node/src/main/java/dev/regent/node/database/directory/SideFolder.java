@@ -230,7 +230,8 @@ public final class SideFolder {
   /**
    * Deletes the replaced directory whose deletion was postponed, unless another thread is already
    * deleting or moving directories. Also deletes an interrupted clone that is too old or cannot be
-   * resumed. Call this only while the local server is running.
+   * resumed, and prunes the directories that were set aside. Call this only while the local server
+   * is running.
    */
   public void deleteReplaced() throws IOException {
     boolean expired = cloneExpiry.hasPassed();
@@ -250,6 +251,7 @@ public final class SideFolder {
         moving.unlock();
       }
     }
+    kept.prune();
   }
 
   private void moveData(Path to) throws IOException {
@@ -295,22 +297,25 @@ public final class SideFolder {
   }
 
   /**
-   * Replaces the data directory with the finished clone, then deletes the old directory. The old
-   * directory is kept instead if it has an older major version or holds the database from before a
-   * restore, so that the upgrade or restore can be rolled back.
+   * Replaces the data directory with the finished clone. The old directory is kept at least until
+   * the clone has started (S16), unless it is itself a clone that has never started. If it has an
+   * older major version or holds the database from before a restore, it is kept so that the upgrade
+   * or restore can be rolled back.
+   *
+   * @param reason why the old directory is set aside for longer
    */
-  public void adoptClone() throws IOException, InterruptedException {
-    replaceBy(placeOfReplaced());
+  public void adoptClone(Optional<KeptCopies.Reason> reason)
+      throws IOException, InterruptedException {
+    Path place = reason.isPresent() ? old : placeOfReplaced();
+    boolean isDoubtful = reason.flatMap(KeptCopies.Reason::doubt).isPresent();
+    boolean exists = Files.exists(data) && (reason.isPresent() || !isDataAbsent());
+    if (exists) {
+      // Only a directory that its owner may write to can be moved to another parent.
+      Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx------"));
+    }
+    boolean isKept = exists && place.equals(old) && (isDoubtful || !kept.awaitsClone());
+    replaceBy(isKept ? kept.prepare(reason) : place);
     clearOwn();
-  }
-
-  /** Replaces the data directory with the finished clone, and sets the old directory aside. */
-  public void adoptClone(KeptCopies.Reason reason) throws IOException {
-    // Only a directory that its owner may write to can be moved to another parent.
-    Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx------"));
-    replaceBy(kept.prepare(reason));
-    clearOwn();
-    kept.prune();
   }
 
   /**

@@ -9,10 +9,12 @@ import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Suspect;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -45,6 +47,7 @@ public final class RequestRouter {
    *     With {@code remote_write}, a reboot can lose WAL that the standby has confirmed. The marker
    *     keeps the standby from being trusted after a reboot (S4)
    * @param status reports this member's status
+   * @param examination returns what this member has found in that place so far, without blocking
    * @param settings answers the requests about cluster settings, without blocking
    * @param heard is called for every accepted request, because a request proves that its sender is
    *     alive
@@ -56,6 +59,7 @@ public final class RequestRouter {
       PendingReplies pendingReplies,
       Consumer<Runnable> confirmFromMemory,
       Supplier<CompletionStage<MemberStatus>> status,
+      Function<Suspect, Optional<Suspect.Examined>> examination,
       BiConsumer<Request.ToSettings, Consumer<Answer>> settings,
       BiConsumer<MemberId, Request> heard,
       Runnable rejected) {}
@@ -108,11 +112,16 @@ public final class RequestRouter {
           recipients
               .coordinator()
               .tell(new Event.CommandReceived(command, recipients.pendingReplies().open(envelope)));
-      case Request.ReportStatus asked ->
-          recipients
-              .status()
-              .get()
-              .thenAccept(status -> peers.answer(envelope, new Answer.StatusReported(status)));
+      case Request.ReportStatus(Optional<Suspect> suspect) -> {
+        suspect.ifPresent(
+            it -> recipients.coordinator().tell(new Event.ExaminationRequested(envelope.from())));
+        Optional<Suspect.Examined> examined = suspect.flatMap(recipients.examination());
+        recipients
+            .status()
+            .get()
+            .thenAccept(
+                status -> peers.answer(envelope, new Answer.StatusReported(status, examined)));
+      }
       case Request.ToSettings asked ->
           recipients.settings().accept(asked, reply -> peers.answer(envelope, reply));
       case Request.ToWitness question ->

@@ -168,7 +168,7 @@ record NoPrimary(ClusterStatus status) {
                 bad(
                     ProblemCode.PRIMARY_DEGRADED,
                     "%s is primary and %s".formatted(row.member(), row.phase()),
-                    "Regent switches over to an undamaged standby, or restarts PostgreSQL",
+                    "Regent switches over if an in-sync standby is intact; without in-sync standbys, it restarts PostgreSQL",
                     "if this lasts, run regent explain " + ProblemCode.POSTGRES_DAMAGED));
   }
 

@@ -233,8 +233,14 @@ public final class ServerActuator {
     report(
         Operation.START,
         postgres.server().start().exceptionallyCompose(this::startFailed),
-        end -> new Event.Started(end, postgres.server().confirmed()));
+        this::started);
     return in(new Stage(0, false, false));
+  }
+
+  /** Reports a loss first, because the member may become a candidate as soon as it runs (S20). */
+  private Event started(Position end) {
+    postgres.diagnostics().loss().map(Event.Probed::new).ifPresent(coordinator::tell);
+    return new Event.Started(end, postgres.server().confirmed());
   }
 
   private <T> void report(Operation operation, CompletionStage<T> stage, Function<T, Event> event) {
@@ -274,6 +280,8 @@ public final class ServerActuator {
               postgres.replication().fetchWal(members.stream().map(upstreams).toList()),
               Event.WalFetched::new);
       case Effect.RecordConfirmed(Position position) -> postgres.server().recordConfirmed(position);
+      // If this fails, the next probe reports the loss again.
+      case Effect.AcceptLoss accept -> postgres.server().acceptLoss();
     }
   }
 

@@ -7,6 +7,7 @@ import dev.regent.node.database.values.WalUsage;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.SavedWalFolder;
+import dev.regent.protocol.values.Suspect;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +24,15 @@ public interface Diagnostics {
    * Logs in at once, and returns the fault that keeps new sessions from working, if there is one.
    */
   CompletionStage<Optional<Health.Faulty>> probeLogin();
+
+  /** Returns the known loss of committed rows, if there is one (S20). Reads one small file. */
+  Optional<Health.Faulty> loss();
+
+  /**
+   * Returns whether the place of another member's fault is intact here; empty until it has been
+   * examined. Does not block, and begins the examination if necessary.
+   */
+  Optional<Suspect.Examined> examine(Suspect suspect);
 
   /**
    * Finds data in the running primary that Regent's guarantees do not cover, such as unlogged

@@ -19,6 +19,9 @@ public interface Server {
    */
   void recordConfirmed(Position confirmed);
 
+  /** Forgets the lost files of the data directory, because an operator has accepted their loss. */
+  CompletionStage<Void> acceptLoss();
+
   /**
    * Returns the position that {@link #recordConfirmed} had stored on disk when the server was last
    * started.

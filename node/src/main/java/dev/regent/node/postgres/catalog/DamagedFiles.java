@@ -5,6 +5,7 @@ import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.disk.Durable;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,8 +37,12 @@ public final class DamagedFiles {
 
   private final Path list;
 
+  /** Names the member on whose disk the damage was found. Regent 0.5.0 did not write this file. */
+  private final Path source;
+
   public DamagedFiles(Path data) {
     this.list = data.resolve(LIST);
+    this.source = data.resolve(LIST + "-source");
   }
 
   /**
@@ -49,15 +54,14 @@ public final class DamagedFiles {
         : List.of();
   }
 
-  public void note(List<String> files) throws IOException {
+  public void note(List<String> files, MemberId from) throws IOException {
+    Durable.write(source, from.name());
     Durable.write(list, String.join("\n", files));
   }
 
-  /** Whether a file of this relation is in the list. */
-  public boolean includes(String relation) throws IOException {
-    return Files.exists(list)
-        && Files.readAllLines(list).stream()
-            .anyMatch(it -> it.equals(relation) || it.startsWith(relation + "."));
+  /** Returns the paths, relative to the data directory. */
+  public List<String> files() throws IOException {
+    return Files.exists(list) ? Files.readAllLines(list) : List.of();
   }
 
   /** Describes the damaged relations, except those that have been rewritten since the clone. */
@@ -66,20 +70,25 @@ public final class DamagedFiles {
       return List.of();
     }
     List<Finding> caveats = new ArrayList<>();
-    for (String file : Files.readAllLines(list)) {
+    String origin =
+        Files.exists(source)
+            ? Files.readString(source)
+            : "the member that this one was cloned from";
+    for (String file : files()) {
       String table = table(file, sessions);
       if (!table.isEmpty()) {
         caveats.add(
             Finding.warning(
                 ProblemCode.DATA_CORRUPTED,
-                "%s has damaged pages, both here and on the member that this one was cloned from"
-                    .formatted(table),
-                "rebuild an index with REINDEX, or restore a table from a backup. To find all damage"
-                    + " and to salvage rows, run regent explain DATA_CORRUPTED"));
+                "%s has damaged pages, both here and on %s".formatted(table, origin),
+                ("check the disk of %s. Another member, or data that this member has set aside, may have"
+                        + " the intact pages: run regent explain DATA_CORRUPTED")
+                    .formatted(origin)));
       }
     }
     if (caveats.isEmpty()) {
       Durable.delete(list);
+      Durable.delete(source);
     }
     return caveats;
   }

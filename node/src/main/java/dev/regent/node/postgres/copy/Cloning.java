@@ -14,6 +14,7 @@ import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.inspection.Inspection;
+import dev.regent.node.postgres.wal.WalBeginning;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
@@ -84,7 +85,7 @@ public final class Cloning {
   /**
    * Clones the source.
    *
-   * @param aside why the old data directory is set aside; empty if it is deleted
+   * @param aside why the old data directory is set aside; empty if no reason is known yet
    * @param wanted returns false once the clone is cancelled, possibly before a process has started
    */
   public DataDirectory.Present from(
@@ -139,12 +140,14 @@ public final class Cloning {
         source.member(),
         "%.1f".formatted((System.nanoTime() - start) / 1e9));
     checkEnd(source, side);
-    adaptation.adapt(side, copy);
-    if (aside.isPresent()) {
-      folder.side.adoptClone(aside.get());
-    } else {
-      folder.side.adoptClone();
+    Optional<String> missing = WalBeginning.missing(side);
+    if (missing.isPresent()) {
+      throw new PostgresException(
+          "the clone of %s cannot start: %s".formatted(source.member(), missing.get()));
     }
+    adaptation.adapt(side, copy);
+    // S16: only the finished clone shows which of the source's files are damaged.
+    folder.side.adoptClone(new SourceDamage(folder, sessions).afterClone(aside, source, side));
     return new Inspection(folder).present();
   }
 

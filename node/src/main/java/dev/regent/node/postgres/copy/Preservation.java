@@ -5,7 +5,6 @@ import dev.regent.node.database.config.AsynchronousMark;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.directory.KeptCopies.Reason;
-import dev.regent.node.database.directory.LossMark;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.Upstream;
@@ -19,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -38,28 +36,6 @@ public record Preservation(DataFolder folder, Sessions sessions, SavedWal savedW
   private static final String ASYNCHRONOUS =
       "commits did not wait for a standby (synchronous_commit was off or local)";
 
-  /**
-   * Lists the losses that the source has noticed, and the tables of which only the free space map
-   * is left. The map is checked again, because the table may have just been dropped.
-   */
-  private static final String LOST_FILES =
-      """
-      with folders(path) as (
-        select 'base/' || oid from pg_database
-        union all select concat_ws('/', 'pg_tblspc', space, version, oid)
-          from pg_ls_dir('pg_tblspc', true, false) space,
-            pg_ls_dir('pg_tblspc/' || space, true, false) version,
-            pg_database
-         where starts_with(version, 'PG_'))
-      select regexp_split_to_table(encode(pg_read_binary_file('%s', 0, 65536, true), 'escape'), '\\n')
-      union all select file
-        from folders, pg_ls_dir(path, true, false) name, concat(path, '/', left(name, -4)) file
-       where case when name ~ '^[0-9]+_fsm$' then pg_stat_file(file, true) is null
-          and (pg_stat_file(file || '_fsm', true)).size > 0 end
-      limit 1000
-      """
-          .formatted(LossMark.NAME);
-
   /** Saves the WAL, and returns why the directory must be set aside; empty if it need not be. */
   public Optional<Reason> run(Retention retention, Upstream source)
       throws SQLException, IOException, InterruptedException {
@@ -75,7 +51,7 @@ public record Preservation(DataFolder folder, Sessions sessions, SavedWal savedW
                 () ->
                     Optional.of(ASYNCHRONOUS)
                         .filter(it -> new AsynchronousMark(folder.data).isSet()));
-    Optional<String> lost = lostOn(source);
+    Optional<String> lost = new SourceDamage(folder, sessions).lostOn(source);
     if (lost.isPresent() || retention.scope() == Retention.Scope.DIVERGED) {
       return Optional.of(
           new Reason(Stream.concat(doubt.stream(), lost.stream()).reduce("%s, and %s"::formatted)));
@@ -86,30 +62,6 @@ public record Preservation(DataFolder folder, Sessions sessions, SavedWal savedW
             () ->
                 Optional.of(new Reason(doubt))
                     .filter(it -> retention.scope() == Retention.Scope.DAMAGED));
-  }
-
-  /** Describes a file that the source has lost, and of which this may be the only intact copy. */
-  private Optional<String> lostOn(Upstream source) throws IOException {
-    try (Session session = sessions.forCloneChecks(source, Sessions.APPLICATION_NAME, TIMEOUT)) {
-      List<String> lostHere = lostHere();
-      return session.column(LOST_FILES).stream()
-          .filter(file -> !file.isEmpty() && !lostHere.contains(file))
-          .filter(file -> folder.data.resolve(file).toFile().length() > 0)
-          .findFirst()
-          .map(file -> "%s has lost the file %s".formatted(source.member(), file));
-    } catch (SQLException e) {
-      // A failed precaution must not leave the cluster without a standby.
-      LOG.warn("cannot check whether {} has lost files: {}", source.member(), Failures.describe(e));
-      return Optional.empty();
-    }
-  }
-
-  private List<String> lostHere() {
-    try {
-      return new LossMark(folder.data).files();
-    } catch (IOException e) {
-      return List.of(); // The directory is damaged, and any of its files may be intact.
-    }
   }
 
   private Optional<Reason> save(Retention retention, Optional<String> doubt, Upstream source)

@@ -105,7 +105,7 @@ public final class ProgramBaseBackup implements BaseBackup {
       }
       LOG.warn(SqlBaseBackup.DAMAGED, source.member(), damaged);
       complete(source, to, name);
-      new DamagedFiles(to.side()).note(damaged);
+      new DamagedFiles(to.side()).note(damaged, source.member());
     }
   }
 

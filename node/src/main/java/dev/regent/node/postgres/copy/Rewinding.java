@@ -89,9 +89,8 @@ public final class Rewinding {
     if (!commands.has(PROGRAM)) {
       throw new PostgresException("the PostgreSQL binaries do not include " + PROGRAM);
     }
-    if (!new LossMark(folder.data).files().isEmpty()) {
-      throw new PostgresException(
-          "a table or an index has lost pages, which only a clone restores");
+    if (!LossMark.allIn(folder.data).isEmpty()) {
+      throw new PostgresException("this member has lost a file, which only a clone restores");
     }
     new Placement(folder.data).require();
     Copy copy = CopyFile.fresh(me);

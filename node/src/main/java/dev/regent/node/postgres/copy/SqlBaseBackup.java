@@ -133,7 +133,7 @@ public final class SqlBaseBackup implements BaseBackup {
         remote.sent() >> 20);
     if (!pages.damaged().isEmpty()) {
       LOG.warn(DAMAGED, source.member(), pages.damaged());
-      new DamagedFiles(side).note(pages.damaged());
+      new DamagedFiles(side).note(pages.damaged(), source.member());
     }
     controlFile(remote, side.resolve(ControlFile.PATH));
     Lsn stop = stop(session, source, side);

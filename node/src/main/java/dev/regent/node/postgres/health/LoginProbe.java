@@ -3,20 +3,27 @@ package dev.regent.node.postgres.health;
 import dev.regent.core.values.Health;
 import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.directory.LossMark;
 import dev.regent.node.database.programs.LogLine;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.values.Suspect;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Checks that a new session can log in and read the catalogs. It logs in to one database after the
@@ -47,15 +54,20 @@ public final class LoginProbe {
         where datallowconn and not datistemplate and datconnlimit <> -2 and datname::text > ? collate "C"
           and datname::text <> ?""";
 
+  /** The files of {@code pg_authid} and {@code pg_database}, unless they have been rewritten. */
+  private static final List<String> LOGIN_CATALOGS = List.of("global/1260", "global/1262");
+
   private final Sessions sessions;
   private final DataFolder folder;
   private final Path socket;
   private final Postmaster postmaster;
   private final DamagedRelations relations;
+  private final DamageHints hints = new DamageHints();
   private final Deadline nextCheck = Deadline.expired(INTERVAL);
   private final Deadline nextUrgentCheck = Deadline.expired(SHORT_INTERVAL);
 
   private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
+  private volatile List<DamageHints.Hint> examined = List.of();
   private volatile String database = USUAL;
   private volatile boolean isRoundWanted = true;
   private volatile boolean isInRound;
@@ -64,14 +76,19 @@ public final class LoginProbe {
   /** Whether the last login has shown {@link #fault}, instead of ending without a result. */
   private volatile boolean isConfirmed;
 
-  public LoginProbe(Sessions sessions, DataFolder folder, Path socket, Postmaster postmaster) {
+  public LoginProbe(
+      Sessions sessions,
+      DataFolder folder,
+      Path socket,
+      Postmaster postmaster,
+      Supplier<Optional<Upstream>> primary) {
     this.sessions = sessions;
     this.folder = folder;
     this.socket = socket;
-    this.relations = new DamagedRelations(folder.data);
+    this.relations = new DamagedRelations(folder.data, sessions, primary);
     this.postmaster = postmaster;
     postmaster.onLogLine(this::note);
-    postmaster.onLogLine(new LostCommitLog(folder.data)::note);
+
     postmaster.onExit(
         () -> {
           isConfirmed = false;
@@ -81,7 +98,7 @@ public final class LoginProbe {
   }
 
   private void note(LogLine line) {
-    if (relations.note(line) || line.endsSessionUnusually()) {
+    if (hints.note(line) || line.endsSessionUnusually()) {
       isRoundWanted = true;
     }
   }
@@ -98,12 +115,67 @@ public final class LoginProbe {
     if (running.isDone() && (isInRound || (isUrgent ? nextUrgentCheck : nextCheck).hasPassed())) {
       running = Calls.repeat("logging in", TIMEOUT, this::check);
     }
+    Optional<Health.Faulty> loss = loss();
+    if (loss.isPresent()) {
+      return loss.get();
+    }
     Optional<Health.Faulty> last = fault;
     if (last.isEmpty()) {
       return probed;
     }
     // Until a login has succeeded, a restart or a clone does not count as a repair.
     return isConfirmed && isRecent ? last.get() : new Health.Busy(last.get().reason());
+  }
+
+  /** Returns the recorded loss of committed rows, if there is one. Needs no session. */
+  public Optional<Health.Faulty> loss() {
+    try {
+      return relations.loss();
+    } catch (IOException e) {
+      return Optional.of(
+          new Health.Faulty(
+              "the list of lost files cannot be read: " + Failures.describe(e),
+              Health.Extent.FILE,
+              true));
+    }
+  }
+
+  /**
+   * Examines the place of another member's fault on this member. Blocks.
+   *
+   * @return whether the place is intact; empty if that is not known yet
+   */
+  public Optional<Boolean> examine(Suspect suspect) throws IOException, InterruptedException {
+    if (loss().filter(it -> it.suspect().equals(suspect)).isPresent()) {
+      return Optional.of(false);
+    }
+    String name = suspect.database().isEmpty() ? sessions.usualDatabase() : suspect.database();
+    try (Session session = sessions.open(name, TIMEOUT)) {
+      var unused = next(session, USUAL);
+      if (suspect.file().isEmpty()) {
+        new CommitLog(folder.data).check(session);
+        return Optional.of(loss().isEmpty() && identity().isEmpty());
+      }
+      Optional<String> owner = DamagedRelations.databaseOf(suspect.file(), session);
+      return owner.isPresent() ? examineFile(suspect, owner.get()) : Optional.empty();
+    } catch (SQLException e) {
+      isRoundWanted = true;
+      return faultOf(e, name).filter(it -> suspect.file().isEmpty()).map(it -> false);
+    }
+  }
+
+  private Optional<Boolean> examineFile(Suspect suspect, String owner)
+      throws SQLException, IOException {
+    try (Session session = sessions.open(owner, TIMEOUT)) {
+      DamagedRelations.Verdict verdict = relations.examine(suspect, true, session);
+      if (verdict instanceof DamagedRelations.Damaged(Health.Faulty found)) {
+        hints.add(new DamageHints.Hint(suspect.file(), "", found.suspect().block()));
+        isRoundWanted = true;
+        return Optional.of(false);
+      }
+      return Optional.of(!LossMark.in(folder.data).files().contains(suspect.file()))
+          .filter(it -> verdict instanceof DamagedRelations.Intact);
+    }
   }
 
   /** Logs in at once, apart from the regular checks. Blocks. */
@@ -115,7 +187,7 @@ public final class LoginProbe {
         faultOf(e, sessions.usualDatabase()).ifPresent(found -> record(Optional.of(found)));
       }
     }
-    return fault;
+    return loss().or(() -> fault);
   }
 
   private boolean check() throws IOException, InterruptedException {
@@ -123,12 +195,13 @@ public final class LoginProbe {
       isRoundWanted = false;
       isInRound = true;
       database = USUAL;
-      relations.beginRound();
+      beginRound();
     }
     String name = database.equals(USUAL) ? sessions.usualDatabase() : database;
     try (Session session = sessions.open(name, TIMEOUT)) {
       String next = next(session, database);
-      Optional<Health.Faulty> found = relations.check(session);
+      new CommitLog(folder.data).check(session);
+      Optional<Health.Faulty> found = examineHints(session);
       record(found.isPresent() || !session.inRecovery() ? found : identity());
       advance(next);
     } catch (SQLException e) {
@@ -148,6 +221,44 @@ public final class LoginProbe {
       postponeChecks();
     }
     return true;
+  }
+
+  /** Takes the hints and the marked files, to look for them in every database. */
+  private void beginRound() throws IOException {
+    List<DamageHints.Hint> marked =
+        LossMark.allIn(folder.data).stream()
+            .filter(DamagedRelations.PATH.asMatchPredicate())
+            .map(file -> new DamageHints.Hint(file, "", 0))
+            .toList();
+    // A mark is removed only by a round that finds its table dropped.
+    isRoundWanted = !marked.isEmpty();
+    examined.forEach(hints::add); // They remain from a round that was interrupted.
+    examined = Stream.concat(marked.stream(), hints.take().stream()).distinct().toList();
+  }
+
+  /** Returns the first damaged relation among the hints that concern the session's database. */
+  private Optional<Health.Faulty> examineHints(Session session) throws SQLException, IOException {
+    for (DamageHints.Hint hint : examined) {
+      for (String file :
+          hint.file().isEmpty()
+              ? DamagedRelations.filesOfIndex(hint.index(), session)
+              : List.of(hint.file())) {
+        DamagedRelations.Verdict verdict =
+            relations.examine(Suspect.ofFile(file, hint.block()), false, session);
+        if (verdict instanceof DamagedRelations.Damaged(Health.Faulty found)) {
+          return Optional.of(found);
+        } else if (verdict instanceof DamagedRelations.Undecided) {
+          // A known fault remains while it is examined again after a restart.
+          Optional<Health.Faulty> known = fault.filter(it -> it.suspect().file().equals(file));
+          if (known.isPresent()) {
+            return known;
+          }
+          hints.add(hint);
+          isRoundWanted = true;
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private String next(Session session, String after) throws SQLException {
@@ -182,7 +293,7 @@ public final class LoginProbe {
     database = fault.isPresent() ? database : next;
     isInRound = isInRound && fault.isEmpty() && !next.equals(USUAL);
     if (fault.isEmpty() && next.equals(USUAL)) {
-      relations.endRound();
+      examined = List.of();
     }
   }
 
@@ -196,25 +307,37 @@ public final class LoginProbe {
   private Optional<Health.Faulty> faultOf(SQLException failure, String name) throws IOException {
     if (String.valueOf(failure.getSQLState()).startsWith("08")) {
       boolean isDeleted = Files.notExists(socket) && postmaster.acceptsConnections();
-      return Optional.of(new Health.Faulty(socket + " was deleted", Health.Extent.FILE, false))
+      return Optional.of(new Health.Faulty(socket + " was deleted", Health.Extent.SOCKET, false))
           .filter(it -> isDeleted);
     }
     Optional<Health.Faulty> found = SessionErrors.fault(failure);
     if (found.isEmpty()) {
-      return SessionErrors.isTemporary(failure)
-          ? Optional.empty()
-          : relations
-              .emptyLoginCatalog()
-              .map(
-                  file ->
-                      new Health.Faulty(file + " is empty or zeroed", Health.Extent.SERVER, true));
+      return SessionErrors.isTemporary(failure) ? Optional.empty() : emptyLoginCatalog();
     }
     return found.map(
         it ->
             acceptsOtherDatabase(name)
                 ? new Health.Faulty(
-                    "in the database %s: %s".formatted(name, it.reason()), it.extent(), it.ofData())
+                    "in the database %s: %s".formatted(name, it.reason()),
+                    it.extent(),
+                    it.ofData(),
+                    Suspect.ofDatabase(name))
                 : new Health.Faulty(it.reason(), Health.Extent.SERVER, it.ofData()));
+  }
+
+  /**
+   * Finds a catalog of roles or databases that has lost its rows. PostgreSQL then reports only that
+   * the role or the database does not exist.
+   */
+  private Optional<Health.Faulty> emptyLoginCatalog() throws IOException {
+    for (String file : LOGIN_CATALOGS) {
+      // PostgreSQL truncates the old file of a rewritten catalog, so only zeros are proof.
+      if (new RelationFile(folder.data, file, false, false).beginsWithZeros()) {
+        return Optional.of(
+            new Health.Faulty(file + " is empty or zeroed", Health.Extent.SERVER, true));
+      }
+    }
+    return Optional.empty();
   }
 
   private boolean acceptsOtherDatabase(String failed) {

@@ -3,8 +3,10 @@ package dev.regent.node.postgres.health;
 import dev.regent.core.values.Health;
 import dev.regent.node.database.sql.Session;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
@@ -18,10 +20,13 @@ final class SessionErrors {
   /** A lost connection, a conflict with recovery, a lack of resources, or a start or shutdown. */
   private static final Pattern TEMPORARY = Pattern.compile("(08|40|53|57).*|55P03");
 
-  /** Matches the damage that PostgreSQL reports with the SQLSTATE of a client's mistake. */
+  /**
+   * Matches the damage that PostgreSQL reports with the SQLSTATE of a client's mistake. It matches
+   * only at the beginning of a message or its detail, because a quoted name can contain any text.
+   */
   private static final Pattern DAMAGED_FILE =
       Pattern.compile(
-          "could not open (file|directory)|is not a valid data directory|files are incompatible|could not access directory|subdirectory \".*\" is missing");
+          "could not (open (file|directory)|access directory)|\"[\\w/]+\" is not a valid data directory|database files are incompatible|The database subdirectory");
 
   private SessionErrors() {}
 
@@ -31,7 +36,10 @@ final class SessionErrors {
     if (isTemporary(failure)) {
       return Optional.empty();
     }
-    boolean ofData = DAMAGE.matcher(state(failure)).matches() || DAMAGED_FILE.matcher(text).find();
+    boolean ofData =
+        DAMAGE.matcher(state(failure)).matches()
+            || Stream.of(text, detail(failure))
+                .anyMatch(it -> DAMAGED_FILE.matcher(it).lookingAt());
     return ofData || text.startsWith("database locale is incompatible")
         ? Optional.of(new Health.Faulty(text, Health.Extent.DATABASE, ofData))
         : Optional.empty();
@@ -47,9 +55,13 @@ final class SessionErrors {
   }
 
   private static String text(SQLException failure) {
+    String detail = detail(failure);
+    return Session.reason(failure) + (detail.isEmpty() ? "" : " (" + detail + ")");
+  }
+
+  private static String detail(SQLException failure) {
     ServerErrorMessage said =
         failure instanceof PSQLException ours ? ours.getServerErrorMessage() : null;
-    String detail = said == null ? null : said.getDetail();
-    return Session.reason(failure) + (detail == null ? "" : " (" + detail + ")");
+    return said == null ? "" : Objects.requireNonNullElse(said.getDetail(), "");
   }
 }

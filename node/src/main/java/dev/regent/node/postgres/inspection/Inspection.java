@@ -8,7 +8,6 @@ import dev.regent.node.database.directory.BackupLabel;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.CopyFile;
 import dev.regent.node.database.directory.DataFolder;
-import dev.regent.node.database.directory.LossMark;
 import dev.regent.node.database.directory.PromotionMark;
 import dev.regent.node.database.directory.RestoreFolder;
 import dev.regent.node.database.programs.Processes;
@@ -108,9 +107,6 @@ public final class Inspection {
       requireIntact(CopyFile.NAME, hasCopyId());
       requireIntact(
           VersionFile.NAME, VersionFile.findMajor(data).filter(it -> it >= 10).isPresent());
-      for (String lost : new LossMark(data).files()) {
-        requireIntact(lost, !lost.startsWith("pg_xact/")); // Other losses affect one relation.
-      }
       var unused = new PromotionMark(data).read();
       var unusedToo = new Timelines(data).startLsns(control.timeline());
       return Optional.empty();

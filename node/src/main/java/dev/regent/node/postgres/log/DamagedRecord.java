@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 /**
  * Notices that replay stops at the same WAL record after each reconnection. PostgreSQL logs an
  * invalid record only at the level LOG, because the end of the WAL looks the same. It terminates
- * the WAL receiver, however, only if the record was part of the stream. Not thread-safe.
+ * the WAL receiver, however, only if the record was part of the stream. A client can forge these
+ * lines, so they cause a report and no clone. Not thread-safe.
  */
 public final class DamagedRecord {
   private static final Pattern INVALID =
@@ -48,9 +49,11 @@ public final class DamagedRecord {
   }
 
   private ProcessFailure damage() {
-    return ProcessFailure.ofDamage(
+    return new ProcessFailure(
         ("replay stops at the same damaged WAL record after each reconnection (%s). The primary's"
-                + " disk may be faulty: check it, and take a new backup if you archive WAL")
-            .formatted(complaint));
+                + " disk may be faulty: check it, run regent reinit for this member, and take a new backup if you archive WAL")
+            .formatted(complaint),
+        false,
+        false);
   }
 }

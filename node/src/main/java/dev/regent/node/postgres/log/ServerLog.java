@@ -96,13 +96,16 @@ public final class ServerLog {
 
   private void readOutput(RunningProgram server, InputStream output) {
     RetryMessages retries = new RetryMessages(System::nanoTime);
+    boolean isCollected = false;
     try (BoundedLines lines = new BoundedLines(output, MAX_LINE_BYTES)) {
       for (String line = lines.next(); line != null; line = lines.next()) {
         if (!retries.recordAndCheckRepeat(line)) {
           SERVER_LOG.info("{}", KnownSecrets.hideInOutput(line));
         }
         add(lines.last(BoundedLines.MAX_LINE_LENGTH));
-        if (line.contains(COLLECTED)) {
+        // A client can repeat this line, which must not start a thread each time.
+        if (!isCollected && line.contains(COLLECTED)) {
+          isCollected = true;
           Threads.virtual("postgresql's log files", () -> collected.follow(server::isRunning));
         }
       }

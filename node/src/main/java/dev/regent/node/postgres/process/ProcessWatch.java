@@ -42,10 +42,12 @@ public final class ProcessWatch {
   public ProcessWatch(Supplier<Stream<ProcessHandle>> children, String type) {
     this.children = children;
     // Titles with a client address are excluded. They belong to sessions, whose role may have the
-    // same name as the process type.
+    // same name as the process type. The titles of autovacuum workers and base backups end with a
+    // text that a client has chosen.
     this.title =
         Pattern.compile(
-            "postgres: (?:.*: )?%s(?: (?!.*(?:\\(\\d+\\)|\\[local]|: ))(.*))?".formatted(type));
+            "postgres: (?!.*(?:autovacuum worker|sending backup) )(?:.*: )?%s(?: (?!.*(?:\\(\\d+\\)|\\[local]|: ))(.*))?"
+                .formatted(type));
   }
 
   /**

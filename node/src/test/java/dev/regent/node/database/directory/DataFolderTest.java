@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.database.programs.InstalledVersions;
 import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.disk.Folders;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,8 +112,12 @@ class DataFolderTest {
     Files.createDirectories(folder.data.resolve("sub"));
     Files.createDirectories(folder.side.clone);
     Files.writeString(folder.side.clone.resolve("content"), "new");
-    folder.side.adoptClone();
+    folder.side.adoptClone(Optional.empty());
     assertThat(folder.data.resolve("content")).hasContent("new");
+    folder.side.deleteReplaced();
+    assertThat(parent.resolve("data.kept/replaced-1/data/sub")).exists();
+    folder.side.kept.cloneStarted();
+    folder.side.deleteReplaced();
     assertThat(names()).containsExactly("data");
   }
 
@@ -122,7 +128,7 @@ class DataFolderTest {
     folder.side.restore();
     assertThat(names()).containsExactly("data.regent");
     Files.createDirectories(folder.side.clone.resolve("base"));
-    folder.side.adoptClone();
+    folder.side.adoptClone(Optional.empty());
     assertThat(names()).containsExactly("data");
   }
 
@@ -136,7 +142,7 @@ class DataFolderTest {
     folder.side.restore();
     assertThat(folder.isAbsent()).as("nor is it taken for the data").isTrue();
     Files.createDirectories(folder.side.clone.resolve("base"));
-    folder.side.adoptClone();
+    folder.side.adoptClone(Optional.empty());
     folder.side.restore();
     assertThat(names()).contains("data").containsAll(others).hasSize(5);
   }
@@ -159,5 +165,38 @@ class DataFolderTest {
     try (Stream<Path> there = Files.list(parent)) {
       return there.map(path -> path.toFile().getName()).toList();
     }
+  }
+
+  private void cloneWith(String content) throws Exception {
+    Files.createDirectories(folder.side.clone);
+    Files.writeString(folder.side.clone.resolve("content"), content);
+    folder.side.adoptClone(Optional.of(new KeptCopies.Reason(Optional.empty())));
+  }
+
+  @Test
+  void s16ClonesThatNeverStartDoNotDisplaceTheOriginalDirectory() throws Exception {
+    cloneWith("original");
+    for (int attempt = 1; attempt <= 5; attempt++) {
+      cloneWith("attempt " + attempt);
+      folder.side.deleteReplaced();
+      assertThat(folder.side.kept.freeSpace()).isFalse();
+    }
+    assertThat(Folders.names(parent.resolve("data.kept"))).containsExactly("damaged-1");
+    assertThat(parent.resolve("data.kept/damaged-1/data/content")).hasContent("original");
+    assertThat(folder.side.kept.usage()).endsWith("damaged-1 takes 0 MB");
+
+    folder.side.kept.cloneStarted();
+    assertThat(folder.side.kept.freeSpace()).isTrue();
+  }
+
+  @Test
+  void s16OnlyDamagedDirectoriesAreDeletedWhenTheDiskFills() throws Exception {
+    for (String name : List.of("diverged-1", "damaged-2", "damaged-3")) {
+      Files.createDirectories(parent.resolve("data.kept").resolve(name).resolve("data"));
+    }
+    folder.side.kept.prune(0);
+    assertThat(Folders.names(parent.resolve("data.kept"))).hasSize(3);
+    folder.side.kept.prune(Long.MAX_VALUE);
+    assertThat(Folders.names(parent.resolve("data.kept"))).containsExactly("diverged-1");
   }
 }

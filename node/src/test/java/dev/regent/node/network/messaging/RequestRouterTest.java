@@ -14,6 +14,7 @@ import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -66,6 +67,7 @@ class RequestRouterTest {
                 new PendingReplies(stage.peers()),
                 noted -> {},
                 CompletableFuture::new,
+                suspect -> Optional.empty(),
                 (request, reply) -> {},
                 (from, request) -> {},
                 rejected::incrementAndGet)));

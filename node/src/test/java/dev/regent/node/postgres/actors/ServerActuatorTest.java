@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
+import dev.regent.core.values.Health;
 import dev.regent.node.database.values.Upstream;
+import dev.regent.node.postgres.api.Diagnostics;
 import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.postgres.api.Replication;
 import dev.regent.node.postgres.api.Server;
@@ -35,6 +37,7 @@ class ServerActuatorTest {
   private final CompletableFuture<Optional<Position>> stop = new CompletableFuture<>();
   private final CompletableFuture<Consumer<Position>> shutDown = new CompletableFuture<>();
   private final CompletableFuture<Void> kill = new CompletableFuture<>();
+  private volatile Optional<Health.Faulty> loss = Optional.empty();
   private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
   private final ActorRef<ServerActuator.Command> orders =
       kit.spawn(
@@ -55,13 +58,16 @@ class ServerActuatorTest {
     return (Postgres)
         Proxy.newProxyInstance(
             Postgres.class.getClassLoader(),
-            new Class<?>[] {Postgres.class, Server.class, Replication.class},
+            new Class<?>[] {Postgres.class, Server.class, Replication.class, Diagnostics.class},
             (self, method, arguments) -> {
               if (method.getDeclaringClass() == Postgres.class) {
                 return self;
               }
               if (method.getName().equals("confirmed")) {
                 return Position.NONE;
+              }
+              if (method.getName().equals("loss")) {
+                return loss;
               }
               if (method.getName().equals("onWalFound")) {
                 return null;
@@ -147,5 +153,13 @@ class ServerActuatorTest {
     coordinator.expectMessage(new Event.Stopped(Optional.empty()));
     order(new Effect.Checkpoint(Optional.empty(), Duration.ZERO));
     called("checkpoint");
+  }
+
+  @Test
+  void s20ALossIsReportedBeforeTheStart() {
+    loss = Optional.of(new Health.Faulty("a file was lost", Health.Extent.ROWS, true));
+    orders.tell(new ServerActuator.Execute(new Effect.Start()));
+    coordinator.expectMessage(new Event.Probed(loss.orElseThrow()));
+    coordinator.expectMessage(new Event.Started(END));
   }
 }

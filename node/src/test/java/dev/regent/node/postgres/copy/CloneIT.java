@@ -94,8 +94,7 @@ class CloneIT {
       assertThat(two.ask("caveats", two.postgres.diagnostics().caveats()))
           .extracting(Finding::problem)
           .containsExactly(
-              "public.damaged in the database app has damaged pages, both here and on the member"
-                  + " that this one was cloned from");
+              "public.damaged in the database app has damaged pages, both here and on one");
       one.app("truncate damaged");
       assertThat(
               Polling.until(

@@ -113,11 +113,11 @@ class RewindIT {
       diverge(one, two);
       // A copy that has the lost file would be set aside instead of rewound.
       String table = two.appText("select pg_relation_filepath('t')") + "0";
-      new LossMark(two.settings.dataDirectory()).add(table);
+      LossMark.in(two.settings.dataDirectory()).add(table);
 
       one.rewindTo(two);
 
-      assertThat(new LossMark(one.settings.dataDirectory()).files()).containsExactly(table);
+      assertThat(LossMark.in(one.settings.dataDirectory()).files()).containsExactly(table);
     }
   }
 

@@ -11,7 +11,6 @@ import dev.regent.node.certificates.Credentials;
 import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.LossMark;
-import dev.regent.node.database.programs.LogLine;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.disk.Durable;
@@ -20,9 +19,12 @@ import dev.regent.node.postgres.TestMember;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
+import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.values.Copy;
+import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Suspect;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.io.RandomAccessFile;
@@ -33,6 +35,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -111,6 +114,7 @@ class DamageIT {
       one.createDamagedTable(100, 8192 + 4000);
       String intact = one.appText("select pg_relation_filepath('intact')");
       restart(one);
+      one.promote(new Epoch(2));
       for (String forged :
           List.of(
               "could not open file \"%s\"",
@@ -126,86 +130,282 @@ class DamageIT {
     }
   }
 
-  @Test
-  void aBlankFileOfAFailedIndexOrANewSequenceIsNoFault() throws Exception {
-    try (TestMember one = TestMember.primary("one", folder)) {
-      one.app("create table twice as values (1), (1)");
-      one.app("create sequence unwritten");
-      assertThatThrownBy(
-              () -> one.app("create unique index concurrently failed on twice (column1)"))
-          .hasMessageContaining("could not create unique index");
-      String sequence = one.appText("select pg_relation_filepath('unwritten')");
-      String table = one.appText("select pg_relation_filepath('twice')");
-      Path hidden = Files.move(file(one, table), folder.resolve("hidden"));
-      for (String forged :
-          List.of(
-              "index \"failed\" contains unexpected zero page",
-              "could not open file \"%s\"".formatted(sequence),
-              "could not open file \"%s\"".formatted(table))) {
-        assertThatThrownBy(() -> one.app("do $$ begin raise '%s'; end $$".formatted(forged)))
-            .hasMessageContaining(forged);
-      }
+  private static void raise(TestMember member, String message) {
+    assertThatThrownBy(() -> member.app("do $$ begin raise '%s'; end $$".formatted(message)))
+        .hasMessageContaining(message);
+  }
 
-      assertThat(awaitFault(one).reason()).endsWith("of twice is missing");
-      Files.move(hidden, file(one, table));
-      awaitWell(one);
+  /** Asks like another member, until the answer is known. */
+  private static boolean isIntact(TestMember member, Suspect suspect) throws Exception {
+    return Deadline.after(TIMEOUT)
+        .poll(POLL_INTERVAL, () -> member.postgres.diagnostics().examine(suspect))
+        .orElseThrow()
+        .intact();
+  }
+
+  private static Suspect relation(TestMember member, String name) throws SQLException {
+    return Suspect.ofFile(member.appText("select pg_relation_filepath('%s')".formatted(name)), 0);
+  }
+
+  /** Examines a relation as often as a verdict needs, with a checkpoint in between. */
+  private static DamagedRelations.Verdict verdict(TestMember member, Suspect suspect)
+      throws Exception {
+    DamagedRelations relations =
+        new DamagedRelations(member.settings.dataDirectory(), member.sessions(), Optional::empty);
+    try (Session session = member.sessions().open("app", TIMEOUT)) {
+      DamagedRelations.Verdict first = relations.examine(suspect, false, session);
+      assertThat(first).isNotInstanceOf(DamagedRelations.Damaged.class);
+      return first instanceof DamagedRelations.Undecided
+          ? relations.examine(suspect, false, session)
+          : first;
+    }
+  }
+
+  private static String reason(DamagedRelations.Verdict verdict) {
+    return ((DamagedRelations.Damaged) verdict).fault().reason();
+  }
+
+  @Test
+  void s20TheZerosOfANewDatabaseOrSequenceAreNoDamage() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      one.checkpoint();
+      try (Session session = one.superuser()) {
+        session.run("create database other");
+      }
+      one.app("create sequence unwritten");
+      String other = one.superuserText("select oid from pg_database where datname = 'other'");
+      Suspect index = Suspect.ofFile("base/%s/2662".formatted(other), 0);
+      Suspect sequence = relation(one, "unwritten");
+      assertThat(Files.readAllBytes(file(one, index.file()))).startsWith(new byte[8192]);
+
+      assertThat(isIntact(two, index)).isTrue();
+      assertThat(isIntact(two, sequence)).isTrue();
+      assertThat(isIntact(one, index)).isTrue();
+      one.app("create sequence later");
+      assertThat(verdict(one, relation(one, "later"))).isInstanceOf(DamagedRelations.Intact.class);
     }
   }
 
   @Test
-  void aLostTableRemainsAFaultAfterRecoveryHasRecreatedItsFile() throws Exception {
+  void s20ALogLineCannotBlameTheDataOfARunningStandby() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two =
+            TestMember.member("two", folder, Map.of("log_line_prefix", "%m ")).asStandbyOf(one)) {
+      List<ProcessFailure> failures = new CopyOnWriteArrayList<>();
+      two.postgres.replication().onComplaint(failures::add);
+      for (String text :
+          List.of("requested WAL segment 7 has already been removed", "the last line")) {
+        assertThatThrownBy(
+                () ->
+                    two.app(
+                        "set exit_on_error = on; do $$ begin raise '%s'; end $$".formatted(text)))
+            .hasMessageContaining(text);
+      }
+      Deadline.after(TIMEOUT)
+          .await(
+              POLL_INTERVAL,
+              () -> failures.stream().anyMatch(it -> it.sentence().contains("last line")));
+      assertThat(failures).isNotEmpty().noneMatch(ProcessFailure::ofData);
+    }
+  }
+
+  @Test
+  void aDamagedControlFileIsAFaultOfARunningStandby() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      Files.write(file(two, ControlFile.PATH), new byte[8192]);
+      assertThat(awaitFault(two).reason()).contains("pg_control");
+    }
+  }
+
+  @Test
+  void aMissingTableOfARunningPrimaryIsAFaultUntilItsFileIsBack() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.app("create table twice as values (1), (1)");
+      assertThatThrownBy(
+              () -> one.app("create unique index concurrently failed on twice (column1)"))
+          .hasMessageContaining("could not create unique index");
+      String table = relation(one, "twice").file();
+      Path hidden = Files.move(file(one, table), folder.resolve("hidden"));
+      raise(one, "index \"failed\" contains unexpected zero page");
+      raise(one, "could not open file \"%s\"".formatted(table));
+      Health.Faulty fault = awaitFault(one);
+      assertThat(fault.reason()).endsWith("of twice is missing");
+      assertThat(fault.extent()).isEqualTo(Extent.FILE);
+      Files.move(hidden, file(one, table));
+      awaitWell(one);
+      assertThat(file(one, LossMark.NAME)).doesNotExist();
+    }
+  }
+
+  @Test
+  void aFileThatCannotBeReadIsAFault() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.app("create table t with (autovacuum_enabled = off) as select 1");
+      one.checkpoint();
+      Path table = file(one, relation(one, "t").file());
+      Files.delete(table);
+      Files.createDirectory(table);
+      assertThatThrownBy(() -> one.app("table t")).hasMessageContaining("Is a directory");
+      assertThat(awaitFault(one).reason()).contains("of t cannot be read", "Is a directory");
+    }
+  }
+
+  @Test
+  void theErrorOfVersion18ForSeveralPagesLeadsToTheFault() throws Exception {
+    try (TestMember one = TestMember.ofVersion(18, "one", folder).asFirstPrimary()) {
+      one.app(
+          "create table t with (autovacuum_enabled = off) as select generate_series(1, 100000)");
+      Path table = file(one, relation(one, "t").file());
+      one.ask("stop", one.postgres.server().stop());
+      byte[] pages = Files.readAllBytes(table);
+      Arrays.fill(pages, 200 * 8192, 232 * 8192, (byte) 7);
+      Files.write(table, pages);
+      one.ask("start", one.postgres.server().start());
+      assertThatThrownBy(() -> one.app("select count(*) from t"))
+          .hasMessageContaining("invalid pages among");
+      one.promote(new Epoch(2));
+      assertThat(awaitFault(one).reason()).endsWith("of t has an invalid page in block 200");
+    }
+  }
+
+  @Test
+  void s20AMemberExaminesTheWholeFileThatAnotherMemberNames() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      one.createDamagedTable(10_000, 200 * 8192 + 4000);
+      Suspect table = relation(one, "damaged");
+      assertThat(isIntact(two, table)).isTrue();
+      assertThat(isIntact(two, Suspect.SERVER)).isTrue();
+      assertThat(isIntact(one, table)).isFalse();
+      assertThat(awaitFault(one).suspect()).isEqualTo(Suspect.ofFile(table.file(), 200));
+    }
+  }
+
+  @Test
+  void s16ACloneOfDamagedPagesKeepsTheOldDirectoryAndNamesTheSource() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      one.createDamagedTable(100, 8192 + 4000);
+      Suspect table = relation(one, "damaged");
+      assertThat(isIntact(two, table)).isTrue();
+      two.ask("stop", two.postgres.server().stop());
+      byte[] intact = Files.readAllBytes(file(two, table.file()));
+
+      two.asStandbyOf(one);
+
+      Path kept = folder.resolve("two/data.kept/diverged-1");
+      assertThat(kept.resolve("data").resolve(table.file())).hasBinaryContent(intact);
+      assertThat(kept.resolve("README")).content().contains("is damaged on one, whose disk");
+      assertThat(isIntact(two, Suspect.ofFile(table.file(), 1))).isFalse();
+    }
+  }
+
+  @Test
+  void s20ALostTableIsKnownAsSoonAsRecoveryHasRecreatedItsFile() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       one.app("create table t as select generate_series(1, 1000) id");
-      String table = one.appText("select pg_relation_filepath('t')");
-      try (Session session = one.superuser()) {
-        session.run("checkpoint");
-      }
+      String table = relation(one, "t").file();
+      one.checkpoint();
       one.app("insert into t values (0)");
       Files.delete(file(one, table));
       assertThatThrownBy(() -> one.app("table t")).hasMessageContaining(table);
       assertThat(awaitFault(one).reason()).endsWith("of t is missing");
 
       one.ask("kill", one.postgres.server().kill());
+      one.postgres = one.reborn();
       one.ask("start", one.postgres.server().start());
 
       assertThat(file(one, table)).exists();
-      assertThat(awaitFault(one).reason())
-          .endsWith("of t has lost pages that recovery cannot restore");
-      DamagedRelations ofNextNode = new DamagedRelations(one.settings.dataDirectory());
-      ofNextNode.beginRound();
-      try (Session session = one.sessions().open("app", TIMEOUT)) {
-        assertThat(ofNextNode.check(session)).isPresent();
-      }
+      assertThat(one.postgres.diagnostics().loss().orElseThrow().extent()).isEqualTo(Extent.ROWS);
+      assertThat(isIntact(one, Suspect.ofFile(table, 0))).isFalse();
+      one.promote(new Epoch(2));
+      one.app("drop table t");
+      awaitWell(one);
     }
   }
 
-  @Test
-  void aCommitLogSegmentThatRecoveryReplacesWithZerosIsAFault() throws Exception {
-    try (TestMember one = TestMember.primary("one", folder)) {
+  @ParameterizedTest
+  @ValueSource(ints = {15, 18, KnownVersions.NEWEST})
+  void s20ALostCommitLogIsKnownAtTheStartUntilTheLossIsAccepted(int version) throws Exception {
+    try (TestMember one = TestMember.ofVersion(version, "one", folder).asFirstPrimary()) {
+      try (Session session = one.superuser()) {
+        session.run("begin; select pg_current_xact_id()");
+        one.checkpoint();
+        var checkpoint = ControlFile.Transactions.of(one.settings.dataDirectory());
+        assertThat(
+                "%d 0:%d %d"
+                    .formatted(checkpoint.oldestActive(), checkpoint.next(), checkpoint.pageSize()))
+            .isEqualTo(
+                session.text(
+                    "select concat_ws(' ', oldest_active_xid, next_xid, 8192) from pg_control_checkpoint()"));
+      }
       one.app("create table t as select 1");
       one.ask("kill", one.postgres.server().kill());
       Files.delete(file(one, "pg_xact/0000"));
 
       one.ask("start", one.postgres.server().start());
 
-      assertThat(awaitFault(one).reason()).contains("pg_xact/0000 is missing or damaged");
+      assertThat(one.postgres.diagnostics().loss().orElseThrow().reason())
+          .contains("pg_xact/0000 was lost");
+      one.promote(new Epoch(2));
+      assertThat(awaitFault(one).extent()).isEqualTo(Extent.ROWS);
+      one.ask("accept", one.postgres.server().acceptLoss());
+      assertThat(one.postgres.diagnostics().loss()).isEmpty();
     }
   }
 
   @Test
-  void theLostFilesOfADroppedDatabaseAreForgotten() throws Exception {
+  void s20ARunningPrimaryNoticesTheLossOfItsCommitLog() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
-      LossMark lost = new LossMark(one.settings.dataDirectory());
-      lost.add("base/99999/99998");
-      lost.add("base/1/99998");
-      DamagedRelations relations = new DamagedRelations(one.settings.dataDirectory());
-      relations.beginRound();
+      one.checkpoint();
+      awaitWell(one);
+      Files.delete(file(one, "pg_xact/0000"));
+      assertThat(awaitFault(one).extent()).isEqualTo(Extent.ROWS);
+    }
+  }
 
-      try (Session session = one.sessions().open("app", TIMEOUT)) {
-        assertThat(relations.check(session)).isEmpty();
+  @Test
+  void theMarksOfVersion050CountOnlyIfTheFilesConfirmThem() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.app("create table t (id int primary key); insert into t select generate_series(1, 3000)");
+      Suspect table = relation(one, "t");
+      LossMark old = LossMark.unverifiedIn(one.settings.dataDirectory());
+      for (String each :
+          List.of(
+              "pg_xact/0000",
+              "pg_xact/0007",
+              "base/99999/99998",
+              table.file(),
+              relation(one, "t_pkey").file())) {
+        old.add(each);
       }
+      restart(one);
+      assertThat(
+              Deadline.after(TIMEOUT)
+                  .await(
+                      POLL_INTERVAL,
+                      () -> {
+                        assertThat(probe(one)).isNotInstanceOf(Health.Faulty.class);
+                        return old.files().isEmpty();
+                      }))
+          .isTrue();
 
-      assertThat(lost.files()).containsExactly("base/1/99998");
+      one.promote(new Epoch(2));
+      one.checkpoint();
+      byte[] pages = Files.readAllBytes(file(one, table.file()));
+      Arrays.fill(pages, 8192, 2 * 8192, (byte) 0);
+      Files.write(file(one, table.file()), pages);
+      old.add(table.file());
+      assertThat(reason(verdict(one, table))).endsWith("has zeros in block 1");
+
+      one.ask("stop", one.postgres.server().stop());
+      Files.write(file(one, "pg_xact/0000"), new byte[8192]);
+      old.add("pg_xact/0000");
+      new CommitLog(one.settings.dataDirectory()).checkBeforeStart();
+      assertThat(LossMark.in(one.settings.dataDirectory()).files())
+          .containsExactly(table.file(), "pg_xact/0000");
     }
   }
 
@@ -213,41 +413,24 @@ class DamageIT {
   void aZeroedOrTruncatedIndexIsAFault() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
       one.app("create table t (id int primary key); insert into t select generate_series(1, 3000)");
-      try (Session session = one.superuser()) {
-        session.run("checkpoint");
-      }
-      Path index = file(one, one.appText("select pg_relation_filepath('t_pkey')"));
+      one.checkpoint();
+      Suspect suspect = relation(one, "t_pkey");
+      Path index = file(one, suspect.file());
       byte[] intact = Files.readAllBytes(index);
-      DamagedRelations relations = new DamagedRelations(one.settings.dataDirectory());
-      relations.note(new LogLine("", "ERROR", "index \"t_pkey\" contains unexpected zero page"));
-      relations.beginRound();
-      try (Session session = one.sessions().open("app", TIMEOUT)) {
-        assertThat(relations.check(session)).isEmpty();
-        for (int length = 8192; length < intact.length; length += 4096) {
-          Files.write(index, Arrays.copyOf(intact, length));
-          assertThat(relations.check(session).orElseThrow().reason()).endsWith("is truncated");
-        }
-        for (int block = 1; block < intact.length / 8192; block++) {
-          byte[] zeroed = intact.clone();
-          Arrays.fill(zeroed, block * 8192, (block + 1) * 8192, (byte) 0);
-          Files.write(index, zeroed);
-          DamagedRelations next = new DamagedRelations(one.settings.dataDirectory());
-          Files.delete(file(one, "regent.lost"));
-          String error = "index \"t_pkey\" contains unexpected zero page at block " + block;
-          next.note(new LogLine("", "ERROR", error));
-          next.beginRound();
-          assertThat(next.check(session).orElseThrow().reason())
-              .endsWith("zeros in block " + block);
-        }
-        Files.write(index, new byte[intact.length]);
-        assertThat(relations.check(session).orElseThrow().reason()).endsWith("begins with zeros");
-        Files.write(index, intact);
-        assertThat(relations.check(session).orElseThrow().reason()).contains("has lost pages");
-        session.run("reindex index public.t_pkey");
-        relations.beginRound();
-        assertThat(relations.check(session)).isEmpty();
-        assertThat(new LossMark(one.settings.dataDirectory()).files()).isEmpty();
+      assertThat(verdict(one, suspect)).isInstanceOf(DamagedRelations.Intact.class);
+      for (int length = 8192; length < intact.length; length += 4096) {
+        Files.write(index, Arrays.copyOf(intact, length));
+        assertThat(reason(verdict(one, suspect))).contains("ends before block");
       }
+      for (int block = 0; block < intact.length / 8192; block++) {
+        byte[] zeroed = intact.clone();
+        Arrays.fill(zeroed, block * 8192, (block + 1) * 8192, (byte) 0);
+        Files.write(index, zeroed);
+        assertThat(reason(verdict(one, Suspect.ofFile(suspect.file(), block))))
+            .endsWith("zeros in block " + block);
+      }
+      one.app("reindex index t_pkey");
+      assertThat(verdict(one, suspect)).isInstanceOf(DamagedRelations.Absent.class);
     }
   }
 
@@ -341,11 +524,12 @@ class DamageIT {
         two.ask("kill", two.postgres.server().kill());
         one.app("drop table dropped");
         one.superuserText("select pg_backup_start('a checkpoint', true)");
-        two.ask("clone", two.postgres.directory().cloneFrom(one.upstream(), Retention.NONE));
+        two.asStandbyOf(one).ask("stop", two.postgres.server().stop());
+
         assertThat(kept).doesNotExist();
 
         if (noticed) {
-          new LossMark(one.settings.dataDirectory()).add(table);
+          LossMark.in(one.settings.dataDirectory()).add(table);
         } else {
           Files.delete(file(one, table));
         }
@@ -420,7 +604,7 @@ class DamageIT {
   }
 
   @Test
-  void aStandbyThatStopsAtADamagedWalRecordBlamesItsData() throws Exception {
+  void aStandbyThatStopsAtADamagedWalRecordReportsIt() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
       two.ask("stop", two.postgres.server().stop());
@@ -439,8 +623,12 @@ class DamageIT {
       two.ask("follow", two.postgres.replication().follow(one.upstream()));
 
       Deadline.after(TIMEOUT)
-          .await(POLL_INTERVAL, () -> failures.stream().anyMatch(ProcessFailure::ofData));
-      assertThat(failures).anyMatch(it -> it.ofData() && it.sentence().contains("primary's disk"));
+          .await(
+              POLL_INTERVAL,
+              () -> failures.stream().anyMatch(it -> it.sentence().contains("primary's disk")));
+      assertThat(failures)
+          .anyMatch(it -> it.sentence().contains("primary's disk"))
+          .noneMatch(ProcessFailure::ofData);
     }
   }
 }

@@ -36,6 +36,7 @@ class InspectionTest {
         "regent.started",
         "regent.damaged",
         "regent.lost",
+        "regent.missing",
         "regent.adopted/settings"
       })
   void aFileOfALaterVersionIsRefusedAndKept(String file) throws Exception {

@@ -25,20 +25,21 @@ class DamagedRecordTest {
   }
 
   @Test
-  void theSameRecordAfterThreeConnectionsIsDamage() {
-    assertThat(after(INVALID, ENDED, INVALID, ENDED).orElseThrow().ofData()).isFalse();
+  void theSameRecordAfterThreeConnectionsIsReported() {
+    assertThat(after(INVALID, ENDED, INVALID, ENDED).orElseThrow().sentence())
+        .doesNotContain("damaged");
     ProcessFailure failure = after(INVALID, ENDED, INVALID, ENDED, INVALID, ENDED).orElseThrow();
-    assertThat(failure.ofData()).isTrue();
+    assertThat(failure.ofData()).as("a client can forge these lines").isFalse();
     assertThat(failure.sentence()).contains("0/3E00A70", "primary's disk", "new backup");
   }
 
   @Test
   void theEndOfTheWalIsNoDamage() {
     assertThat(after(INVALID, INVALID, INVALID, INVALID)).isEmpty();
-    assertThat(after(INVALID, ENDED, INVALID, LOST, INVALID, ENDED).orElseThrow().ofData())
-        .isFalse();
-    assertThat(after(INVALID, ENDED, INVALID, ENDED, INVALID + "0", ENDED).orElseThrow().ofData())
-        .isFalse();
+    assertThat(after(INVALID, ENDED, INVALID, LOST, INVALID, ENDED).orElseThrow().sentence())
+        .doesNotContain("damaged");
+    assertThat(after(INVALID, ENDED, INVALID, ENDED, INVALID + "0", ENDED).orElseThrow().sentence())
+        .doesNotContain("damaged");
     assertThat(after(LOST).orElseThrow().ofData()).as("the primary's file").isFalse();
   }
 }

@@ -7,6 +7,7 @@ import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.WalUsage.Archive;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
@@ -194,7 +195,7 @@ class ArchiveIT {
   }
 
   /** Stops the standby once it reports that the primary has removed WAL that it needs. */
-  private static void lacksWal(TestMember standby, TestMember primary) {
+  private static void lacksWal(TestMember standby, TestMember primary) throws InterruptedException {
     CompletableFuture<Boolean> said = new CompletableFuture<>();
     standby
         .postgres
@@ -206,7 +207,15 @@ class ArchiveIT {
               }
             });
     standby.ask("follow", standby.postgres.replication().follow(primary.upstream()));
-    assertThat(said).succeedsWithin(TIMEOUT);
+    assertThat(
+            Deadline.after(TIMEOUT)
+                .await(
+                    Duration.ofMillis(100),
+                    () -> {
+                      standby.ask("poll", standby.postgres.replication().poll());
+                      return said.isDone();
+                    }))
+        .isTrue();
     standby.ask("kill", standby.postgres.server().kill());
   }
 

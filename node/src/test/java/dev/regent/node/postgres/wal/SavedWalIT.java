@@ -8,6 +8,8 @@ import dev.regent.core.values.Health;
 import dev.regent.core.values.Retention;
 import dev.regent.node.database.config.AsynchronousMark;
 import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.directory.KeptCopies;
+import dev.regent.node.database.directory.SideFolder;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.WalWrite;
 import dev.regent.node.database.wal.Timelines;
@@ -201,12 +203,16 @@ class SavedWalIT {
                     "rewind", standby.postgres.directory().rewindTo(primary.upstream(), required)))
         .hasMessageContaining("its WAL cannot be saved");
     standby.ask("clone", standby.postgres.directory().cloneFrom(primary.upstream(), required));
+    KeptCopies copies = new SideFolder(data).kept;
 
     Retention damaged = new Retention(Retention.Scope.DAMAGED, history, Optional.empty());
     for (String name : List.of("global/pg_control", "pg_wal", "")) {
+      copies.cloneStarted();
       Files.setPosixFilePermissions(data.resolve(name), Set.of());
       standby.ask("clone", standby.postgres.directory().cloneFrom(primary.upstream(), damaged));
     }
+    copies.cloneStarted();
+    copies.prune();
     assertThat(kept.toFile().list())
         .containsOnly("diverged-1", "diverged-2", "damaged-4", "damaged-5");
     assertThat(kept.resolve("diverged-2/data/global/pg_control")).isEmptyFile();

@@ -1,0 +1,94 @@
+package dev.regent.core.report;
+
+import dev.regent.core.decision.state.Rules;
+import dev.regent.core.decision.state.ServerFault;
+import dev.regent.core.decision.state.ServerFault.Verdict;
+import dev.regent.protocol.status.ClusterStatus.Tone;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.MemberId;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Describes a damaged server: what each member has, what Regent does, and what is left to do. */
+final class DamageFinding {
+  private DamageFinding() {}
+
+  static Finding of(ServerFault fault, Rules rules, boolean isPrimary) {
+    List<MemberId> others = rules.data().stream().filter(it -> !it.equals(rules.me())).toList();
+    String meaning =
+        Stream.concat(
+                others.stream().map(it -> it + copy(fault.verdictOf(it))),
+                Stream.of(consequence(fault, isPrimary)))
+            .collect(Collectors.joining("; "));
+    String remedy =
+        fault.reason().contains("shared memory segment")
+            ? "a program has deleted PostgreSQL's files in /dev/shm: set RemoveIPC=no in /etc/systemd/logind.conf, and exclude them from cleanup jobs"
+            : remedy(fault, rules.me(), others, isPrimary);
+    return Finding.of(
+        ProblemCode.POSTGRES_DAMAGED,
+        Tone.WARNING,
+        "PostgreSQL is damaged: " + fault.reason(),
+        meaning,
+        remedy);
+  }
+
+  private static String copy(Verdict verdict) {
+    return switch (verdict) {
+      case UNKNOWN -> " has not examined its copy";
+      case INTACT -> " has an intact copy";
+      case SAME_DAMAGE -> " has the same damage";
+      case OTHER_DAMAGE -> " has other damage";
+    };
+  }
+
+  private static String consequence(ServerFault fault, boolean isPrimary) {
+    String repair = isPrimary ? "switches over" : "clones this member";
+    String step =
+        switch (fault.step()) {
+          case OBSERVING, COMPARING ->
+              "Regent %s only if %s has an intact copy"
+                  .formatted(repair, isPrimary ? "an in-sync standby" : "the primary");
+          case DISABLED ->
+              "Regent changes nothing, because of a pause or the setting repair or failover";
+          case BOTH_DAMAGED -> "Regent changes nothing, because no repair would help";
+          case RATE_LIMITED ->
+              "Regent waits, because damage causes at most one switchover per hour";
+          case WAITING, SWITCHING_OVER, LEAVING_IN_SYNC_SET, CLONING ->
+              "Regent %s as soon as it can".formatted(repair);
+          case RESTARTING -> "Regent restarts PostgreSQL";
+          case EXHAUSTED -> "Regent changes nothing, because a clone does not remove this fault";
+        };
+    return fault.hasLostRows()
+        ? "this member serves no clients and is not promoted, so only a member with an intact copy can be the primary; "
+            + step
+        : step;
+  }
+
+  private static String remedy(
+      ServerFault fault, MemberId me, List<MemberId> others, boolean isPrimary) {
+    if (!fault.isOfData()) {
+      return "correct this on %s, then run regent restart".formatted(me);
+    }
+    String disks =
+        Stream.concat(
+                Stream.of(me),
+                others.stream().filter(it -> fault.verdictOf(it) == Verdict.SAME_DAMAGE))
+            .map(MemberId::name)
+            .collect(Collectors.joining(" and ", "check the disk of ", ""));
+    if (others.stream().anyMatch(it -> fault.verdictOf(it) == Verdict.INTACT)) {
+      return "%s. To repair this member yourself, run regent %s"
+          .formatted(disks, isPrimary ? "switchover" : "reinit " + me);
+    }
+    if (fault.hasLostRows()) {
+      return ("%s, and start the other data members. If none has an intact copy, stop them and run"
+              + " regent promote --accept-data-loss %s")
+          .formatted(disks, me);
+    }
+    return others.stream().allMatch(it -> fault.verdictOf(it) == Verdict.SAME_DAMAGE)
+        ? disks
+            + ". No member has an intact copy, except perhaps in data that it has set aside: rebuild a damaged index with REINDEX, or run regent restore"
+        : disks + ", and run regent explain " + ProblemCode.POSTGRES_DAMAGED;
+  }
+}

@@ -1,0 +1,25 @@
+package dev.regent.protocol.values;
+
+/**
+ * The place of a fault, which other members examine in their own data directories.
+ *
+ * @param database the database that rejects logins; empty if the fault is in no single database, or
+ *     in a file
+ * @param file the first file of a table or an index, relative to the data directory; may be empty
+ * @param block the damaged block of that relation
+ */
+public record Suspect(String database, String file, long block) {
+  /** Stands for the logins, the commit log and the files that identify a data directory. */
+  public static final Suspect SERVER = new Suspect("", "", 0);
+
+  public static Suspect ofDatabase(String database) {
+    return new Suspect(database, "", 0);
+  }
+
+  public static Suspect ofFile(String file, long block) {
+    return new Suspect("", file, block);
+  }
+
+  /** What a member has found in this place of its own data directory. */
+  public record Examined(Suspect suspect, boolean intact) {}
+}
