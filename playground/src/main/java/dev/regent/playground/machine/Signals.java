@@ -36,9 +36,13 @@ public final class Signals {
     Programs.run(List.of("/bin/sh", "-c", "kill -s %s %s".formatted(name, pids)));
   }
 
-  /** Kills a process and all of its descendants, and waits until they have exited. */
+  /**
+   * Kills a process and all of its descendants, and waits until they have exited. As in a machine's
+   * failure, no backend lives to see the exit of its postmaster.
+   */
   public static void kill(ProcessHandle root) {
-    List<ProcessHandle> all = Stream.concat(Stream.of(root), root.descendants()).toList();
+    List<ProcessHandle> all =
+        Stream.concat(Stream.of(root), root.descendants().toList().reversed().stream()).toList();
     all.forEach(ProcessHandle::destroyForcibly);
     all.forEach(Signals::awaitEnd);
   }

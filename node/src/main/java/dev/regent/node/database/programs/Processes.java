@@ -77,8 +77,9 @@ public final class Processes {
   }
 
   /**
-   * Sends SIGKILL to all processes until none is left. The postmaster is killed first, so that it
-   * cannot start new processes.
+   * Sends SIGKILL to all processes until none is left. The postmaster is killed last, because its
+   * exit ends every wait for a standby, and a subscription's worker would then confirm its commit
+   * to the publisher (S4).
    *
    * @return whether there was any process
    * @throws PostgresException if some processes are still running after ten seconds
@@ -93,8 +94,7 @@ public final class Processes {
                 () -> {
                   List<Seen> left = of(directory);
                   left.stream()
-                      .sorted(
-                          (a, b) -> Boolean.compare(b.pid() == postmaster, a.pid() == postmaster))
+                      .sorted(Comparator.comparing(it -> it.pid() == postmaster))
                       .forEach(Processes::kill);
                   all.addAll(left);
                   return left.isEmpty() && all.stream().noneMatch(Processes::isAlive);

@@ -382,6 +382,7 @@ public final class Postmaster {
   public void killWithChildren() {
     RunningProgram current = forked();
     if (current != null) {
+      children().forEach(ProcessHandle::destroyForcibly); // See Processes.kill for this order.
       current.killWithDescendants();
     }
   }

@@ -45,6 +45,9 @@ class SubscriptionsIT {
   private static final String LEVEL =
       "select subsynccommit from pg_subscription where subname = 's'";
 
+  private static final InSyncSet ABSENT_STANDBY =
+      InSyncSet.of(List.of(new Copy(new MemberId("two"), "2".repeat(16))), 1);
+
   @TempDir Path folder;
 
   /**
@@ -105,7 +108,6 @@ class SubscriptionsIT {
   /** S4: a new primary with a subscription keeps its standbys only if this is true. */
   @Test
   void aStandbyKnowsThatCommitsWouldWaitOnlyOnceItsCheckpointerHasReadTheList() throws Exception {
-    InSyncSet list = InSyncSet.of(List.of(new Copy(new MemberId("two"), "2".repeat(16))), 1);
     try (TestMember one = TestMember.primary("one", folder)) {
       one.ask("stop", one.postgres.server().stop());
       one.ask("start", one.postgres.server().start());
@@ -114,7 +116,7 @@ class SubscriptionsIT {
           one.superuserText("select pid from pg_stat_activity where backend_type = 'checkpointer'");
       Processes.signal("STOP", Long.parseLong(checkpointer));
       awaitSuspended(checkpointer);
-      one.ask("list", replication.setSyncStandbys(list));
+      one.ask("list", replication.setSyncStandbys(ABSENT_STANDBY));
       assertThat(replication.commitsWait()).isFalse();
 
       Processes.signal("CONT", Long.parseLong(checkpointer));
@@ -123,6 +125,30 @@ class SubscriptionsIT {
       CompletionStage<Lsn> emptied = replication.setSyncStandbys(InSyncSet.EMPTY);
       assertThat(replication.commitsWait()).isFalse();
       one.ask("no list", emptied);
+    }
+  }
+
+  /** S4: a worker that outlives the postmaster stops waiting for the standby, and confirms. */
+  @Test
+  void killingASuspendedServerConfirmsNoWaitingCommit() throws Exception {
+    try (Pair pair = Pair.start(folder)) {
+      pair.subscribe("copy_data = false, synchronous_commit = on");
+      pair.one.ask("list", pair.one.postgres.replication().setSyncStandbys(ABSENT_STANDBY));
+      pair.source.run("insert into public.t values (1)");
+      Lsn commit = pair.source.lsn("select pg_current_wal_lsn()");
+      String waits = "select count(*) > 0 from pg_stat_activity where wait_event = 'SyncRep'";
+      await("the worker waits", () -> pair.target.isTrue(waits));
+      long postmaster = Processes.postmaster(pair.one.settings.dataDirectory());
+      Processes.signal("STOP", postmaster);
+      awaitSuspended(Long.toString(postmaster));
+
+      pair.one.ask("kill", pair.one.postgres.server().kill());
+
+      await(
+          "the slot is free",
+          () -> pair.source.isTrue("select not active from pg_replication_slots"));
+      assertThat(pair.source.lsn("select confirmed_flush_lsn from pg_replication_slots"))
+          .isLessThan(commit);
     }
   }
 
