@@ -7,7 +7,7 @@
   <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Regent</name>
-  <description>Keeps PostgreSQL writable when a node dies, and never loses a write that it acknowledged.</description>
+  <description>High availability for PostgreSQL, with automatic failover and fencing.</description>
 
   <modules>
     <module>protocol</module>
