@@ -31,7 +31,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
  */
 @OnContainers
 @Order(Order.DEFAULT + 6) // It removes the cluster that the other classes share.
-final class TestcontainersFailoverIT {
+final class ApplicationFailoverIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** Only Regent's own test suite needs this, because its cluster uses the same ports. */
