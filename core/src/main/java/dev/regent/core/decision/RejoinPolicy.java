@@ -32,7 +32,7 @@ final class RejoinPolicy {
   static void learn(Facts before, DecisionContext context) {
     RejoinAttempts attempts = context.facts().data().rejoinAttempts();
     if (attempts.ofPrimary()
-        && attempts.failedStarts() == 0
+        && (attempts.failedStarts() == 0 || !attempts.isCopyAtFault())
         && !lastPromotion(before).equals(lastPromotion(context.facts()))) {
       context.recordRejoinAttempts(it -> it.withOfPrimary(false));
     }

@@ -290,4 +290,18 @@ class KeptDataPolicyTest {
     ClusterState next = after(FORCED + "; 7000002 pg-master 0/5000100");
     assertThat(outcome(node.on(TestNode.witnessed(next), heartbeat(next)))).isEqualTo("kept");
   }
+
+  @Test
+  void aPromotionDuringAFailedStartAlsoAllowsAnotherClone() {
+    ClusterState state = after(FORCED);
+    TestNode node = standby(state, "0/6000000").on(heartbeat(state));
+    node.on(new Event.Stopped(Optional.empty()));
+    node.on(new Event.DirectoryMade(Fixtures.directory(Fixtures.SLAVES_CLONE)));
+    node.on(new Event.Failed(Event.Operation.START, "the port is in use"));
+
+    ClusterState next = after(FORCED + "; 7000002 pg-master 0/5000100");
+    node.on(TestNode.witnessed(next)).later(Duration.ofSeconds(2)).on(heartbeat(next));
+
+    assertThat(outcome(node.on(new Event.Started(at(2, "0/6000000"))))).isEqualTo("kept");
+  }
 }
