@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -91,8 +92,8 @@ final class WebUiIT {
     page.waitForSelector("#switch-over:disabled");
     page.waitForSelector("#timeline > .finding");
     page.setViewportSize(390, 844);
-    assertThat(page.locator("#problems > li:first-child > .remedy").boundingBox().y)
-        .isLessThan(844);
+    var remedy = page.locator("#problems > li:first-child > .remedy").boundingBox();
+    assertThat(Objects.requireNonNull(remedy).y).isLessThan(844);
     assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
     page.setViewportSize(1000, 560);
   }
