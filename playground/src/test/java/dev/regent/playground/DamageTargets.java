@@ -65,6 +65,14 @@ record DamageTargets(Cluster cluster, Member member, String database) {
     }
   }
 
+  /**
+   * Draws a file of the data directory, because two lost witness records are beyond the guarantees.
+   */
+  Path drawFromData(Random random) throws IOException {
+    Path file = draw(random);
+    return file.startsWith(home().resolve("data")) ? file : drawFromData(random);
+  }
+
   private Stream<Path> files() throws IOException {
     List<Path> all = new ArrayList<>(sharedMemory());
     for (String folder : List.of("data", "data.socket", "witness")) {

@@ -8,6 +8,8 @@ import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.playground.machine.Pause;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,6 +41,9 @@ final class DamageTrial implements AutoCloseable {
 
   /** A standby that lacks rows for this long, although it is in sync, has lost them. */
   private static final Duration LAG_TIMEOUT = Duration.ofSeconds(5);
+
+  /** With two damaged copies a repair is not required, so the wait for one is shorter. */
+  private static final Duration SHARED_DAMAGE_TIMEOUT = REPAIR_TIMEOUT.dividedBy(2);
 
   private static final int FIRST_ROWS = 1000;
 
@@ -65,6 +71,15 @@ final class DamageTrial implements AutoCloseable {
     POWER_CUT
   }
 
+  /** Which members are damaged. */
+  enum Reach {
+    ONE_MEMBER,
+    /** The other member is damaged too, usually in the same file. */
+    TWO_MEMBERS,
+    /** The primary is damaged, and the standby is then cloned from it. */
+    SOURCE_OF_A_CLONE
+  }
+
   enum Outcome {
     /** Nothing was reported, and the cluster works with every row. */
     UNNOTICED,
@@ -78,6 +93,9 @@ final class DamageTrial implements AutoCloseable {
     REPAIRED,
     /** The doctor has named the file, and a command that repaired the cluster. */
     ADVISED,
+    /** More than one copy is damaged, and the doctor reports that. */
+    REPORTED,
+    /** The damage is neither repaired nor reported, or rows that a member had are gone. */
     NEITHER
   }
 
@@ -93,6 +111,7 @@ final class DamageTrial implements AutoCloseable {
   private final TestCluster trial;
   private final Cluster cluster;
   private String database = "";
+  private String table = "";
   private final Set<Integer> acknowledged = new HashSet<>();
   private int lastRow = FIRST_ROWS;
   private String lastFailure = "";
@@ -113,6 +132,7 @@ final class DamageTrial implements AutoCloseable {
       client.run(
           "insert into numbers select generate_series(1, %d); analyze numbers"
               .formatted(FIRST_ROWS));
+      table = client.text("select pg_relation_filepath('numbers')");
       database = client.text("select 'base/' || oid from pg_database where datname = 'app'");
     }
     IntStream.rangeClosed(1, FIRST_ROWS).forEach(acknowledged::add);
@@ -122,6 +142,12 @@ final class DamageTrial implements AutoCloseable {
   Result run(Random random) throws IOException, InterruptedException {
     Moment drawn = Moment.values()[List.of(0, 0, 0, 1, 2, 2, 3, 3).get(random.nextInt(8))];
     Moment moment = Moment.valueOf(System.getProperty("damage.moment", drawn.name()));
+    Reach usual = Reach.values()[List.of(0, 0, 0, 0, 0, 0, 0, 1, 1, 2).get(random.nextInt(10))];
+    Reach reach = Reach.valueOf(System.getProperty("damage.reach", usual.name()));
+    if (reach != Reach.ONE_MEMBER) {
+      return runWithSecondCopy(reach, random);
+    }
+    long epoch = trial.redundant().epoch();
     boolean primary = random.nextBoolean();
     Member victim = primary ? trial.primary() : trial.standby();
     String copy = copyOf(victim);
@@ -136,8 +162,8 @@ final class DamageTrial implements AutoCloseable {
     DamageTargets targets = new DamageTargets(cluster, victim, database);
     Path file = targets.draw(random);
     FileDamage damage = FileDamage.inflict(file, targets.home(), random);
+    Set<Integer> stored = storedRows();
     cluster.start();
-
     Health health = awaitIntact();
     Optional<String> error =
         SERVER_ERROR
@@ -157,6 +183,10 @@ final class DamageTrial implements AutoCloseable {
               error.isPresent() ? Outcome.NEITHER : Outcome.UNNOTICED_WITH_MISSING_ROWS;
           case BROKEN -> followsAdvice(victim, damage.path) ? Outcome.ADVISED : Outcome.NEITHER;
         };
+    if (!areKept(stored)) {
+      return new Result(
+          Outcome.NEITHER, "%s, %s | %s".formatted(moment, damage, lastFailure), false);
+    }
     boolean cloned = !copyOf(victim).equals(copy);
     String description =
         "%s %s, %s%s%s%s"
@@ -171,8 +201,97 @@ final class DamageTrial implements AutoCloseable {
         outcome != Outcome.NEITHER
             && ((health != Health.ROWS_MISSING
                     && cleanUp(damage, targets.group(file), cloned, victim))
-                || replace(victim));
+                || replace(victim))
+            // Nodes forget the last switchover when they restart, so the next repair is not
+            // delayed.
+            && (!primary || error.isEmpty() || cluster.status().epoch() == epoch || restartBoth());
     return new Result(outcome, description.replace(cluster.folder() + "/", ""), isReusable);
+  }
+
+  /** Damages the primary and the standby, or the primary from which the standby is then cloned. */
+  private Result runWithSecondCopy(Reach reach, Random random)
+      throws IOException, InterruptedException {
+    Member primary = trial.primary();
+    Member standby = trial.standby();
+    DamageTargets first = new DamageTargets(cluster, primary, database);
+    DamageTargets second = new DamageTargets(cluster, standby, database);
+    boolean isRunning = random.nextBoolean();
+    if (!isRunning) {
+      List.of(primary, standby).parallelStream().forEach(Member::kill);
+    }
+    int logged = read(primary.postgresLog()).length();
+    Path file =
+        random.nextBoolean()
+            ? first.home().resolve("data").resolve(table)
+            : first.drawFromData(random);
+    Path same = second.home().resolve(first.home().relativize(file));
+    List<FileDamage> damages =
+        new ArrayList<>(List.of(FileDamage.inflict(file, first.home(), random)));
+    if (reach == Reach.TWO_MEMBERS) {
+      Path other = Files.exists(same) && random.nextInt(3) > 0 ? same : second.drawFromData(random);
+      damages.add(FileDamage.inflict(other, second.home(), random));
+    }
+    Set<Integer> stored = storedRows();
+    cluster.start();
+    if (reach == Reach.SOURCE_OF_A_CLONE) {
+      new Operator(cluster, standby.name()).types("reinit", standby.name(), "--force");
+    }
+    Health health = awaitIntact(SHARED_DAMAGE_TIMEOUT);
+    boolean isNoticed = SERVER_ERROR.matcher(after(primary.postgresLog(), logged)).find();
+    Outcome outcome =
+        switch (health) {
+          case INTACT -> isNoticed ? Outcome.REPAIRED : Outcome.UNNOTICED;
+          case ROWS_MISSING ->
+              isReported() ? Outcome.REPORTED : Outcome.UNNOTICED_WITH_MISSING_ROWS;
+          case BROKEN -> isReported() ? Outcome.REPORTED : Outcome.NEITHER;
+        };
+    boolean isKept = areKept(stored);
+    String description =
+        "%s, %s, %s%s"
+            .formatted(
+                reach,
+                isRunning ? Moment.RUNNING : Moment.KILLED,
+                damages,
+                health == Health.INTACT && isKept ? "" : " | " + lastFailure);
+    return new Result(
+        isKept ? outcome : Outcome.NEITHER, description.replace(cluster.folder() + "/", ""), false);
+  }
+
+  private Set<Integer> storedRows() throws IOException {
+    Set<Integer> rows =
+        StoredRows.of(
+            cluster.members().stream().map(it -> cluster.folder().resolve(it.name())).toList(),
+            table);
+    rows.retainAll(acknowledged);
+    return rows;
+  }
+
+  /**
+   * Whether every row that a member had after the damage is still in a data directory or set aside.
+   */
+  private boolean areKept(Set<Integer> before) throws IOException {
+    Set<Integer> gone = new TreeSet<>(before);
+    gone.removeAll(storedRows());
+    lastFailure += gone.isEmpty() ? "" : " | %d rows were destroyed".formatted(gone.size());
+    return gone.isEmpty();
+  }
+
+  private Stream<Finding> findings() {
+    return cluster.status().members().values().stream().flatMap(row -> row.findings().stream());
+  }
+
+  private boolean isReported() {
+    List<ProblemCode> codes =
+        findings().map(Finding::code).filter(ProblemCode::preventsPromotion).toList();
+    lastFailure += " | " + codes;
+    return !codes.isEmpty();
+  }
+
+  private boolean restartBoth() {
+    List<Member> both = List.of(trial.standby(), trial.primary());
+    both.forEach(Member::stop);
+    cluster.start();
+    return awaitIntact() == Health.INTACT;
   }
 
   /** Removes what is left of a damage, so that the next one is the only one. */
@@ -245,9 +364,16 @@ final class DamageTrial implements AutoCloseable {
 
   /** Uses both servers until they work and have every row, or until that is no longer expected. */
   private Health awaitIntact() {
-    long end = System.nanoTime() + REPAIR_TIMEOUT.toNanos();
+    return awaitIntact(REPAIR_TIMEOUT);
+  }
+
+  private Health awaitIntact(Duration timeout) {
+    long end = System.nanoTime() + timeout.toNanos();
     long lagEnd = Long.MAX_VALUE;
     while (System.nanoTime() < end && cluster.members().stream().allMatch(Member::runs)) {
+      if (findings().anyMatch(it -> it.meaning().contains("no repair would help"))) {
+        break;
+      }
       try {
         Status status = cluster.status();
         lastFailure = "the cluster is not redundant";

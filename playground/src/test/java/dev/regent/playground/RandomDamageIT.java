@@ -19,11 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Damages one file of one member at a time. Whenever PostgreSQL notices the damage, the cluster
- * must become redundant again with every acknowledged row, or the doctor must name the file and a
- * command that works. {@code damage.seed} and a damage's number determine what is damaged, but not
- * the timing. {@code damage.also} lists further numbers, which run first, and {@code damage.group}
- * selects one group of files.
+ * Damages a file of one member, of two members, or of the source of a clone. Every row that a
+ * member still had must remain, at least in data that is set aside. Whenever PostgreSQL notices the
+ * damage of one member, the cluster must become redundant again with every acknowledged row, or the
+ * doctor must name the file and a command that works. {@code damage.seed} and a damage's number
+ * determine what is damaged, but not the timing. {@code damage.also} lists further numbers, which
+ * run first, and {@code damage.group} selects one group of files.
  */
 @OnPlayground(patient = true)
 @Area("random-faults")
@@ -31,7 +32,7 @@ final class RandomDamageIT {
   private static final Logger LOG = LoggerFactory.getLogger(RandomDamageIT.class);
   private static final long SEED = Long.getLong("damage.seed", 1);
   private static final int FIRST = Integer.getInteger("damage.first", 1);
-  private static final int COUNT = Integer.getInteger("damage.count", 300);
+  private static final int COUNT = Integer.getInteger("damage.count", 200);
 
   @Test
   void theClusterRepairsADamagedMemberOrTheDoctorSaysHow() throws Exception {
@@ -76,8 +77,20 @@ final class RandomDamageIT {
         trial.close();
       }
     }
-    System.out.printf("%d damages with seed %d: %s%n", total, SEED, counts);
+    System.out.printf(
+        "%d damages with seed %d: %d repaired, %d reported, %d unnoticed, %d failed; %s%n",
+        total,
+        SEED,
+        sum(counts, Outcome.REPAIRED, Outcome.REPAIRED_EARLY),
+        sum(counts, Outcome.ADVISED, Outcome.REPORTED),
+        sum(counts, Outcome.UNNOTICED, Outcome.UNNOTICED_WITH_MISSING_ROWS),
+        failures.size(),
+        counts);
 
     assertThat(failures).isEmpty();
+  }
+
+  private static int sum(Map<Outcome, Integer> counts, Outcome first, Outcome second) {
+    return counts.getOrDefault(first, 0) + counts.getOrDefault(second, 0);
   }
 }

@@ -1,6 +1,7 @@
 package dev.regent.playground;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.playground.cluster.Member;
 import dev.regent.protocol.status.ProblemCode;
@@ -39,6 +40,44 @@ final class RepairIT {
           "create table t with (autovacuum_enabled = off) as select generate_series(1, 1000)");
       return "data/" + client.text("select pg_relation_filepath('t')");
     }
+  }
+
+  @Test
+  void aPrimaryWithADamagedPageSwitchesOverOnlyToAnIntactStandby(TestCluster trial)
+      throws Exception {
+    Member primary = trial.primary();
+    Member standby = trial.standby();
+    String table = createTable(trial, primary);
+    // Without a restartpoint, the standby's next start would rebuild the page from the WAL.
+    trial.sql(primary, "checkpoint");
+    trial.sql(primary, "create table replayed ()");
+    trial.sql(standby, "checkpoint");
+    trial.stopStandby(standby);
+    primary.stop();
+    byte[] intact = Files.readAllBytes(trial.file(standby, table));
+    byte[] damaged = intact.clone();
+    damaged[12_000] ^= 1;
+    Files.write(trial.file(primary, table), damaged);
+    Files.write(trial.file(standby, table), damaged);
+    trial.cluster().start();
+    long epoch = trial.redundant().epoch();
+
+    assertThatThrownBy(() -> count(trial, primary)).hasMessageContaining("invalid page");
+    awaitDamage(trial, primary, standby.name() + " has the same damage; Regent changes nothing");
+    awaitDamage(trial, standby, primary.name() + " has the same damage; Regent changes nothing");
+    assertThat(trial.cluster().status().epoch()).isEqualTo(epoch);
+
+    standby.stop();
+    Files.write(trial.file(standby, table), intact);
+    standby.start();
+    trial.await(
+        "the old primary is cloned",
+        now ->
+            now.serves(standby.name())
+                && now.canTakeOver(primary.name())
+                && Files.exists(trial.file(primary, "data.kept/damaged-1/data")));
+    assertThat(count(trial, standby)).isEqualTo("1000");
+    assertThat(count(trial, primary)).isEqualTo("1000");
   }
 
   @Test
