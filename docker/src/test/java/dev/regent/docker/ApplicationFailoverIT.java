@@ -70,7 +70,7 @@ final class ApplicationFailoverIT {
     }
   }
 
-  /** The URL lists both data members, so the driver finds the new primary by itself. */
+  /** The URL lists both data members, so the driver finds the new primary automatically. */
   private static DataSource connect(ContainerState member) throws Exception {
     String urls =
         member.execInContainer("regent", "url", "--json", "--hosts", "published").getStdout();
