@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ final class DamageHints {
   record Hint(String file, String index, long block) {}
 
   private final Set<Hint> noted = ConcurrentHashMap.newKeySet();
+  private volatile List<Hint> searched = List.of();
 
   /** Remembers the relation that the line calls damaged, and returns whether there is one. */
   boolean note(LogLine line) {
@@ -47,11 +49,21 @@ final class DamageHints {
     }
   }
 
-  /** Returns and forgets the hints. */
-  List<Hint> take() {
+  /** Moves the noted hints to those that are searched, which begin with the given ones. */
+  void beginSearch(List<Hint> first) {
+    searched.forEach(this::add); // They remain from a search that was interrupted.
     List<Hint> taken = List.copyOf(noted);
     taken.forEach(noted::remove);
-    return taken;
+    searched = Stream.concat(first.stream(), taken.stream()).distinct().toList();
+  }
+
+  /** Returns the hints to look for in every database. */
+  List<Hint> searched() {
+    return searched;
+  }
+
+  void endSearch() {
+    searched = List.of();
   }
 
   static Optional<Hint> parse(String message) {

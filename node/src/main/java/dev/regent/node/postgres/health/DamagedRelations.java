@@ -12,6 +12,7 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Suspect;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -52,8 +53,9 @@ final class DamagedRelations {
   /** The access method of an extension may leave its files empty. */
   private static final String RELATIONS =
       """
-      select pg_relation_filepath(oid), relname, relkind in ('r', 't'),
-          relkind in ('i', 'S') and relam < 16384, relpages, current_setting('data_checksums')::bool
+      select pg_relation_filepath(oid), relname, relkind in ('r', 't') is_table, relpages,
+          relkind in ('i', 'S') and relam < 16384 is_structured,
+          current_setting('data_checksums')::bool checksums
         from pg_class where oid not in (select indexrelid from pg_index where not indisvalid)
          and relpersistence = 'p' and current_setting('block_size') = '8192' and\s""";
 
@@ -261,14 +263,15 @@ final class DamagedRelations {
         RELATIONS
             + "relfilenode::int8 in (0, %s) and pg_relation_filepath(oid) = ?"
                 .formatted(path.group("node"));
-    return session.ask(query, Session.Reader::texts, file).stream()
-        .findFirst()
-        .map(
-            row ->
-                new Relation(
-                    new RelationFile(data, file, row.get(3).equals("t"), row.get(5).equals("t")),
-                    row.get(1),
-                    row.get(2).equals("t"),
-                    Long.parseLong(row.get(4))));
+    return session.ask(
+        query, rows -> rows.next() ? Optional.of(relation(file, rows)) : Optional.empty(), file);
+  }
+
+  private Relation relation(String file, ResultSet row) throws SQLException {
+    return new Relation(
+        new RelationFile(data, file, row.getBoolean("is_structured"), row.getBoolean("checksums")),
+        row.getString("relname"),
+        row.getBoolean("is_table"),
+        row.getLong("relpages"));
   }
 }
