@@ -15,8 +15,6 @@ import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Damages a file of one member, of two members, or of the source of a clone. Every row that a
@@ -29,7 +27,6 @@ import org.slf4j.LoggerFactory;
 @OnPlayground(patient = true)
 @Area("random-faults")
 final class RandomDamageIT {
-  private static final Logger LOG = LoggerFactory.getLogger(RandomDamageIT.class);
   private static final long SEED = Long.getLong("damage.seed", 1);
   private static final int FIRST = Integer.getInteger("damage.first", 1);
   private static final int COUNT = Integer.getInteger("damage.count", 200);
@@ -57,8 +54,8 @@ final class RandomDamageIT {
           long begun = System.nanoTime();
           result = trial.run(new Random(new SplittableRandom(SEED << 32 | number).nextLong()));
           counts.merge(result.outcome(), 1, Integer::sum);
-          LOG.info(
-              "damage {}: {} in {} s: {}",
+          System.out.printf(
+              "damage %d: %s in %d s: %s%n",
               number,
               result.outcome(),
               (System.nanoTime() - begun) / 1_000_000_000,

@@ -76,7 +76,7 @@ final class KeptDataPolicy {
       doubt = ifForcedAfter(timelineOf(data), history);
     }
     if (doubt.isPresent()) {
-      return new Retention(Scope.DIVERGED, history, doubt);
+      return new Retention(Scope.DIVERGED, history, doubt, state.systemId());
     }
     // The saved WAL is never deleted unless the history attributes it to verified failovers.
     Optional<String> ofWal =
@@ -84,7 +84,7 @@ final class KeptDataPolicy {
             .filter(it -> !it.rewindable())
             .map(Mismatch::reason)
             .or(() -> ifUnverifiedAfter(timelineOf(data), history));
-    return new Retention(damaged ? Scope.DAMAGED : Scope.WAL, history, ofWal);
+    return new Retention(damaged ? Scope.DAMAGED : Scope.WAL, history, ofWal, state.systemId());
   }
 
   /**

@@ -14,8 +14,14 @@ import java.util.Optional;
  *     WAL begins; empty if no WAL is to be saved
  * @param doubt why the surplus WAL may contain acknowledged commits, as a clause for a message. The
  *     actuator adds one reason that only it knows: the directory was used with asynchronous commits
+ * @param sourceSystem the database system that the source was expected to have. A clone of another
+ *     one fails, because the rest was not decided for it; a source may just have undone a restore
  */
-public record Retention(Scope scope, List<PromotionRecord> history, Optional<String> doubt) {
+public record Retention(
+    Scope scope,
+    List<PromotionRecord> history,
+    Optional<String> doubt,
+    Optional<String> sourceSystem) {
   public static final Retention NONE = new Retention(Scope.WAL, List.of(), Optional.empty());
 
   /** How much is preserved. */
@@ -30,6 +36,15 @@ public record Retention(Scope scope, List<PromotionRecord> history, Optional<Str
 
   public Retention {
     history = List.copyOf(history);
+  }
+
+  public Retention(Scope scope, List<PromotionRecord> history, Optional<String> doubt) {
+    this(scope, history, doubt, Optional.empty());
+  }
+
+  /** Whether a clone of this database system may replace the directory. */
+  public boolean accepts(String systemId) {
+    return sourceSystem.map(systemId::equals).orElse(true);
   }
 
   @Override

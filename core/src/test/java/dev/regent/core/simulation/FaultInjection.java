@@ -231,6 +231,7 @@ final class FaultInjection implements ScenarioCluster {
       world.crash(victim);
       if (isRedundant()) { // A pending write of its record may have changed the cluster state.
         victim.server().replaceDirectory(null);
+        victim.server().dropFormer();
       }
     }
     return may;

@@ -202,16 +202,19 @@ final class Operators {
         && !world.setting().forgetsPromotions()) {
       throw new Violation("KeptWithoutCause", "%s: %s".formatted(member.me(), kept.get()));
     }
-    // A history of only a few promotions may lack the timeline of a primary that is being promoted.
-    if ((world.laws().isBeyondGuarantees() || world.setting().forgetsPromotions())
+    // A history of one promotion lacks the timeline of a primary that is being promoted.
+    if ((world.laws().isBeyondGuarantees() || world.setting().promotions() == 1)
         && attempts.kept().isPresent()
         && attempts.ofPrimary()
         && keeping.add(member.me())) {
+      Optional<Copy> stuck = facts.copy();
       scheduler.after(
           2 * Scheduler.SECOND,
           () -> {
             keeping.remove(member.me());
-            discard(member);
+            if (stuck.stream().allMatch(member.server()::runsOn)) {
+              discard(member);
+            }
           });
     }
   }
@@ -250,9 +253,7 @@ final class Operators {
   void undoRestore() {
     List<Copy> holders = keptCopies();
     long missing = holders.stream().filter(copy -> !isIntact(copy)).count();
-    // A member that has not cloned the restored database yet may still replace its kept copy.
-    boolean isCloning = holders.stream().anyMatch(it -> world.server(it.member()).runsOn(it));
-    if (missing > Math.min(isCloning ? 0 : 1, holders.size() - 1)) {
+    if (missing > Math.min(1, holders.size() - 1)) {
       return;
     }
     allowReplacement();

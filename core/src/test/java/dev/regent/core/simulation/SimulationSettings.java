@@ -217,7 +217,7 @@ public record SimulationSettings(
   }
 
   /** Half of the clusters record only a few promotions, so that old ones are often forgotten. */
-  private int promotions() {
+  int promotions() {
     return scenario == CHANGEABLE && seed % 2 == 0 ? 1 + (int) (seed / 2 % 3) : 200;
   }
 

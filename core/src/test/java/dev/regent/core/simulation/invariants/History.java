@@ -26,7 +26,7 @@ public final class History {
   private final TreeMap<ClusterState, Set<MemberId>> recordedBy = new TreeMap<>();
   private final Map<ClusterState, Set<MemberId>> confirmedBy = new HashMap<>();
   private final Map<ClusterState, Set<MemberId>> lostBy = new HashMap<>();
-  private final Set<MemberId> lostOwnRevision = new HashSet<>();
+  private final Set<ClusterState> lostByAuthor = new HashSet<>();
   private final List<Begun> begun = new ArrayList<>();
   private final Map<Epoch, MemberId> promoted = new HashMap<>();
   private Optional<ClusterState> inForce = Optional.empty();
@@ -65,7 +65,7 @@ public final class History {
     recordedBy.forEach(
         (clusterState, all) -> {
           if (clusterState.primary().equals(by) && all.equals(Set.of(by))) {
-            lostOwnRevision.add(by);
+            lostByAuthor.add(clusterState);
           }
           boolean counts = confirmedBy.getOrDefault(clusterState, Set.of()).contains(by);
           if (!counts && !clusterState.voters().hasMajority(all) && all.remove(by)) {
@@ -75,10 +75,13 @@ public final class History {
   }
 
   /**
-   * Whether the member has lost its record with a revision of its own that was still in transit.
+   * Whether the member has lost its record with a revision of its own that has reached another member since.
    */
   public boolean hasLostOwnRevision(MemberId member) {
-    return lostOwnRevision.contains(member);
+    return lostByAuthor.stream()
+        .filter(it -> it.primary().equals(member))
+        .flatMap(it -> recordedBy.getOrDefault(it, Set.of()).stream())
+        .anyMatch(holder -> !holder.equals(member));
   }
 
   /** Records were restored from snapshots, so that only what is on the disks now counts. */

@@ -145,12 +145,15 @@ final class Directories {
                   cloned(
                       source,
                       mine,
-                      source.life() == life && source.isInRecovery() == recovery,
+                      source.life() == life
+                          && source.isInRecovery() == recovery
+                          && source.hasDirectory()
+                          && retention.accepts(source.directory().systemId()),
                       wasBetter));
         });
   }
 
-  /** A base backup fails if its session ends, or if its source is promoted. */
+  /** A base backup fails if its session ends, or if its source is promoted or has another system. */
   private void cloned(Server source, long mine, boolean same, boolean wasBetter) {
     if (!same || breaksOff(source, mine)) {
       fail(Operation.CLONE, "the copy broke off");

@@ -143,10 +143,10 @@ public final class Server {
     return former;
   }
 
-  /** Whether this copy is the data directory or the former one. A lost disk has neither. */
+  /** Whether this copy is the data directory or the former one. */
   public boolean hasIntact(Copy copy) {
     DataDirectory kept = runsOn(copy) ? directory : former;
-    return directory != null && kept != null && kept.copy().equals(copy) && !kept.isDamaged();
+    return kept != null && kept.copy().equals(copy) && !kept.isDamaged();
   }
 
   /** Whether this copy is the data directory. */

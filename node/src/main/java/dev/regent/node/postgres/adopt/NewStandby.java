@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.adopt;
 
+import dev.regent.core.values.Retention;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.directory.KeptCopies;
 import dev.regent.node.database.values.DataDirectory;
@@ -25,7 +26,7 @@ public record NewStandby(DataFolder folder, StandbyAdoption adoption, Cloning cl
    *     started
    */
   public DataDirectory.Present from(
-      Upstream source, Optional<KeptCopies.Reason> aside, BooleanSupplier wanted) throws Exception {
+      Upstream source, Retention retention, Optional<KeptCopies.Reason> aside, BooleanSupplier wanted) throws Exception {
     Inspection inspection = new Inspection(folder);
     if (inspection.isToBeAdopted()) {
       Optional<String> mismatch = adoption.to(source, wanted);
@@ -37,7 +38,7 @@ public record NewStandby(DataFolder folder, StandbyAdoption adoption, Cloning cl
           folder.data,
           mismatch.get());
     }
-    return cloning.from(source, aside, wanted);
+    return cloning.from(source, retention, aside, wanted);
   }
 
   /** Cancels the running adoption or clone. May be called from any thread. */

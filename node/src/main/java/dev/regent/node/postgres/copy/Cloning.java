@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.copy;
 
+import dev.regent.core.values.Retention;
 import dev.regent.node.database.directory.BackupLabel;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.CopyFile;
@@ -89,7 +90,7 @@ public final class Cloning {
    * @param wanted returns false once the clone is cancelled, possibly before a process has started
    */
   public DataDirectory.Present from(
-      Upstream source, Optional<KeptCopies.Reason> aside, BooleanSupplier wanted) throws Exception {
+      Upstream source, Retention retention, Optional<KeptCopies.Reason> aside, BooleanSupplier wanted) throws Exception {
     new Placement(folder.data).require();
     Path side = folder.side.clone;
     Copy copy = CopyFile.fresh(me);
@@ -140,6 +141,11 @@ public final class Cloning {
         source.member(),
         "%.1f".formatted((System.nanoTime() - start) / 1e9));
     checkEnd(source, side);
+    if (!retention.accepts(ControlFile.of(side).systemId())) {
+      throw new PostgresException(
+          "%s has switched to another database since the clone was ordered"
+              .formatted(source.member()));
+    }
     Optional<String> missing = WalBeginning.missing(side);
     if (missing.isPresent()) {
       throw new PostgresException(

@@ -576,6 +576,22 @@ class DamageIT {
   }
 
   @Test
+  void s16ACloneOfAnUnexpectedDatabaseSystemReplacesNothing() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      two.ask("stop", two.postgres.server().stop());
+      DataDirectory before = two.ask("inspect", two.postgres.directory().inspect());
+      Retention ofRestored =
+          new Retention(Retention.Scope.WAL, List.of(), Optional.empty(), Optional.of("1"));
+
+      assertThatThrownBy(
+              () -> two.ask("clone", two.postgres.directory().cloneFrom(one.upstream(), ofRestored)))
+          .hasMessageContaining("one has switched to another database");
+      assertThat(two.ask("inspect", two.postgres.directory().inspect())).isEqualTo(before);
+    }
+  }
+
+  @Test
   void aDirectoryWithoutItsTopLevelFilesIsDamagedAndIsSetAside() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
