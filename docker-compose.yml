@@ -43,7 +43,8 @@ x-member: &member
 
 x-data: &data
   <<: *member
-  cap_add: [NET_ADMIN] # For the fence's firewall rules only.
+  # NET_ADMIN is for the fence's firewall rules. SYS_NICE is optional, and gives the node priority over busy sessions.
+  cap_add: [NET_ADMIN, SYS_NICE]
   # Shared memory for PostgreSQL's parallel workers. This is a limit; memory is used only while queries need it.
   shm_size: "${REGENT_SHARED_MEMORY:-1g}"
 

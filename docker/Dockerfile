@@ -60,7 +60,8 @@ ARG POSTGRES_REPOSITORY=https://apt.postgresql.org/pub/repos/apt
 # - Installation creates no database cluster, because only the node may create one. The snake-oil key is removed, because it
 #   would be identical in all containers.
 # - nft has a file capability, so nothing in the container runs as root. Do not set `no-new-privileges`, which makes the
-#   kernel ignore it. Without NET_ADMIN, as on an arbiter, nft cannot be started at all.
+#   kernel ignore it. Without NET_ADMIN, as on an arbiter, nft cannot be started at all. In the same way, a copy
+#   of renice raises the node's priority if the container has SYS_NICE.
 # - Documentation and translations are excluded; licenses are kept.
 RUN --mount=type=cache,id=regent-apt,target=/var/cache/apt,sharing=locked \
     --mount=type=bind,source=docker/packages,target=/packages \
@@ -78,6 +79,7 @@ RUN --mount=type=cache,id=regent-apt,target=/var/cache/apt,sharing=locked \
  && rm -rf /var/lib/apt/lists/* /tmp/hsperfdata_root /etc/ssl/private/ssl-cert-snakeoil.key /etc/ssl/certs/ssl-cert-snakeoil.pem \
  && ln -sf /etc/regent/pgbackrest.conf /etc/pgbackrest.conf \
  && setcap cap_net_admin+ep "$(command -v nft)" \
+ && install -D /usr/bin/renice /usr/lib/regent/renice && setcap cap_sys_nice+ep /usr/lib/regent/renice \
  && install -d -o postgres -g postgres -m 0700 /var/lib/regent /run/regent /run/regent/secrets /run/regent/members \
  && install -d -o postgres -g postgres -m 0755 /run/postgresql
 ENV REGENT_POSTGRES_BINARIES=/usr/local/lib/postgresql/bin

@@ -16,7 +16,8 @@ services:
     logging: {driver: json-file, options: {max-size: 50m, max-file: "4"}}
     network_mode: &network host
     cap_drop: [ALL]
-    cap_add: [NET_ADMIN] # For the fence's firewall rules only; an arbiter has none.
+    # NET_ADMIN is for the fence's firewall rules. SYS_NICE is optional, and gives the node priority over busy sessions.
+    cap_add: [NET_ADMIN, SYS_NICE]
     read_only: true
     init: false
     # Longer than the slowest graceful stop: timing.handover + postgres.stop-deadline + 15 s (20 + 10 + 15).

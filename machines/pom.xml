@@ -226,6 +226,12 @@
                           </when>
                           <mode>0755</mode>
                         </rule>
+                        <rule>
+                          <when>
+                            <suffix>/prepare-java</suffix>
+                          </when>
+                          <mode>0755</mode>
+                        </rule>
                       </rules>
                     </ruleset>
                   </rulesets>

@@ -97,6 +97,7 @@
       <outputDirectory>usr/lib/regent</outputDirectory>
       <includes>
         <include>*.options</include>
+        <include>training.conf</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -117,6 +118,7 @@
       <outputDirectory>usr/lib/regent</outputDirectory>
       <includes>
         <include>lifecycle</include>
+        <include>prepare-java</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>

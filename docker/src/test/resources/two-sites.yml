@@ -7,7 +7,7 @@ services:
     command: [172.28.76.14, 172.28.76.1]
     init: true
     cap_drop: [ALL]
-    cap_add: [NET_ADMIN]
+    cap_add: [NET_ADMIN, SYS_NICE]
     devices: [/dev/net/tun]
     sysctls:
       net.ipv4.ip_forward: "1"

@@ -4,7 +4,7 @@ x-line: &line
   pull_policy: never
   init: true
   cap_drop: [ALL]
-  cap_add: [NET_ADMIN]
+  cap_add: [NET_ADMIN, SYS_NICE]
   devices: [/dev/net/tun]
   # two-sites.yml explains these.
   sysctls:

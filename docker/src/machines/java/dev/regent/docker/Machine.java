@@ -88,6 +88,7 @@ public record Machine(String name, int number) {
                     "--security-opt=systempaths=unconfined",
                     "--cap-add=SYS_ADMIN",
                     "--cap-add=NET_ADMIN",
+                    "--cap-add=SYS_NICE",
                     "--cap-add=SYS_PTRACE",
                     // These units would replace the host's binfmt handlers and kernel parameters.
                     "--env=SYSTEMD_PROC_CMDLINE=systemd.mask=systemd-binfmt.service"

@@ -139,6 +139,18 @@ final class MachineUnitIT {
     assertThat(underRegent).containsExactlyInAnyOrderEntriesOf(expected);
   }
 
+  /** The fence must be able to start nft after an update of Java, or it would block all clients. */
+  @Test
+  @Order(2)
+  void theNodeHasPriorityAClassCacheAndItsOwnViewOfJava() {
+    joinFirst();
+    String node = "/proc/$(systemctl show --value --property=MainPID regent)";
+
+    assertThat(FIRST.type("cut -d ' ' -f 19 %s/stat".formatted(node))).contains("-15");
+    assertThat(FIRST.type("readlink %s/exe".formatted(node))).contains("/var/cache/regent/");
+    assertThat(FIRST.type("grep jsa %s/maps".formatted(node))).contains("/var/cache/regent/");
+  }
+
   /** The regression suite is in another area, in which no earlier test has run. */
   private void joinFirst() {
     if (!hasJoined) {

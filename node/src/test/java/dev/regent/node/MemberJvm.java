@@ -15,14 +15,8 @@ public record MemberJvm(int status, String output) {
   /** Runs the program with additional JVM options, and waits for it to exit. */
   public static MemberJvm run(Class<?> main, List<String> options, String argument)
       throws IOException, InterruptedException {
-    return run(Path.of(System.getProperty("java.home")), main, options, argument);
-  }
-
-  /** Runs the program with the JDK in the given directory. */
-  public static MemberJvm run(Path java, Class<?> main, List<String> options, String argument)
-      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
-    command.add(java.resolve("bin/java").toString());
+    command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
     command.add("@../docker/node.options");
     command.addAll(options);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName(), argument));

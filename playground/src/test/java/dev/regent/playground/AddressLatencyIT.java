@@ -1,10 +1,8 @@
 package dev.regent.playground;
 
-import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -29,8 +27,6 @@ final class AddressLatencyIT {
 
   @Test
   void noAddressTakesMoreThanItsMultipleOfTheDirectLatency(TestCluster trial) throws Exception {
-    // The benchmark keeps the processors busy, which must not cause a failover.
-    Files.writeString(trial.cluster().configuration(), "regent.timing.lease = 10s\n", APPEND);
     trial.cluster().start();
     trial.redundant();
     Path password = trial.cluster().passwordFile();

@@ -21,7 +21,6 @@ final class AllApplicationsIT {
   private static final String SETTINGS =
       """
       regent.postgres.settings.wal_level = logical
-      regent.timing.lease = 10s
       """;
 
   @Test

@@ -43,7 +43,6 @@ final class ArchivedCluster {
     archived.cluster.plan().account().makeFolder(repository);
     archived.configure(
         """
-        regent.timing.lease = 6s
         regent.backup {
           repository = "%s", port = 0, verify-interval = off, options.compress-type = lz4
         }"""

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
 final class DebianToolsIT {
   private static final String SETTINGS =
       """
-      regent.timing.lease = 6s
       regent.postgres.hba = ["hostssl replication barman 127.0.0.1/32 scram-sha-256"]
       regent.postgres.settings {
         shared_preload_libraries = pg_cron

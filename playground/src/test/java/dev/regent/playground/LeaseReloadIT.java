@@ -24,7 +24,7 @@ final class LeaseReloadIT {
       reload(trial, 30);
       trial.await("the lease is longer", now -> leaseLeft(trial, primary) > 20_000);
       trial.await("keepalives follow", now -> shows(session, "tcp_keepalives_count", "41"));
-      trial.await("replication follows", now -> shows(reader, "wal_receiver_timeout", "62s"));
+      trial.await("replication follows", now -> shows(reader, "wal_receiver_timeout", "72s"));
 
       reload(trial, 6);
       trial.await("the lease is shorter", now -> leaseLeft(trial, primary) <= 6000);

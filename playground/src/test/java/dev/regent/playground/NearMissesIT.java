@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The doctor explains a failover that a pause of the primary's machine has caused. */
-@OnPlayground
+@OnPlayground(started = false)
 @Area("failover")
 final class NearMissesIT {
   /** A node measures no pauses in its first 10 s. */
@@ -23,7 +23,8 @@ final class NearMissesIT {
 
   @Test
   void aPausedPrimaryRemembersItsFailoverAcrossARestart(TestCluster trial) throws Exception {
-    trial.redundant();
+    trial.configure("regent.timing.lease = 900ms");
+    ClassArchive.start(trial.cluster(), trial::redundant);
     Pause.of(WARM_UP);
     Status before = trial.redundant();
     Member primary = trial.primary();

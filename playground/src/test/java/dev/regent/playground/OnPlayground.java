@@ -25,10 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
   /** Whether each test gets a new cluster, because it changes the cluster permanently. */
   boolean fresh() default false;
 
-  /**
-   * Whether the cluster tolerates pauses of a busy machine. With the default timing, such a pause
-   * makes the process fence end all sessions.
-   */
+  /** Whether a standby stays in sync when a busy machine delays it for some seconds. */
   boolean patient() default false;
 
   /** The commit level, {@code synchronous_commit}. */

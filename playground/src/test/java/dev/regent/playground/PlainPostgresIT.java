@@ -16,15 +16,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tasks that a DBA knows from a plain PostgreSQL server, on a cluster under load. */
-@OnPlayground(started = false)
+@OnPlayground
 @Area("postgres")
 final class PlainPostgresIT {
   @BeforeEach
-  void startWithALongLease(TestCluster trial) throws IOException {
-    if (trial.cluster().members().stream().noneMatch(Member::runs)) {
-      configure(trial, "regent.timing.lease = 6s"); // A busy machine must not cause a failover.
-      trial.cluster().start();
-    }
+  void awaitStandby(TestCluster trial) {
     trial.redundant();
   }
 

@@ -85,8 +85,7 @@ final class RelocationIT {
     Files.writeString(
         file,
         Files.readString(file)
-                .replaceAll("(listen\\w*|management.host) = \"127.0.0.1\"", "$1 = \"0.0.0.0\"")
-            + "regent.timing.lease = 8s\n");
+            .replaceAll("(listen\\w*|management.host) = \"127.0.0.1\"", "$1 = \"0.0.0.0\""));
   }
 
   private static void configure(TestCluster trial, Member member, String host) throws Exception {

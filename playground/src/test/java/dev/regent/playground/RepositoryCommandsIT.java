@@ -77,7 +77,6 @@ final class RepositoryCommandsIT {
     try (TestCluster staging = TestCluster.open(getClass().getAnnotation(OnPlayground.class))) {
       staging.configure(
           """
-          regent.timing.lease = 6s
           regent.backup { repository = "%s", stanza = "%s", read-only = true }"""
               .formatted(repository, stanzas(repository).getFirst()));
       Operator operator =

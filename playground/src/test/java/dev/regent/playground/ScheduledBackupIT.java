@@ -40,7 +40,6 @@ final class ScheduledBackupIT {
   void oneSettingLeadsToOneVerifiedBackupFromTheStandby(TestCluster trial) throws Exception {
 
     Cluster cluster = trial.cluster();
-    configure(cluster, "regent.timing.lease = 6s");
     ClassArchive.start(cluster, trial::redundant);
     Path repository = cluster.folder().resolve("repository");
     cluster.plan().account().makeFolder(repository);
@@ -85,7 +84,6 @@ final class ScheduledBackupIT {
     Cluster cluster = trial.cluster();
     Path repository = cluster.folder().resolve("repository");
     cluster.plan().account().makeFolder(repository);
-    configure(cluster, "regent.timing.lease = 6s");
     configure(
         cluster,
         "regent.backup { repository = \"arbiter:%s\", port = %d, verify-interval = off }"

@@ -13,10 +13,7 @@ import dev.regent.playground.machine.Account;
 import dev.regent.playground.machine.PostgresBinaries;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -88,7 +85,7 @@ final class TestCluster implements AutoCloseable {
     Cluster cluster = Cluster.prepare(plan, Path.of("..").toAbsolutePath(), claim.folder());
     TestCluster trial = new TestCluster(cluster, state, claim);
     if (wanted.patient()) {
-      trial.configure("regent { timing.lease = 4s, replication.drop-after = 10s }");
+      trial.configure("regent.replication.drop-after = 10s");
     }
     ClassArchive.offer(cluster);
     if (wanted.started()) {
@@ -103,11 +100,7 @@ final class TestCluster implements AutoCloseable {
 
   /** Appends these lines to the configuration of all members. */
   void configure(String lines) {
-    try {
-      Files.writeString(cluster.configuration(), "\n" + lines + "\n", StandardOpenOption.APPEND);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    cluster.configure(lines);
   }
 
   /** Runs a {@code regent} command on the arbiter. It must succeed. */

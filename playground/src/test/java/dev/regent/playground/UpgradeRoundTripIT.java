@@ -33,7 +33,6 @@ final class UpgradeRoundTripIT {
 
   private static final String SETTINGS =
       """
-      regent.timing.lease = 5s
       regent.postgres.hba = ["host app legacy 127.0.0.1/32 md5"]
       regent.postgres.settings {
         wal_level = logical

@@ -47,16 +47,6 @@ public final class ElectionDelayPolicy {
     context.recordElections(context.facts().elections().yielding(context.now()));
   }
 
-  /** Notes that the primary's node has answered a probe. */
-  static void awaitHeartbeat(DecisionContext context) {
-    context
-        .log(
-            "primary %s is reachable again: waiting for its heartbeat instead of replacing it",
-            context.facts().clusterState().orElseThrow().primary())
-        .recordElections(
-            context.facts().elections().withPrimaryAnsweredAt(Optional.of(context.now())));
-  }
-
   /**
    * Returns every delay before this standby's candidacy. It becomes a candidate if there is none.
    */
@@ -86,7 +76,7 @@ public final class ElectionDelayPolicy {
     if (!isRequested) {
       SiteRestartPolicy.delay(phase, context).ifPresent(all::add);
       forRival(1, state, context).ifPresent(all::add);
-      forHeartbeat(state, context).ifPresent(all::add);
+      SlowPrimaryPolicy.delay(state, context).ifPresent(all::add);
     }
     all.removeIf(it -> !it.isPending(now));
     // The ends of the remaining two are only estimates.
@@ -208,20 +198,5 @@ public final class ElectionDelayPolicy {
     String subject = "another member to finish its election";
     Delay delay = Delay.of(WaitReason.OTHER_CANDIDATE, rival, subject, elections.yieldedAt().get());
     return Optional.of(delay.lasting(time)).filter(it -> it.isPending(context.now()));
-  }
-
-  /**
-   * Waits for the next heartbeat of a primary that responds. TCP doubles the interval between
-   * retransmissions, so the next one follows within as long a time as the silence has lasted.
-   */
-  private static Optional<Delay> forHeartbeat(ClusterState state, DecisionContext context) {
-    Moment at = context.facts().elections().primaryAnsweredAt().orElse(null);
-    if (at == null || !VoteRound.mayPrimaryReturn(state, context)) {
-      return Optional.empty();
-    }
-    String subject = "a heartbeat of " + state.primary() + ", which is reachable again";
-    Duration silence = at.since(context.facts().witnesses().heardAt());
-    return Optional.of(
-        Delay.of(WaitReason.HEARTBEAT, state.primary(), subject, at).lasting(silence));
   }
 }

@@ -63,19 +63,16 @@ final class ElectionPolicy {
     if (SnapshotPolicy.delay(base, known, context).isPresent()) {
       return base;
     }
-    VoteRound voteRound = phase.voteRound();
-    if (event instanceof Event.PrimaryProbed(boolean responds)
-        && voteRound.stage() == VoteRound.Stage.PROBING_PRIMARY) {
-      if (responds) {
-        ElectionDelayPolicy.awaitHeartbeat(context);
-        return base;
-      }
-      voteRound = voteRound.proceedAfterProbe(context);
-    } else if (event instanceof Event.Answered answer) {
-      voteRound = voteRound.answered(answer, context);
-    } else {
-      voteRound = voteRound.retryIfDue(context);
+    // After a network outage, the primary's machine may respond again during the pre-vote.
+    if (!phase.voteRound().isPastPreVote()
+        && !base.isCandidacyRequested(context.now())
+        && SlowPrimaryPolicy.delay(known, context).isPresent()) {
+      return base;
     }
+    VoteRound voteRound =
+        event instanceof Event.Answered answer
+            ? phase.voteRound().answered(answer, context)
+            : phase.voteRound().retryIfDue(context);
     // The mode may have changed during the round, or a vote may have named a later primary.
     if (voteRound.isPastPreVote() && context.needsFailoverCommand()) {
       ClusterState newest = context.facts().clusterState().orElseThrow();

@@ -66,6 +66,7 @@ public final class FailoverPolicy {
     SiteRestartPolicy.learn(state.phase(), event, context);
     SnapshotPolicy.learn(state, event, context);
     ElectionDelayPolicy.learn(state.facts(), context);
+    SlowPrimaryPolicy.learn(state.phase(), event, context);
     ManualFailoverPolicy.learn(event, context);
     Phase next = next(state, event, context);
     HeldSessions.between(state.facts().fence(), facts.fence())

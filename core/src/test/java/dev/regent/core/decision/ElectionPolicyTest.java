@@ -639,7 +639,7 @@ class ElectionPolicyTest {
   void theLateAnswersOfABusyArbiterCount() {
     TestNode node = slave().on(MASTER_LOST).granted(SLAVE, 2, PAIR);
     node.passes(Duration.ofSeconds(2)).granted(ARBITER, 2, PAIR);
-    node.on(new Event.PrimaryProbed(false)).granted(SLAVE, 2, PAIR);
+    node.granted(SLAVE, 2, PAIR);
     node.passes(Duration.ofSeconds(2)).granted(ARBITER, 2, PAIR);
     assertThat(node.phase()).isInstanceOf(Elected.class);
   }

@@ -25,6 +25,7 @@ import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.VoteRound;
 import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.values.Health;
+import dev.regent.core.values.PortState;
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;
@@ -557,7 +558,7 @@ final class SampleStates {
         new Event.LeaseExtended(epoch(1), node.leaseFromNow().plus(Duration.ofNanos(1))));
     all.put("a heartbeat was refused, promise 3", refusedHeartbeat());
     all.put("arbiter is silent", new Event.WitnessesHeard(Set.of(MASTER, SLAVE), Set.of(ARBITER)));
-    all.put("the primary answers a probe", new Event.PrimaryProbed(true));
+    all.put("the primary answers a probe", new Event.PrimaryProbed(PortState.OPEN));
     all.put("arbiter lags", new Event.WitnessBehind(ARBITER, 1));
     all.put("client access is open", new Event.ClientAccessChanged(true));
     all.put("client access is blocked", new Event.ClientAccessChanged(false));

@@ -3,7 +3,6 @@ package dev.regent.core.lease;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Rules;
-import dev.regent.core.values.Pressure;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Voters;
@@ -67,8 +66,8 @@ public final class SimulatedHeartbeat {
   }
 
   /** Registers a heartbeat and returns its sequence number. */
-  public long send(Optional<Pressure> pressure, long now) {
-    pending = pending.send(now, lease.next(pressure, now).toNanos());
+  public long send(long now) {
+    pending = pending.send(now, lease.next(now).toNanos());
     return pending.sequence();
   }
 

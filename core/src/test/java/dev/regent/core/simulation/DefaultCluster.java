@@ -39,6 +39,7 @@ record DefaultCluster(World world, Simulation simulation) {
     Rules.Timing timing =
         TimingBuilder.from(calm.timing())
             .lease(lease)
+            .hold(DEFAULTS.getDuration("regent.timing.hold"))
             .dropAfter(DEFAULTS.getDuration("regent.replication.drop-after"))
             .goneAfter(DEFAULTS.getDuration("regent.replication.gone-after"))
             .witnessGone(DEFAULTS.getDuration("regent.timing.witness-gone-after"))
@@ -74,6 +75,12 @@ record DefaultCluster(World world, Simulation simulation) {
   /** Suspends all processes of these members for the given number of nanoseconds. */
   void pause(List<Member> members, long duration) {
     members.forEach(member -> world.faults().injection().freeze(member, duration));
+  }
+
+  /** Suspends the member's node, and waits for the given number of nanoseconds until it resumes. */
+  void stall(Member member, long duration) {
+    world.faults().injection().freezeNode(member, world.now() + duration);
+    simulation.pass(duration);
   }
 
   /** Drops all packets to and from these members for the given number of nanoseconds. */

@@ -7,11 +7,9 @@ import dev.regent.core.simulation.engine.Scheduler;
 import dev.regent.core.simulation.member.Member;
 import dev.regent.core.simulation.model.DataDirectory;
 import dev.regent.core.simulation.scenario.ScenarioCluster;
-import dev.regent.core.values.Pressure;
 import dev.regent.protocol.messages.Request;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /** Draws faults and operator commands from the seed until the final, fault-free part of the run. */
 final class Faults {
@@ -119,9 +117,7 @@ final class Faults {
     if (member.isUp()) {
       world.trace(member.me(), () -> "reads: lease " + lease.toMillis() + " ms");
       member.reloadLease(lease);
-      // The two choices come from the time, so that they do not change the other random numbers.
-      long choice = Math.floorMod(scheduler.now(), 6);
-      member.load(Optional.of(Pressure.RUN_QUEUE).filter(it -> choice == 0), choice < 3);
+      member.adaptLease(scheduler.chance(0.5));
     }
     scheduler.after(scheduler.between(0, Scheduler.SECOND), this::reloadLease);
   }

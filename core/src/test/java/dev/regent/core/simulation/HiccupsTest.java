@@ -30,6 +30,33 @@ class HiccupsTest {
   }
 
   @Test
+  void thePrimaryStaysWhenItIsPaused() {
+    assertThat(elections(10, (it, time) -> it.pause(List.of(it.primary()), time))).isZero();
+  }
+
+  @Test
+  void thePrimaryStaysWhenItStallsJustAfterTheStandbysRestart() {
+    BiConsumer<DefaultCluster, Long> hiccup =
+        (it, time) -> {
+          it.world().faults().injection().downNode(it.standby());
+          it.world().faults().injection().boot(it.standby());
+          it.stall(it.primary(), time);
+        };
+    assertThat(elections(10, hiccup)).isZero();
+  }
+
+  @Test
+  void aFrozenPrimaryIsReplacedAfterItsLeaseAndHalfOfTheHold() {
+    DefaultCluster cluster = DefaultCluster.start(0);
+    Epoch before = cluster.state().epoch();
+    cluster.pause(List.of(cluster.primary()), 60 * Scheduler.SECOND);
+    cluster.simulation().pass(5500 * Scheduler.MILLI);
+    assertThat(cluster.state().epoch()).isEqualTo(before);
+    cluster.simulation().pass(Scheduler.SECOND);
+    assertThat(cluster.state().epoch()).isNotEqualTo(before);
+  }
+
+  @Test
   void thePrimaryStaysWhenTheStandbyOrTheArbiterIsCutOff() {
     assertThat(elections(5, (it, time) -> it.blackOut(List.of(it.standby()), time))).isZero();
     assertThat(elections(5, (it, time) -> it.blackOut(List.of(it.arbiter()), time))).isZero();

@@ -105,6 +105,9 @@ public record SimulationSettings(
         settings.pace());
   }
 
+  /** The hold is short, so that it often expires before a fault ends. */
+  private static final Duration HOLD = Duration.ofSeconds(3);
+
   private static Rules.Timing timing(
       SplittableRandom dice, int shortestLease, Duration witnessGone) {
     return new Rules.Timing(
@@ -115,7 +118,8 @@ public record SimulationSettings(
         Duration.ofSeconds(dice.nextInt(3, 10)),
         Duration.ofSeconds(dice.nextInt(3, 10)),
         witnessGone,
-        UNRESPONSIVE);
+        UNRESPONSIVE,
+        HOLD);
   }
 
   /** In half of the clusters a silent witness soon loses its vote. */
@@ -170,7 +174,8 @@ public record SimulationSettings(
             Duration.ofSeconds(5),
             Duration.ofSeconds(5),
             Duration.ofSeconds(4),
-            UNRESPONSIVE),
+            UNRESPONSIVE,
+            HOLD),
         0,
         1000,
         0,
@@ -243,7 +248,8 @@ public record SimulationSettings(
         timing.handover(),
         timing.timeout(),
         timing.witnessGone(),
-        timing.unresponsive());
+        timing.unresponsive(),
+        timing.hold());
   }
 
   boolean leasesDiffer() {

@@ -144,11 +144,6 @@ final class DiagnosticOperations implements Diagnostics {
   }
 
   @Override
-  public boolean isCrowded() {
-    return process.postmaster().isCrowded();
-  }
-
-  @Override
   public Optional<Finding> settingsProblem() {
     String reason = files.configuration().setAside();
     return reason.isEmpty()

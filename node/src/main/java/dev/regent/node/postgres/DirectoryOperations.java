@@ -181,7 +181,8 @@ final class DirectoryOperations implements Directory {
         () -> {
           prepareReplacement();
           Optional<KeptCopies.Reason> aside = preservation.run(retention, source);
-          Callable<DataDirectory.Present> clone = () -> newStandby.from(source, retention, aside, isCurrent);
+          Callable<DataDirectory.Present> clone =
+              () -> newStandby.from(source, retention, aside, isCurrent);
           try {
             finalArchiving.run();
             LogicalSlots.in(files.data());

@@ -53,14 +53,6 @@ public record ControlGroups(Path root) {
         : Double.POSITIVE_INFINITY;
   }
 
-  /** Whether the scheduler treats the service or container of this process as one group. */
-  public boolean isScheduledAsGroup() {
-    Optional<String> legacy = path("cpu");
-    return legacy.isPresent()
-        ? !legacy.get().equals("/") && legacy.equals(path("pids"))
-        : of("cpu").stream().limit(1).anyMatch(it -> Files.exists(it.resolve("cpu.weight")));
-  }
-
   private Optional<String> path(String controller) {
     return read(root.resolve("proc/self/cgroup"))
         .lines()

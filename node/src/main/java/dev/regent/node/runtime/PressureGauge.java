@@ -1,6 +1,5 @@
 package dev.regent.node.runtime;
 
-import dev.regent.core.values.Pressure;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +20,6 @@ public final class PressureGauge {
   private static final Pattern RUNNABLE = Pattern.compile("(\\d+)/");
   private static final Pattern THROTTLED = Pattern.compile("nr_throttled (\\d+)");
   private static final Pattern SOME_STALLED = Pattern.compile("some .* total=(\\d+)");
-  private static final Pattern ALL_STALLED = Pattern.compile("full .* total=(\\d+)");
   private static final Pattern ALLOWED = Pattern.compile("Cpus_allowed_list:\\s*(\\S+)");
 
   /** This is computed when the node starts, because it binds itself to one CPU during a peak. */
@@ -44,9 +42,8 @@ public final class PressureGauge {
         List.of(
             // A limit applies to periods of 100 ms, so this rate means most of them.
             new Rate(Pressure.CPU_LIMIT, throttling(groups), THROTTLED, 6, 400, now),
-            // These two count microseconds, so the rates mean a fifth and half of the time.
-            new Rate(Pressure.MEMORY, stalls(groups, "memory"), SOME_STALLED, 200_000, 900, now),
-            new Rate(Pressure.DISK, stalls(groups, "io"), ALL_STALLED, 500_000, 2000, now));
+            // This counts microseconds, so the rate means a fifth of the time.
+            new Rate(Pressure.MEMORY, memoryStalls(groups), SOME_STALLED, 200_000, 900, now));
   }
 
   public static PressureGauge ofProcess() {
@@ -81,12 +78,12 @@ public final class PressureGauge {
   }
 
   /** Returns the pressure stall information of this process's group, or else of the machine. */
-  private static Path stalls(ControlGroups groups, String resource) {
-    return groups.of(resource).stream()
-        .map(group -> group.resolve(resource + ".pressure"))
+  private static Path memoryStalls(ControlGroups groups) {
+    return groups.of("memory").stream()
+        .map(group -> group.resolve("memory.pressure"))
         .filter(Files::exists)
         .findFirst()
-        .orElse(groups.root().resolve("proc/pressure").resolve(resource));
+        .orElse(groups.root().resolve("proc/pressure/memory"));
   }
 
   /** Counts the CPUs in a list such as {@code 0-3,8}. */

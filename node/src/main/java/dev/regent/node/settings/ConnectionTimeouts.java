@@ -69,10 +69,11 @@ public record ConnectionTimeouts(Duration lease, Duration hold) {
 
   /**
    * Returns {@code wal_sender_timeout} and {@code wal_receiver_timeout} between members. PostgreSQL
-   * asks for a reply only after half of that time, so the other half must cover the lease.
+   * asks for a reply only after half of that time, so the other half must cover a stall for which
+   * the standbys wait. A kernel answers keepalives, but only a running process sends this reply.
    */
   public int walTimeoutSeconds() {
-    return 2 * (seconds(lease) + 1);
+    return 2 * (seconds(lease.plus(hold.dividedBy(2))) + 1);
   }
 
   /**
@@ -80,7 +81,7 @@ public record ConnectionTimeouts(Duration lease, Duration hold) {
    * doubles the interval between retransmissions.
    */
   public int replicationUserTimeoutSeconds() {
-    return walTimeoutSeconds() - 1;
+    return 2 * seconds(lease) + 1;
   }
 
   private static int seconds(Duration time) {

@@ -2,6 +2,7 @@ package dev.regent.node.settings;
 
 import com.typesafe.config.Config;
 import dev.regent.core.decision.state.Durations;
+import dev.regent.core.decision.state.Rules;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.settings.NodeSettings.Fence;
 import dev.regent.node.settings.NodeSettings.Hooks;
@@ -95,10 +96,10 @@ final class SettingsDraft {
     time = regent.section("timing");
     postgres = regent.section("postgres");
     Duration probeDeadline = postgres.duration("probe-deadline");
-    Timing timing = timing(time, probeDeadline);
-    Path witness = witness(regent.section("witness"));
     firewall = regent.section("fence");
     Fence fence = fence(firewall);
+    Timing timing = timing(time, probeDeadline, fence);
+    Path witness = witness(regent.section("witness"));
     Section managed = regent.section("management");
     Tls tls = tls(regent.section("tls"), witness);
     Hooks hooks = hooks(regent.section("hooks"));
@@ -231,12 +232,15 @@ final class SettingsDraft {
    * Reads the timeouts, and adapts the defaults to the values that the operator has set. For
    * example, a shorter lease needs more frequent heartbeats.
    */
-  private static Timing timing(Section section, Duration probeDeadline) {
+  private static Timing timing(Section section, Duration probeDeadline, Fence fence) {
     Duration heartbeat = section.duration("heartbeat-interval");
     Duration lease = section.duration("lease");
     Duration unresponsive = section.duration("unresponsive-after");
     if (section.isDefault("lease")) {
-      lease = atLeast(lease, HEARTBEATS_PER_LEASE, heartbeat);
+      // The process fence ends all sessions before its lease expires, so adapting would be too
+      // late.
+      Duration least = fence.kind() == Fence.Kind.PROCESS ? Rules.LONGEST_ADAPTED_LEASE : lease;
+      lease = atLeast(least, HEARTBEATS_PER_LEASE, heartbeat);
     } else if (section.isDefault("heartbeat-interval")
         && !isAtLeast(lease, HEARTBEATS_PER_LEASE, heartbeat)) {
       heartbeat = Duration.ofMillis(Math.max(1, lease.toMillis() / HEARTBEATS_PER_LEASE));

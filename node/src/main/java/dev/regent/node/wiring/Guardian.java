@@ -5,6 +5,8 @@ import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.TimingBuilder;
 import dev.regent.core.report.MemberFindings;
+import dev.regent.core.values.Marking;
+import dev.regent.core.values.PortState;
 import dev.regent.node.addresses.AddressFile;
 import dev.regent.node.addresses.AddressWatch;
 import dev.regent.node.api.MemberExtension;
@@ -49,6 +51,7 @@ import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.values.Member;
+import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import java.time.Duration;
 import java.util.List;
@@ -193,7 +196,12 @@ final class Guardian {
         context.spawn(RetryingRequest.create(peers, events), "retrying-request");
     ActorRef<Heartbeat.Command> heartbeat =
         context.spawn(
-            Heartbeat.create(peers, heartbeats(timing), load(), timing.witnessGone(), events),
+            Heartbeat.create(
+                peers,
+                heartbeats(timing),
+                lease -> longerLease = lease,
+                timing.witnessGone(),
+                events),
             "heartbeat");
     data.ifPresent(
         side ->
@@ -296,15 +304,7 @@ final class Guardian {
     return effect -> {
       switch (effect) {
         case Effect.Ask ask -> requests.tell(new RetryingRequest.Send(ask));
-        case Effect.ProbePrimary(var primary) ->
-            currentMembers
-                .member(primary)
-                .ifPresent(
-                    it ->
-                        NodeProbe.start(
-                            it.host(),
-                            it.port(),
-                            responds -> events.tell(new Event.PrimaryProbed(responds))));
+        case Effect.ProbePrimary(var primary) -> probe(primary, events);
         case Effect.Reply(long replyId, var answer) -> pendingReplies.answer(replyId, answer);
         case Effect.RecordDetachment(var epoch) -> witness.tell(new Witness.Detach(epoch));
         case Effect.SendHeartbeats instruction -> heartbeat.tell(new Heartbeat.Begin(instruction));
@@ -371,11 +371,19 @@ final class Guardian {
     return new Heartbeat.SetTiming(timing.heartbeatInterval(), timing.lease(), timing.adapts());
   }
 
-  private Heartbeat.Load load() {
-    Optional<MemberPressure> pressure =
-        data.map(it -> new MemberPressure(it.postgres().diagnostics()));
-    return new Heartbeat.Load(
-        () -> pressure.flatMap(MemberPressure::read), lease -> longerLease = lease);
+  /** Waiting for a stalled primary helps only if its kernel holds the sessions meanwhile. */
+  private void probe(MemberId primary, ActorRef<Event> events) {
+    boolean holdsSessions =
+        settings.fence().kind() == NodeSettings.Fence.Kind.NFTABLES
+            && currentMembers.otherData().stream()
+                .allMatch(it -> currentMembers.marking(it.name()).equals(Marking.USUAL));
+    Consumer<PortState> report = result -> events.tell(new Event.PrimaryProbed(result));
+    currentMembers
+        .member(primary)
+        .filter(it -> holdsSessions)
+        .ifPresentOrElse(
+            it -> NodeProbe.start(it.host(), it.port(), report),
+            () -> report.accept(PortState.CLOSED));
   }
 
   private void setMembers(MemberList memberList) {
@@ -431,6 +439,7 @@ final class Guardian {
             .lease(settings.timing().lease())
             .dropAfter(settings.replication().dropAfter())
             .goneAfter(settings.replication().goneAfter())
+            .hold(settings.timing().hold())
             .resignHold(settings.timing().resignHold())
             .handover(settings.timing().handover())
             .timeout(settings.replication().timeout())

@@ -25,7 +25,6 @@ import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.runtime.LastCrash;
 import dev.regent.node.runtime.LogQueue;
 import dev.regent.node.runtime.MemoryLock;
-import dev.regent.node.runtime.SpawnHelper;
 import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.OverriddenSettings;
@@ -134,7 +133,6 @@ public final class Node {
    * @return the exit status
    */
   public static int run(NodeSettings settings, WrittenSettings written, List<AddOn> addOns) {
-    SpawnHelper.pin();
     // Report in the background, so that startup does not wait for it.
     Threads.platform("last crash", LastCrash::report);
     Node node;

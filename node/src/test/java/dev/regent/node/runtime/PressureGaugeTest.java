@@ -2,7 +2,6 @@ package dev.regent.node.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.core.values.Pressure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,30 +73,14 @@ class PressureGaugeTest {
     assertThat(new ControlGroups(root).cpuLimit()).isEqualTo(0.5);
   }
 
-  @ParameterizedTest
-  @CsvSource({"memory, MEMORY", "io, DISK"})
-  void longStallsArePressure(String resource, Pressure expected) throws IOException {
+  @Test
+  void longWaitsForMemoryArePressure() throws IOException {
     String stalls = "some avg10=0.00 total=%1$d\nfull avg10=0.00 total=%1$d";
-    write("proc/pressure/" + resource, stalls.formatted(9_000_000));
+    write("proc/pressure/memory", stalls.formatted(9_000_000));
     PressureGauge gauge = new PressureGauge(root, 0);
-    write("proc/pressure/" + resource, stalls.formatted(9_100_000));
+    write("proc/pressure/memory", stalls.formatted(9_100_000));
     assertThat(gauge.read(2 * SECOND)).isEmpty();
-    write("proc/pressure/" + resource, stalls.formatted(10_500_000));
-    assertThat(gauge.read(4 * SECOND)).contains(expected);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "1:cpu:/docker/1;2:pids:/docker/1, true",
-    "1:cpu:/;2:pids:/, false",
-    "1:cpu:/system.slice;2:pids:/system.slice/regent.service, false",
-    "0::/system.slice, true",
-    "0::/system.slice/regent.service, false"
-  })
-  void aGroupCountsOnlyIfItHasTheCpuController(String lines, boolean expected) throws IOException {
-    write("proc/self/cgroup", lines.replace(';', '\n'));
-    write("sys/fs/cgroup/system.slice/cpu.weight", "100");
-    write("sys/fs/cgroup/system.slice/regent.service/cpu.stat", "");
-    assertThat(new ControlGroups(root).isScheduledAsGroup()).isEqualTo(expected);
+    write("proc/pressure/memory", stalls.formatted(10_500_000));
+    assertThat(gauge.read(4 * SECOND)).contains(Pressure.MEMORY);
   }
 }

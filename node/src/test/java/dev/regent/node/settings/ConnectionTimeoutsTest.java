@@ -25,8 +25,8 @@ class ConnectionTimeoutsTest {
   }
 
   @ParameterizedTest(name = "lease {0} ms => WAL timeout {1} s")
-  @CsvSource({"300, 4, 3, 3", "900, 4, 3, 3", "10000, 22, 21, 11"})
-  void replicationOutlastsTheLease(long lease, int wal, int user, int probes) {
+  @CsvSource({"300, 14, 3, 3", "900, 14, 3, 3", "10000, 32, 21, 11"})
+  void replicationOutlastsAStallOfThePrimary(long lease, int wal, int user, int probes) {
     ConnectionTimeouts timeouts =
         new ConnectionTimeouts(Duration.ofMillis(lease), Duration.ofSeconds(10));
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,6 +135,15 @@ public final class Cluster implements AutoCloseable {
   /** The members' configuration. */
   public Path configuration() {
     return folder.resolve("application.conf");
+  }
+
+  /** Appends lines to the configuration of all members. */
+  public void configure(String lines) {
+    try {
+      Files.writeString(configuration(), "\n" + lines + "\n", StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns a member's configuration file. A member that was added later has its own. */

@@ -39,7 +39,7 @@ public sealed interface Effect {
    */
   record Ask(long round, Set<MemberId> to, Request request) implements ToActuator {}
 
-  /** Checks on a new connection whether the primary's node is running and reachable. */
+  /** Connects to the primary's {@code port}. Answered by {@link Event.PrimaryProbed}. */
   record ProbePrimary(MemberId primary) implements ToActuator {}
 
   /** Answers a request of another member or of an operator. */

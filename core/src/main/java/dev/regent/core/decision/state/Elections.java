@@ -12,8 +12,7 @@ import java.util.Optional;
  * @param yieldedAt when this member learned of another member's election; empty if it has requested
  *     votes or received a heartbeat since
  * @param yields how often this member has yielded since the last heartbeat
- * @param primaryAnsweredAt when the primary's node answered a probe; empty if a heartbeat has
- *     arrived since
+ * @param probe the probes of the primary since its last heartbeat
  * @param promotionTimeouts how many of this member's promotions have timed out since it was last
  *     the primary
  */
@@ -22,7 +21,7 @@ public record Elections(
     Epoch requested,
     Optional<Moment> yieldedAt,
     int yields,
-    Optional<Moment> primaryAnsweredAt,
+    Optional<PrimaryProbe> probe,
     int promotionTimeouts)
     implements ElectionsBuilder.With {
   public static final Elections NONE =

@@ -3,6 +3,7 @@ package dev.regent.core.decision.state;
 import dev.regent.core.values.BegunPromotion;
 import dev.regent.core.values.FetchedWal;
 import dev.regent.core.values.Health;
+import dev.regent.core.values.PortState;
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.core.values.ReplicationView;
 import dev.regent.protocol.messages.Answer;
@@ -92,7 +93,7 @@ public sealed interface Event {
   record GossipObserved(Set<MemberId> lost) implements FromMembers {}
 
   /** The result of {@link Effect.ProbePrimary}. */
-  record PrimaryProbed(boolean responds) implements FromMembers {}
+  record PrimaryProbed(PortState result) implements FromMembers {}
 
   // From the heartbeat.
 

@@ -103,6 +103,7 @@ public final class Rules {
    * @param timeout how long a standby waits for WAL before it reconnects or is cloned
    * @param witnessGone how long a voter may be unreachable before it is removed from the voters
    * @param unresponsive how long PostgreSQL may fail to answer while its processes run
+   * @param hold how long a primary holds its sessions after its lease has expired
    */
   @RecordBuilder
   public record Timing(
@@ -113,7 +114,8 @@ public final class Rules {
       Duration handover,
       Duration timeout,
       Duration witnessGone,
-      Duration unresponsive) {}
+      Duration unresponsive,
+      Duration hold) {}
 
   /**
    * Returns these rules adapted to a cluster state. They use the member list of the cluster state,

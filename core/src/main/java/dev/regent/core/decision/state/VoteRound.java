@@ -41,8 +41,6 @@ public record VoteRound(
      * The pre-vote: the witnesses say whether they would vote in this epoch, but promise nothing.
      */
     ASKING_WOULD_YOU,
-    /** The pre-vote succeeded late, so this member checks whether the primary is back. */
-    PROBING_PRIMARY,
     /** The pre-vote succeeded, but the round ends because failover is manual. */
     WITHHELD,
     /** This member's own witness is asked to promise the epoch. */
@@ -69,18 +67,6 @@ public record VoteRound(
    * will vote as soon as the old primary's lease expires.
    */
   private static final Duration RETRY_DELAY = Duration.ofMillis(25);
-
-  /**
-   * A pre-vote that succeeds this long after the primary's lease has expired suggests that the
-   * whole network was down, and not the primary.
-   */
-  private static final Duration LATE = Duration.ofMillis(300);
-
-  /** How long after the expiry of its lease a primary is still given the chance to return. */
-  private static final Duration RETURN_PERIOD = Duration.ofSeconds(10);
-
-  /** A probe has shorter timeouts of its own, but they do not cover a DNS lookup. */
-  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
   public VoteRound {
     granted = Map.copyOf(granted);
@@ -178,7 +164,7 @@ public record VoteRound(
   }
 
   public VoteRound answered(Event.Answered event, DecisionContext context) {
-    if (event.round() != round || stage == Stage.PROBING_PRIMARY) {
+    if (event.round() != round) {
       return this;
     }
     return switch (event.answer()) {
@@ -207,12 +193,9 @@ public record VoteRound(
 
   /**
    * Repeats the pre-vote with the witnesses that have not agreed yet. That is safe, because a
-   * pre-vote makes no promises. Also ends a probe of the primary that takes too long.
+   * pre-vote makes no promises.
    */
   public VoteRound retryIfDue(DecisionContext context) {
-    if (stage == Stage.PROBING_PRIMARY && askedAt.isOlderThan(PROBE_TIMEOUT, context.now())) {
-      return proceedAfterProbe(context);
-    }
     boolean due = mayAskAgain(context) && context.now().isBefore(until);
     if (stage != Stage.ASKING_WOULD_YOU || refusals.isEmpty() || !due || isHeld(context)) {
       return this;
@@ -244,7 +227,7 @@ public record VoteRound(
     boolean majority = hasMajority(granted.keySet(), context);
     return switch (stage) {
       case ASKING_WOULD_YOU ->
-          majority && granted.containsKey(context.me()) ? afterPreVote(context) : this;
+          majority && granted.containsKey(context.me()) ? requestVotes(context) : this;
       case PROMISING -> {
         if (majority) { // This member is the only voter.
           yield withStage(Stage.ELECTED);
@@ -253,46 +236,8 @@ public record VoteRound(
         yield stage(Stage.COLLECTING, epoch, asked, context).withGranted(granted);
       }
       case COLLECTING -> majority ? withStage(Stage.ELECTED) : this;
-      case PROBING_PRIMARY, WITHHELD, ELECTED -> this;
+      case WITHHELD, ELECTED -> this;
     };
-  }
-
-  /**
-   * Probes the primary if the pre-vote was late, and otherwise requests the votes. After an outage
-   * of the whole network, it is a matter of chance whether TCP first retransmits the pre-vote or
-   * the primary's heartbeats, and an election would end all sessions.
-   */
-  private VoteRound afterPreVote(DecisionContext context) {
-    Facts facts = context.facts();
-    ClusterState known = facts.clusterState().orElseThrow();
-    boolean probes =
-        facts.witnesses().leaseEnd(context.rules().lease()).isOlderThan(LATE, context.now())
-            && mayPrimaryReturn(known, context)
-            // The witness of a primary that still sends heartbeats would have refused.
-            && !granted.containsKey(known.primary())
-            && facts.elections().primaryAnsweredAt().isEmpty();
-    if (!probes) {
-      return requestVotes(context);
-    }
-    context.emit(new Effect.ProbePrimary(known.primary()));
-    return stage(Stage.PROBING_PRIMARY, epoch, round, context);
-  }
-
-  /**
-   * Whether the primary could resume its heartbeats: they have stopped only recently, it has not
-   * resigned, and no later epoch has been promised.
-   */
-  public static boolean mayPrimaryReturn(ClusterState known, DecisionContext context) {
-    WitnessKnowledge own = context.facts().witnesses();
-    return own.heardUnder().equals(known.epoch())
-        && own.promise().equals(known.epoch())
-        && !context.facts().hasResigned(known.epoch())
-        && own.leaseEnd(context.rules().lease()).isNewerThan(RETURN_PERIOD, context.now());
-  }
-
-  /** Requests the votes, because the primary did not answer the probe. */
-  public VoteRound proceedAfterProbe(DecisionContext context) {
-    return isLost(context) ? this : requestVotes(context);
   }
 
   private VoteRound requestVotes(DecisionContext context) {
@@ -303,7 +248,7 @@ public record VoteRound(
 
   /** Whether this round has gone beyond the pre-vote, which binds no witness. */
   public boolean isPastPreVote() {
-    return stage != Stage.ASKING_WOULD_YOU && stage != Stage.PROBING_PRIMARY;
+    return stage != Stage.ASKING_WOULD_YOU;
   }
 
   /** Whether this member's own witness, or too many others, have promised the epoch to a rival. */
@@ -333,7 +278,6 @@ public record VoteRound(
     WitnessKnowledge own = context.facts().witnesses();
     return switch (stage) {
       case ASKING_WOULD_YOU -> !epoch.isAfter(own.promise());
-      case PROBING_PRIMARY -> !epoch.isAfter(own.promise()) || own.heardAt().isAfter(askedAt);
       case WITHHELD -> true;
       case PROMISING -> !refusals.isEmpty();
       case COLLECTING -> {

@@ -29,7 +29,8 @@ public final class Scenario {
           Duration.ofSeconds(20),
           Duration.ofSeconds(2),
           Duration.ofSeconds(1000),
-          Duration.ofSeconds(10));
+          Duration.ofSeconds(10),
+          Duration.ZERO);
 
   private final List<MemberId> data;
   private final List<MemberId> members;

@@ -10,6 +10,7 @@ import dev.regent.core.simulation.exhaustive.Cluster.World;
 import dev.regent.core.simulation.exhaustive.Host.Node;
 import dev.regent.core.simulation.invariants.Violation;
 import dev.regent.core.simulation.member.ShellClause;
+import dev.regent.core.values.PortState;
 import dev.regent.protocol.values.MemberId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -119,7 +120,7 @@ final class Succession {
       case Effect.RecordDetachment(var epoch) -> envelopes.recordDetachment(who, epoch);
       case Effect.SendHeartbeats heartbeat -> node(who, it -> it.heartbeat(Optional.of(heartbeat)));
       // A probe can only delay an election, and the search already tries every delay.
-      case Effect.ProbePrimary probe -> soon(who, new Event.PrimaryProbed(false));
+      case Effect.ProbePrimary probe -> soon(who, new Event.PrimaryProbed(PortState.SILENT));
       case Effect.StopHeartbeats stop -> node(who, it -> it.heartbeat(Optional.empty()));
       case Effect.Exit exit -> machines.crash(who);
       case Effect.ToFence instruction -> machines.obey(who, instruction);

@@ -75,7 +75,8 @@ public final class History {
   }
 
   /**
-   * Whether the member has lost its record with a revision of its own that has reached another member since.
+   * Whether the member has lost its record with a revision of its own that has reached another
+   * member since.
    */
   public boolean hasLostOwnRevision(MemberId member) {
     return lostByAuthor.stream()

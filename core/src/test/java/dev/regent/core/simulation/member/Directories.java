@@ -153,7 +153,9 @@ final class Directories {
         });
   }
 
-  /** A base backup fails if its session ends, or if its source is promoted or has another system. */
+  /**
+   * A base backup fails if its session ends, or if its source is promoted or has another system.
+   */
   private void cloned(Server source, long mine, boolean same, boolean wasBetter) {
     if (!same || breaksOff(source, mine)) {
       fail(Operation.CLONE, "the copy broke off");

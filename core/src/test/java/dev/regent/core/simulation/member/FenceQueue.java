@@ -16,9 +16,6 @@ final class FenceQueue {
   private static final long AGAIN = 50 * Scheduler.MILLI;
   private static final long SLOW = 50 * Scheduler.MILLI;
 
-  /** The hold is short, so that it often expires before a fault ends. */
-  private static final long HOLD = 3 * Scheduler.SECOND;
-
   private final Node node;
   private final Scheduler scheduler;
   private final Deque<Effect.ToFence> waiting = new ArrayDeque<>();
@@ -41,7 +38,7 @@ final class FenceQueue {
   }
 
   private void next() {
-    if (!busy && leaseEnd.filter(end -> end + HOLD > node.now()).isEmpty()) {
+    if (!busy && leaseEnd.filter(end -> end + hold() > node.now()).isEmpty()) {
       waiting.remove(new Effect.HoldSessions(true));
     }
     if (busy || waiting.isEmpty()) {
@@ -63,7 +60,7 @@ final class FenceQueue {
         beginLease(until, open -> opened(until, open));
       }
       case Effect.HoldSessions(boolean armed) -> {
-        long left = armed ? left(leaseEnd.orElseThrow()) + HOLD : 0;
+        long left = armed ? left(leaseEnd.orElseThrow()) + hold() : 0;
         apply(
             () -> {
               if (armed) { // Disarming leaves the provisional hold.
@@ -150,6 +147,10 @@ final class FenceQueue {
     if (hasHold && overdueIn > 0) {
       waiting.addFirst(new Effect.HoldSessions(false));
     }
+  }
+
+  private long hold() {
+    return node.member().rules().timing().hold().toNanos();
   }
 
   private void holdChanged(boolean armed) {
@@ -278,7 +279,7 @@ final class FenceQueue {
     boolean timed = node.environment().keeps(ShellClause.S10_THE_KERNEL_HOLDS_THE_LEASE);
     node.member().kernel().open(timed ? end(left) : Long.MAX_VALUE);
     // The provisional hold lasts longest if the successor's notice is lost.
-    node.member().kernel().hold(end(left + HOLD));
+    node.member().kernel().hold(end(left + hold()));
   }
 
   private long end(long left) {

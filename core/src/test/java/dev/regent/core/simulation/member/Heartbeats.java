@@ -82,7 +82,7 @@ final class Heartbeats {
     if (!node.environment().keeps(ShellClause.S10_THE_LEASE_END_NEVER_MOVES_BACK)) {
       heartbeat.forgetAskedLease();
     }
-    long sequence = heartbeat.send(node.member().pressure(), node.now());
+    long sequence = heartbeat.send(node.now());
     Request.Heartbeat request =
         new Request.Heartbeat(now.epoch(), now.revision(), sequence, heartbeat.askedNanos());
     for (MemberId to : recipients) {

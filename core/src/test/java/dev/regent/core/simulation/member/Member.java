@@ -7,7 +7,6 @@ import dev.regent.core.simulation.engine.Life;
 import dev.regent.core.simulation.model.Kernel;
 import dev.regent.core.simulation.model.Server;
 import dev.regent.core.simulation.model.TableFiles;
-import dev.regent.core.values.Pressure;
 import dev.regent.core.voter.SimulatedWitness;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
@@ -32,7 +31,6 @@ public final class Member {
   private long fullUntil;
   private int starts;
   private boolean adapts;
-  private Optional<Pressure> pressure = Optional.empty();
   private boolean manualFailover;
 
   /** The directories that were set aside because they have an intact file that the source lacks. */
@@ -87,17 +85,9 @@ public final class Member {
     return manualFailover;
   }
 
-  /**
-   * Sets the pressure on the machine, and whether the lease adapts. A member whose lease does not
-   * adapt sends the heartbeats of Regent 0.4.0.
-   */
-  public void load(Optional<Pressure> next, boolean mayAdapt) {
-    pressure = next;
+  /** A member whose lease does not adapt sends the heartbeats of Regent 0.4.0. */
+  public void adaptLease(boolean mayAdapt) {
     adapts = mayAdapt;
-  }
-
-  Optional<Pressure> pressure() {
-    return pressure;
   }
 
   boolean adapts() {

@@ -10,6 +10,7 @@ import dev.regent.core.decision.state.Transition;
 import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.simulation.engine.Life;
 import dev.regent.core.simulation.engine.Scheduler;
+import dev.regent.core.values.PortState;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.messages.Request;
@@ -188,16 +189,15 @@ public final class Node {
     }
   }
 
-  /** A probe takes two round trips, or fails after the timeout for its connection. */
+  /** A probe takes one round trip, or times out. A dead machine may or may not refuse it. */
   private void probe(MemberId primary) {
-    Node its = environment.member(primary).node();
-    boolean responds =
-        its != null
-            && its.life().runs(scheduler.now())
-            && environment.links().isWhole(member.me(), primary);
+    boolean isUp = environment.member(primary).isUp();
+    boolean isSilent =
+        !environment.links().isWhole(member.me(), primary) || (!isUp && scheduler.chance(0.5));
+    PortState result = isSilent ? PortState.SILENT : isUp ? PortState.OPEN : PortState.CLOSED;
     later(
-        responds ? 4 * environment.links().delay() : 150 * Scheduler.MILLI,
-        () -> tell(new Event.PrimaryProbed(responds)));
+        isSilent ? 200 * Scheduler.MILLI : 2 * environment.links().delay(),
+        () -> tell(new Event.PrimaryProbed(result)));
   }
 
   /** While the disk is full, checks for free space once per second. */

@@ -6,7 +6,6 @@ import dev.regent.core.decision.state.Moment;
 import dev.regent.core.lease.AdaptiveLease;
 import dev.regent.core.lease.PendingHeartbeats;
 import dev.regent.core.lease.WitnessLiveness;
-import dev.regent.core.values.Pressure;
 import dev.regent.node.network.messaging.Peers;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Reply;
@@ -18,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -45,15 +43,6 @@ public final class Heartbeat {
   public record SetTiming(Duration interval, Duration lease, boolean adapts) implements Command {}
 
   /**
-   * The member's load.
-   *
-   * @param pressure measures the machine. It must not block
-   * @param status receives the lease whenever it differs from the configured one, and empty after
-   */
-  public record Load(
-      Supplier<Optional<Pressure>> pressure, Consumer<Optional<LongerLease>> status) {}
-
-  /**
    * Makes each heartbeat say whether {@code remote_apply} is suspended. The test must not block.
    */
   public record ReportReplay(BooleanSupplier isSkipped) implements Command {}
@@ -74,7 +63,7 @@ public final class Heartbeat {
   private final ActorRef<Event> coordinator;
   private final ActorRef<Reply> replyTo;
   private final TimerScheduler<Command> timers;
-  private final Load load;
+  private final Consumer<Optional<LongerLease>> status;
   private final AdaptiveLease lease = new AdaptiveLease();
   private BooleanSupplier skipsReplay = () -> false;
   private Duration interval;
@@ -83,14 +72,14 @@ public final class Heartbeat {
   private Heartbeat(
       Peers peers,
       SetTiming timing,
-      Load load,
+      Consumer<Optional<LongerLease>> status,
       Duration witnessGone,
       ActorRef<Event> coordinator,
       ActorRef<Reply> replyTo,
       TimerScheduler<Command> timers) {
     this.peers = peers;
     this.interval = timing.interval();
-    this.load = load;
+    this.status = status;
     lease.configure(timing.lease(), timing.adapts());
     this.witnessGone = witnessGone;
     this.coordinator = coordinator;
@@ -101,10 +90,15 @@ public final class Heartbeat {
   /**
    * Creates the actor, which sends nothing before {@link Begin}.
    *
+   * @param status receives the lease whenever it differs from the configured one, and empty after
    * @param witnessGone how long a witness may be silent before it is reported
    */
   public static Behavior<Command> create(
-      Peers peers, SetTiming timing, Load load, Duration witnessGone, ActorRef<Event> coordinator) {
+      Peers peers,
+      SetTiming timing,
+      Consumer<Optional<LongerLease>> status,
+      Duration witnessGone,
+      ActorRef<Event> coordinator) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -112,7 +106,7 @@ public final class Heartbeat {
                     new Heartbeat(
                             peers,
                             timing,
-                            load,
+                            status,
                             witnessGone,
                             coordinator,
                             context.messageAdapter(Reply.class, Replied::new),
@@ -188,7 +182,7 @@ public final class Heartbeat {
               }
               case End end -> {
                 timers.cancelAll();
-                load.status().accept(Optional.empty());
+                status.accept(Optional.empty());
                 reported = Optional.empty();
                 yield idle(pending.cleared());
               }
@@ -249,9 +243,8 @@ public final class Heartbeat {
 
   private PendingHeartbeats send(
       Effect.SendHeartbeats effect, PendingHeartbeats pending, Set<MemberId> to) {
-    Optional<Pressure> pressure = load.pressure().get();
     long now = System.nanoTime();
-    PendingHeartbeats next = pending.send(now, lease.next(pressure, now).toNanos());
+    PendingHeartbeats next = pending.send(now, lease.next(now).toNanos());
     long sequence = next.sequence();
     Request.Heartbeat heartbeat =
         new Request.Heartbeat(
@@ -274,6 +267,6 @@ public final class Heartbeat {
           () -> LOG.info("this primary asks for the configured lease again"));
     }
     reported = longer;
-    load.status().accept(longer);
+    status.accept(longer);
   }
 }

@@ -83,13 +83,13 @@ public final class SignalShell implements Closeable {
   }
 
   /**
-   * Sends the signal to one process and waits until it has been sent. Returns false if the shell
-   * has exited or hangs.
+   * Sends the signal to these processes and waits until it has been sent. Returns false if the
+   * shell has exited or hangs.
    */
-  public boolean trySend(String name, long pid) {
+  public boolean trySend(String name, long... pids) {
     turn.lock();
     try {
-      send(name, pid);
+      send(name, pids);
       shell.send("\n");
       return awaitAnswer();
     } catch (IOException e) {

@@ -1,52 +1,55 @@
 package dev.regent.node.network.messaging;
 
+import dev.regent.core.values.PortState;
+import dev.regent.node.runtime.AddressBook;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Threads;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketException;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Checks whether another member's node is running and reachable right now. It uses a new TCP
- * connection, because after a network outage the existing connections stay silent until their next
- * retransmission. The result is not authenticated, so it may delay an election but never decide
- * one.
+ * Checks whether another member's kernel accepts a new TCP connection for its node. The result is
+ * not authenticated, so it may delay an election but never decide one.
  */
 public final class NodeProbe {
-  /** Enough for one round trip between distant zones. A failover may have to wait this long. */
-  private static final int CONNECT_TIMEOUT_MILLIS = 150;
+  /** A second attempt begins after this time, and both end after twice this time. */
+  private static final Duration ATTEMPT_INTERVAL = Duration.ofMillis(100);
 
-  private static final int CLOSE_TIMEOUT_MILLIS = 500;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private NodeProbe() {}
 
-  /** Probes a node's port without blocking, and reports the result on another thread. */
-  public static void start(String host, int port, Consumer<Boolean> result) {
-    Threads.virtual("node probe", () -> result.accept(responds(host, port)));
+  /** Probes the host's last known address, because DNS may have failed with the primary. */
+  public static void start(String host, int port, Consumer<PortState> result) {
+    AddressBook.ofProcess().of(host).addresses().stream()
+        .findFirst()
+        .map(address -> new InetSocketAddress(address, port))
+        .ifPresentOrElse(
+            address -> Threads.virtual("node probe", () -> result.accept(probe(address))),
+            () -> result.accept(PortState.SILENT));
   }
 
-  static boolean responds(String host, int port) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MILLIS);
-      socket.setSoTimeout(CLOSE_TIMEOUT_MILLIS);
-      return closesInTurn(socket);
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  /**
-   * Closes this side of the connection, and waits for any reaction. The kernel accepts connections
-   * even for a frozen process, but only a running process closes them.
-   */
-  static boolean closesInTurn(Socket socket) throws IOException {
-    try {
-      socket.shutdownOutput();
-      var unused = socket.getInputStream().read();
-      return true;
-    } catch (SocketException reset) {
-      return true;
+  /** Makes two attempts, because one lost segment would otherwise look like a dead machine. */
+  static PortState probe(InetSocketAddress address) {
+    try (SocketChannel first = SocketChannel.open();
+        SocketChannel second = SocketChannel.open()) {
+      first.configureBlocking(false);
+      second.configureBlocking(false);
+      boolean isOpen =
+          first.connect(address)
+              || Deadline.after(ATTEMPT_INTERVAL).await(POLL_INTERVAL, first::finishConnect)
+              || second.connect(address)
+              || Deadline.after(ATTEMPT_INTERVAL)
+                  .await(POLL_INTERVAL, () -> first.finishConnect() || second.finishConnect());
+      return isOpen ? PortState.OPEN : PortState.SILENT;
+    } catch (ConnectException refused) {
+      return PortState.CLOSED;
+    } catch (IOException | InterruptedException unreachable) {
+      return PortState.SILENT;
     }
   }
 }

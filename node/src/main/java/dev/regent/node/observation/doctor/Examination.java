@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** Runs all of a member's checks on request. Concurrent requests share one run. */
@@ -28,32 +27,27 @@ public final class Examination {
    */
   private static final Executor THREADS = Threads.platformPerTask("doctor");
 
-  /** Dozens of running checks would take the CPU from the threads that renew the lease. */
-  static final int CONCURRENCY = 2;
-
-  /** A check that has run for this long no longer counts as running, because it may hang. */
-  private static final Duration PATIENCE = Duration.ofMillis(300);
-
-  /** After this many times the patience, all remaining checks start, to meet the deadline. */
-  private static final int MAX_WAITS = 12;
-
   private final List<Check> checks;
-  private final Duration patience;
   private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
   private CompletableFuture<Void> answerable = ended;
   private List<Running> running = List.of();
   private final Deadline cacheExpiry = Deadline.expired(CACHE_LIFETIME);
 
   public Examination(List<Check> checks) {
-    this(checks, PATIENCE);
-  }
-
-  Examination(List<Check> checks, Duration patience) {
     this.checks = List.copyOf(checks);
-    this.patience = patience;
   }
 
   private record Running(Check check, CompletableFuture<List<Finding>> findings) {
+    static Running start(Check check) {
+      try {
+        return new Running(check, CompletableFuture.supplyAsync(() -> findings(check), THREADS));
+      } catch (OutOfMemoryError e) { // No thread can be created.
+        return new Running(
+            check,
+            CompletableFuture.completedFuture(List.of(unknown(check, Failures.describe(e)))));
+      }
+    }
+
     private static List<Finding> findings(Check check) {
       try {
         return check.findings();
@@ -82,10 +76,7 @@ public final class Examination {
     if (ended.isDone() && cacheExpiry.hasPassed()) {
       cacheExpiry.renew();
       Deadline limit = Deadline.after(DEADLINE);
-      List<Running> next =
-          checks.stream().map(check -> new Running(check, new CompletableFuture<>())).toList();
-      THREADS.execute(() -> startInTurn(next));
-      running = next;
+      running = checks.stream().map(Running::start).toList();
       ended =
           CompletableFuture.allOf(
                   running.stream().map(Running::findings).toArray(CompletableFuture[]::new))
@@ -100,24 +91,5 @@ public final class Examination {
     List<Running> all = running;
     return answerable.thenApply(
         done -> all.stream().flatMap(each -> each.soFar().stream()).distinct().toList());
-  }
-
-  private void startInTurn(List<Running> all) {
-    Semaphore turns = new Semaphore(CONCURRENCY);
-    Deadline allStarted = Deadline.after(patience.multipliedBy(MAX_WAITS));
-    try {
-      for (Running each : all) {
-        long wait = allStarted.remaining().toNanos();
-        int taken = turns.tryAcquire(wait, TimeUnit.NANOSECONDS) ? 1 : 0;
-        var unused =
-            each.findings()
-                .completeAsync(() -> Running.findings(each.check()), THREADS)
-                .copy()
-                .completeOnTimeout(List.of(), patience.toNanos(), TimeUnit.NANOSECONDS)
-                .whenComplete((findings, failure) -> turns.release(taken));
-      }
-    } catch (InterruptedException | OutOfMemoryError e) { // Also if no thread can be created.
-      all.forEach(each -> each.findings().completeExceptionally(e));
-    }
   }
 }

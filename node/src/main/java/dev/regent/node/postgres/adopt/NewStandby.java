@@ -26,7 +26,11 @@ public record NewStandby(DataFolder folder, StandbyAdoption adoption, Cloning cl
    *     started
    */
   public DataDirectory.Present from(
-      Upstream source, Retention retention, Optional<KeptCopies.Reason> aside, BooleanSupplier wanted) throws Exception {
+      Upstream source,
+      Retention retention,
+      Optional<KeptCopies.Reason> aside,
+      BooleanSupplier wanted)
+      throws Exception {
     Inspection inspection = new Inspection(folder);
     if (inspection.isToBeAdopted()) {
       Optional<String> mismatch = adoption.to(source, wanted);

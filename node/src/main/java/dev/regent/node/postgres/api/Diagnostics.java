@@ -65,9 +65,6 @@ public interface Diagnostics {
   /** Whether the cause of {@link #loginProblem} also keeps clients from logging in. */
   boolean refusesLogins();
 
-  /** Whether the server's processes would starve the node if they all woke up. Does not block. */
-  boolean isCrowded();
-
   /**
    * Returns the reason and the remedy if the server runs with its previous settings because it
    * failed to start with the current ones; empty otherwise. Does not run a query.

@@ -90,7 +90,11 @@ public final class Cloning {
    * @param wanted returns false once the clone is cancelled, possibly before a process has started
    */
   public DataDirectory.Present from(
-      Upstream source, Retention retention, Optional<KeptCopies.Reason> aside, BooleanSupplier wanted) throws Exception {
+      Upstream source,
+      Retention retention,
+      Optional<KeptCopies.Reason> aside,
+      BooleanSupplier wanted)
+      throws Exception {
     new Placement(folder.data).require();
     Path side = folder.side.clone;
     Copy copy = CopyFile.fresh(me);

@@ -51,7 +51,8 @@ public final class LoginProbe {
   /**
    * The same database is checked until its fault has gone.
    *
-   * @param isConfirmed whether the last login has shown the fault, instead of ending without a result
+   * @param isConfirmed whether the last login has shown the fault, instead of ending without a
+   *     result
    */
   private record Faulted(String database, Health.Faulty fault, boolean isConfirmed)
       implements State {}
@@ -266,7 +267,10 @@ public final class LoginProbe {
       return owner.isPresent() ? examineFile(suspect, owner.get()) : Optional.empty();
     } catch (SQLException e) {
       isSearchWanted.set(true);
-      return logins.faultOf(e, suspect.database()).filter(it -> suspect.file().isEmpty()).map(it -> false);
+      return logins
+          .faultOf(e, suspect.database())
+          .filter(it -> suspect.file().isEmpty())
+          .map(it -> false);
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.regent.node.postgres.health;
 
 import dev.regent.core.values.Health;
-import dev.regent.core.values.Pressure;
 import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Pressure;
 import dev.regent.node.runtime.PressureGauge;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,8 +30,7 @@ record Overload(
     if (!(health instanceof Health.Unresponsive) || !isWorking.get()) {
       return health;
     }
-    // A disk that hangs also looks saturated.
-    Optional<Pressure> found = pressure.get().filter(it -> it != Pressure.DISK);
+    Optional<Pressure> found = pressure.get();
     return found.isPresent() && canWrite.get()
         ? new Health.Busy("it answers slowly, because " + found.get().description())
         : health;

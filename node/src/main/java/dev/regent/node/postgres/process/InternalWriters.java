@@ -6,6 +6,7 @@ import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -146,16 +147,18 @@ public final class InternalWriters {
             .get()
             .collect(Collectors.toMap(child -> child, child -> Processes.title(child).orElse("")));
     ProcessTitles classifier = new ProcessTitles(List.copyOf(titles.values()));
+    List<ProcessHandle> writers = new ArrayList<>();
     for (Map.Entry<ProcessHandle, String> entry : titles.entrySet()) {
       if (!suspended) {
         return; // Beside a thousand busy backends, this loop takes much longer than a lapse.
       }
       ProcessHandle child = entry.getKey();
       if (!isStopped.test(child.pid()) && mayWrite(child, classifier.kindOf(entry.getValue()))) {
-        signalled.add(child);
-        send(signals, "STOP", child);
+        writers.add(child);
       }
     }
+    signalled.addAll(writers);
+    send(signals, "STOP", writers);
   }
 
   /**
@@ -165,15 +168,12 @@ public final class InternalWriters {
    */
   private void resumeWriters(SignalShell signals) throws IOException, InterruptedException {
     boolean endsIdle = endsIdleSessions.getAndSet(false);
-    for (ProcessHandle child : List.copyOf(signalled)) {
-      if (endsIdle && isSuspendedWhileIdle(child)) {
-        child.destroy();
-      }
-      if (child.isAlive()) {
-        send(signals, "CONT", child);
-      }
-      signalled.remove(child);
+    List<ProcessHandle> writers = List.copyOf(signalled);
+    if (endsIdle) {
+      writers.stream().filter(this::isSuspendedWhileIdle).forEach(ProcessHandle::destroy);
     }
+    send(signals, "CONT", writers);
+    signalled.clear();
   }
 
   private boolean isSuspendedWhileIdle(ProcessHandle child) {
@@ -189,10 +189,15 @@ public final class InternalWriters {
     };
   }
 
-  private static void send(SignalShell signals, String signal, ProcessHandle child)
+  /** Sends one batch, because the first resumed backends would starve a loop over the others. */
+  private static void send(SignalShell signals, String signal, List<ProcessHandle> processes)
       throws IOException, InterruptedException {
-    if (!signals.trySend(signal, child.pid())) {
-      Processes.signal(signal, child.pid());
+    long[] pids =
+        processes.stream().filter(ProcessHandle::isAlive).mapToLong(ProcessHandle::pid).toArray();
+    if (pids.length > 0 && !signals.trySend(signal, pids)) {
+      for (long pid : pids) {
+        Processes.signal(signal, pid);
+      }
     }
   }
 }

@@ -58,7 +58,7 @@ public final class Postmaster {
   private volatile BackgroundProcesses background = new BackgroundProcesses();
   private volatile @Nullable SignalShell signals;
   private volatile @Nullable ServerLog log;
-  private volatile @Nullable BackendPriority priority;
+  private volatile @Nullable CpuContention contention;
 
   /**
    * The process id of the last server that was seen to accept connections. It is cached, because a
@@ -224,12 +224,6 @@ public final class Postmaster {
         .anyMatch(child -> Set.of("R", "D").contains(ProcessStat.of(child.pid()).state()));
   }
 
-  /** Whether the server's processes would starve the node if they all woke up. */
-  public boolean isCrowded() {
-    BackendPriority current = priority;
-    return current != null && current.isCrowded();
-  }
-
   /** The running child processes. */
   public Stream<ProcessHandle> children() {
     RunningProgram current = process;
@@ -254,8 +248,8 @@ public final class Postmaster {
    */
   public synchronized void start(BooleanSupplier ordered, Path sockets, List<Path> othersSockets)
       throws IOException, InterruptedException {
-    if (priority != null) {
-      priority.awaitEnd();
+    if (contention != null) {
+      contention.awaitEnd();
     }
     if (!ordered.getAsBoolean()) {
       throw new SupersededException("the start");
@@ -296,7 +290,7 @@ public final class Postmaster {
     process = started;
     prepareSignals();
     next.follow(started);
-    priority = BackendPriority.watch(started);
+    contention = CpuContention.watch(started);
     Threads.virtual("postgresql's exit", () -> awaitExit(started));
   }
 

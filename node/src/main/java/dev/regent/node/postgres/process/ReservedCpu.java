@@ -8,16 +8,29 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Keeps one CPU free of clients, where that costs PostgreSQL no throughput. Linux can starve a
- * thread behind hundreds of runnable processes on the same CPU, whatever their priority, if their
- * group is throttled or if they all exit. Not thread-safe.
- */
+/** Keeps PostgreSQL's processes off one CPU, and can bind the node to it. Not thread-safe. */
 final class ReservedCpu implements AutoCloseable {
   private static final int MASK_BYTES = 1024;
+
+  /** Commits and the health check wait for these processes, so they stay with the node. */
+  private static final Pattern WITH_NODE =
+      Pattern.compile(
+          "postgres: (.*: )?(walsender replicator|walreceiver|startup( recovering| waiting|$)|regent \\S+ \\[local]).*");
+
+  private enum Place {
+    /** The title is read in the next update, by which a member has logged in. */
+    NEW,
+    EXCLUDED,
+    WITH_NODE
+  }
 
   private final MethodHandle setAffinity = Libc.function("sched_setaffinity");
   private final ByteBuffer mask = ByteBuffer.allocateDirect(MASK_BYTES);
@@ -27,7 +40,7 @@ final class ReservedCpu implements AutoCloseable {
   private final BitSet all;
   private final BitSet reserved = new BitSet();
   private final BitSet others;
-  private BitSet ofClients;
+  private final Map<String, Place> places = new HashMap<>();
   private BitSet ofNode;
 
   ReservedCpu(long postmaster) throws IOException {
@@ -39,66 +52,70 @@ final class ReservedCpu implements AutoCloseable {
     // The choice is random, so that the servers of one machine do not all avoid the same CPU.
     reserved.set(all.stream().toArray()[ThreadLocalRandom.current().nextInt(all.cardinality())]);
     others = (BitSet) all.clone();
-    if (all.cardinality() > 1) {
-      others.andNot(reserved);
-    }
-    ofClients = all;
+    others.andNot(reserved);
     ofNode = all;
   }
 
-  /**
-   * Keeps all clients off the reserved CPU while the limit, which is in CPUs, lets them use no more
-   * than the others anyway. Returns whether that has changed.
-   *
-   * @param pids the clients' processes. They are read only after a change
-   */
-  boolean update(double limit, Stream<String> pids) throws IOException {
-    BitSet wanted = limit <= others.cardinality() ? others : all;
-    if (wanted.equals(ofClients)) {
-      return false;
-    }
-    apply(wanted, pids);
-    ofClients = wanted;
-    return true;
+  /** Returns the number of CPUs that remain for PostgreSQL. */
+  int remaining() {
+    return others.cardinality();
   }
 
-  int cpusOfClients() {
-    return ofClients.cardinality();
-  }
-
-  boolean excludesClients() {
-    return !ofClients.equals(all);
-  }
-
-  /** Keeps one process off the reserved CPU, or treats it like the other clients. */
-  void exclude(String pid, boolean isExcluded) throws IOException {
-    apply(isExcluded ? others : ofClients, Stream.of(pid));
-  }
-
-  /** Gives a process the CPUs that the node has now. */
-  void keepWithNode(String pid) throws IOException {
-    apply(ofNode, Stream.of(pid));
+  boolean isReserved() {
+    return !places.isEmpty();
   }
 
   /**
-   * Binds the node's threads and its programs, such as {@code nft}, to the reserved CPU, or
-   * releases them. The kernel would otherwise move them to the clients' CPUs. New programs inherit
-   * the binding, so release the threads when the peak or the server has ended.
+   * Moves the postmaster's children off the reserved CPU. New ones are moved before any title is
+   * read, because that takes much longer.
    *
-   * @param companions the processes that commits and health checks wait for
+   * @param bindsNode whether the node runs only on that CPU. The kernel would otherwise move it to
+   *     the crowded ones
    */
-  void bindNode(boolean isBound, Stream<String> companions) throws IOException {
-    BitSet wanted = isBound ? reserved : all;
-    if (!wanted.equals(ofNode)) {
-      apply(wanted, companions);
-    }
-    // The second pass finds the threads that have inherited the old value during the first.
-    for (int pass = 0; pass < 2 && !wanted.equals(ofNode); pass++) {
-      try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
-        apply(wanted, threads.flatMap(this::withPrograms));
+  void reserve(List<String> children, boolean bindsNode) throws IOException {
+    places.keySet().retainAll(Set.copyOf(children));
+    List<String> unread = at(Place.NEW).toList();
+    apply(others, children.stream().filter(pid -> places.putIfAbsent(pid, Place.NEW) == null));
+    bindNode(bindsNode ? reserved : all);
+    for (String pid : unread) {
+      boolean isWithNode = Processes.title(pid).filter(WITH_NODE.asMatchPredicate()).isPresent();
+      places.put(pid, isWithNode ? Place.WITH_NODE : Place.EXCLUDED);
+      if (isWithNode) {
+        apply(ofNode, Stream.of(pid));
       }
     }
-    ofNode = wanted;
+  }
+
+  /** Gives all CPUs back to the postmaster's children and to the node. */
+  void release(List<String> children) throws IOException {
+    apply(all, children.stream().filter(places::containsKey));
+    places.clear();
+    bindNode(all);
+  }
+
+  /** A new server would otherwise inherit the node's single CPU. */
+  @Override
+  public void close() throws IOException {
+    release(List.of());
+  }
+
+  private Stream<String> at(Place place) {
+    return places.keySet().stream().filter(pid -> places.get(pid) == place);
+  }
+
+  /** Also binds the node's programs, such as {@code nft}. */
+  private void bindNode(BitSet cpus) throws IOException {
+    if (cpus.equals(ofNode)) {
+      return;
+    }
+    ofNode = cpus;
+    apply(cpus, at(Place.WITH_NODE));
+    // The second pass finds the threads that have inherited the old value during the first.
+    for (int pass = 0; pass < 2; pass++) {
+      try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
+        apply(cpus, threads.flatMap(this::withPrograms));
+      }
+    }
   }
 
   private Stream<String> withPrograms(Path thread) {
@@ -106,14 +123,10 @@ final class ReservedCpu implements AutoCloseable {
         .filter(id -> !id.equals(postmaster));
   }
 
-  @Override
-  public void close() throws IOException {
-    bindNode(false, Stream.of());
-  }
-
+  /** A failure is ignored, because some processes have always exited in the meantime. */
   private void apply(BitSet cpus, Stream<String> ids) throws IOException {
     mask.put(0, new byte[MASK_BYTES]).put(0, cpus.toByteArray());
-    for (String id : (Iterable<String>) ids::iterator) {
+    for (String id : ids.toList()) {
       var unused = Libc.call(setAffinity, Long.parseLong(id), MASK_BYTES, address);
     }
   }

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.lease.PendingHeartbeats;
-import dev.regent.core.values.Pressure;
 import dev.regent.node.network.messaging.MessagingFixture;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;
 import dev.regent.protocol.messages.Refusal;
 import dev.regent.protocol.messages.Request;
-import dev.regent.protocol.status.LongerLease;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Voters;
@@ -28,8 +26,6 @@ class HeartbeatTest {
   private static final Duration GONE = Duration.ofMinutes(5);
   private static final Epoch EPOCH = new Epoch(3);
 
-  private volatile Optional<Pressure> pressure = Optional.empty();
-  private volatile Optional<LongerLease> longer = Optional.empty();
   private final MessagingFixture stage = new MessagingFixture();
   private final TestProbe<Event> coordinator = stage.probe(Event.class);
 
@@ -38,7 +34,7 @@ class HeartbeatTest {
           Heartbeat.create(
               stage.peers(),
               new Heartbeat.SetTiming(INTERVAL, LEASE, true),
-              new Heartbeat.Load(() -> pressure, lease -> longer = lease),
+              lease -> {},
               GONE,
               stage.without(Event.WitnessesHeard.class, coordinator.getRef())));
 
@@ -91,17 +87,6 @@ class HeartbeatTest {
     PendingHeartbeats pending = PendingHeartbeats.NONE.send(0, 1000).cleared().send(300, 100);
     assertThat(pending.askedNanos()).isEqualTo(700);
     assertThat(pending.send(950, 100).askedNanos()).isEqualTo(100);
-  }
-
-  @Test
-  void underPressureTheNextHeartbeatAsksForALongerLease() {
-    begin(1);
-    pressure = Optional.of(Pressure.CPU_LIMIT);
-    stage.passes(INTERVAL);
-    assertThat(stage.envelopes(3).request())
-        .isEqualTo(new Request.Heartbeat(EPOCH, 1, 2, Duration.ofSeconds(3).toNanos()));
-    begin(1); // The status is reported after a heartbeat is sent.
-    assertThat(longer).contains(new LongerLease(3000, Pressure.CPU_LIMIT.description()));
   }
 
   @Test

@@ -84,7 +84,7 @@ class GeneratedFilesTest {
   @Test
   void onlyAStreamingStandbyHasAShortWalReceiverTimeout() {
     RuntimeSettings standby = RuntimeSettings.EMPTY.streaming("host='b'", "");
-    assertThat(standby.render()).contains("wal_receiver_timeout = '4s'");
+    assertThat(standby.render()).contains("wal_receiver_timeout = '14s'");
     assertThat(standby.detached().render()).doesNotContain("wal_receiver_timeout");
   }
 
@@ -117,7 +117,7 @@ class GeneratedFilesTest {
                     .formatted(folder)
                 + " application_name='a_0123456789abcdef' connect_timeout=2 ")
         .contains(" sslmode=verify-full sslrootcert='/tls/authority.crt'")
-        .endsWith(" options='-c tcp_user_timeout=2min -c wal_sender_timeout=4s'")
+        .endsWith(" options='-c tcp_user_timeout=2min -c wal_sender_timeout=14s'")
         .doesNotContain("secret");
     assertThat(conninfo(secrets, PLAIN).of(upstream, "a_0123456789abcdef")).doesNotContain("ssl");
   }

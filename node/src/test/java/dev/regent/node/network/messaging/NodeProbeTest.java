@@ -2,28 +2,36 @@ package dev.regent.node.network.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.core.values.PortState;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class NodeProbeTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   @Test
-  void aProcessThatClosesTheConnectionResponds() throws IOException {
-    try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK);
-        Socket client = new Socket(LOOPBACK, server.getLocalPort())) {
-      server.accept().close();
-      assertThat(NodeProbe.closesInTurn(client)).isTrue();
+  void aPortIsOpenEvenIfItsProcessAcceptsNothingAndClosedOnceTheProcessHasGone()
+      throws IOException {
+    InetSocketAddress address;
+    try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
+      address = new InetSocketAddress(LOOPBACK, server.getLocalPort());
+      assertThat(NodeProbe.probe(address)).isEqualTo(PortState.OPEN);
     }
+    assertThat(NodeProbe.probe(address)).isEqualTo(PortState.CLOSED);
   }
 
+  /** The kernel drops new connections once the backlog is full. */
   @Test
-  void aFrozenProcessDoesNotRespondAlthoughItsKernelAcceptsTheConnection() throws IOException {
+  void aPortThatDoesNotAnswerIsSilent() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
-      assertThat(NodeProbe.responds(LOOPBACK.getHostAddress(), server.getLocalPort())).isFalse();
+      InetSocketAddress address = new InetSocketAddress(LOOPBACK, server.getLocalPort());
+      assertThat(Stream.generate(() -> NodeProbe.probe(address)).limit(4))
+          .startsWith(PortState.OPEN)
+          .endsWith(PortState.SILENT);
     }
   }
 }

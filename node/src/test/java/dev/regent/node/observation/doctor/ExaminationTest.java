@@ -9,11 +9,9 @@ import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -89,41 +87,6 @@ class ExaminationTest {
 
     assertThat(new Examination(List.of(hindered, hindered)).findings().join())
         .containsExactly(FOUND);
-  }
-
-  @Test
-  void onlyAFewChecksRunAtATime() {
-    AtomicInteger running = new AtomicInteger();
-    AtomicInteger most = new AtomicInteger();
-    Check busy =
-        () -> {
-          most.accumulateAndGet(running.incrementAndGet(), Math::max);
-          Thread.sleep(10); // This is the check's work, during which other checks could start.
-          running.decrementAndGet();
-          return List.of(FOUND);
-        };
-    Examination examination = new Examination(Collections.nCopies(20, busy), Duration.ofMinutes(1));
-
-    assertThat(examination.findings().join()).containsExactly(FOUND);
-    assertThat(most).hasValueLessThanOrEqualTo(Examination.CONCURRENCY);
-  }
-
-  @Test
-  void slowChecksDoNotMakeAllOthersStartAtOnce() {
-    List<Long> starts = new CopyOnWriteArrayList<>();
-    CountDownLatch all = new CountDownLatch(5 * Examination.CONCURRENCY);
-    Check slow =
-        () -> {
-          starts.add(System.nanoTime());
-          all.countDown();
-          all.await();
-          return List.of(FOUND);
-        };
-    long begin = System.nanoTime();
-
-    assertThat(new Examination(Collections.nCopies((int) all.getCount(), slow)).findings().join())
-        .containsExactly(FOUND);
-    assertThat(Duration.ofNanos(starts.getLast() - begin)).isGreaterThan(Duration.ofSeconds(1));
   }
 
   @Test

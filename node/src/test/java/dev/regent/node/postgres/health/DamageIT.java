@@ -585,7 +585,8 @@ class DamageIT {
           new Retention(Retention.Scope.WAL, List.of(), Optional.empty(), Optional.of("1"));
 
       assertThatThrownBy(
-              () -> two.ask("clone", two.postgres.directory().cloneFrom(one.upstream(), ofRestored)))
+              () ->
+                  two.ask("clone", two.postgres.directory().cloneFrom(one.upstream(), ofRestored)))
           .hasMessageContaining("one has switched to another database");
       assertThat(two.ask("inspect", two.postgres.directory().inspect())).isEqualTo(before);
     }

@@ -3,7 +3,7 @@ package dev.regent.node.postgres.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.values.Health;
-import dev.regent.core.values.Pressure;
+import dev.regent.node.runtime.Pressure;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +15,6 @@ class OverloadTest {
     "RUN_QUEUE, true, true, true",
     "CPU_LIMIT, true, true, true",
     "MEMORY, true, true, true",
-    "DISK, true, true, false",
     ", true, true, false",
     "RUN_QUEUE, false, true, false",
     "RUN_QUEUE, true, false, false"

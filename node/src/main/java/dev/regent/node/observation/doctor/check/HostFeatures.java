@@ -10,17 +10,22 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
- * Gives a hint for each fallback that Regent uses because the kernel or nft is old.
+ * Gives a hint for each fallback that Regent uses because the host lacks a feature or a privilege.
  *
  * @param isFenceRemovable whether other programs can remove the fence; empty on an arbiter
  * @param kernel the kernel's release
+ * @param lacksPriority whether the launcher could not raise the node's priority
  */
-public record HostFeatures(Optional<BooleanSupplier> isFenceRemovable, String kernel)
+public record HostFeatures(
+    Optional<BooleanSupplier> isFenceRemovable, String kernel, boolean lacksPriority)
     implements Check {
   private static final Pattern WITHOUT_SYNCFS = Pattern.compile("([1-4]|5\\.[0-7])\\.");
 
   public static HostFeatures ofThisMachine(Optional<BooleanSupplier> isFenceRemovable) {
-    return new HostFeatures(isFenceRemovable, System.getProperty("os.version", ""));
+    return new HostFeatures(
+        isFenceRemovable,
+        System.getProperty("os.version", ""),
+        "0".equals(System.getProperty("launcher.raisedPriority")));
   }
 
   @Override
@@ -40,6 +45,14 @@ public record HostFeatures(Optional<BooleanSupplier> isFenceRemovable, String ke
               "PostgreSQL flushes each file separately after a crash, which is slow, because"
                   + " syncfs needs Linux 5.8",
               "upgrade the kernel if the database has many tables"));
+    }
+    if (isFenceRemovable.isPresent() && lacksPriority) {
+      hints.add(
+          hint(
+              "the node has no CPU priority over PostgreSQL, so very many busy sessions can block"
+                  + " all clients",
+              "give the container the capability SYS_NICE, or remove any override of Nice from"
+                  + " regent.service, and restart the node"));
     }
     return hints;
   }

@@ -9,16 +9,17 @@ import org.junit.jupiter.api.Test;
 class HostFeaturesTest {
   @Test
   void aCurrentMachineGetsNoHint() {
-    assertThat(new HostFeatures(Optional.of(() -> false), "5.10.0").findings()).isEmpty();
+    assertThat(new HostFeatures(Optional.of(() -> false), "5.10.0", false).findings()).isEmpty();
   }
 
   @Test
   void eachFallbackOfADataMemberGetsAHint() {
-    assertThat(new HostFeatures(Optional.of(() -> true), "4.18.0").findings())
+    assertThat(new HostFeatures(Optional.of(() -> true), "4.18.0", true).findings())
         .extracting(Finding::problem)
         .satisfiesExactly(
             hint -> assertThat(hint).contains("nft 1.1.0"),
-            hint -> assertThat(hint).contains("Linux 5.8"));
-    assertThat(new HostFeatures(Optional.empty(), "4.18.0").findings()).isEmpty();
+            hint -> assertThat(hint).contains("Linux 5.8"),
+            hint -> assertThat(hint).contains("no CPU priority"));
+    assertThat(new HostFeatures(Optional.empty(), "4.18.0", true).findings()).isEmpty();
   }
 }

@@ -1,13 +1,10 @@
-package dev.regent.core.values;
+package dev.regent.node.runtime;
 
-/** A shortage on a member's machine that may delay its node. */
+/** A shortage on a member's machine that slows PostgreSQL and the node down. */
 public enum Pressure {
   RUN_QUEUE("many processes wait for a CPU"),
-  MANY_SESSIONS("PostgreSQL has very many connections for each CPU"),
-  COLD_START("its node has just started"),
   CPU_LIMIT("the CPU limit of its container or service is reached"),
-  MEMORY("processes wait for memory"),
-  DISK("the disks are saturated");
+  MEMORY("processes wait for memory");
 
   private final String description;
 

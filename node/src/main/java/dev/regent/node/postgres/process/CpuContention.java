@@ -1,0 +1,115 @@
+package dev.regent.node.postgres.process;
+
+import dev.regent.node.database.programs.Processes;
+import dev.regent.node.runtime.ControlGroups;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.EventLoop;
+import dev.regent.node.runtime.Failures;
+import dev.regent.node.runtime.Pressure;
+import dev.regent.node.runtime.PressureGauge;
+import dev.regent.node.runtime.ProcessStat;
+import dev.regent.node.runtime.RunningProgram;
+import dev.regent.node.runtime.Threads;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Uses a {@link ReservedCpu} while the node's priority cannot protect it from very many backends.
+ * That is so if it has no priority, or if a CPU limit throttles its control group, in which Linux
+ * can starve a thread whatever its priority is.
+ */
+final class CpuContention {
+  private static final Logger LOG = LoggerFactory.getLogger(CpuContention.class);
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final int MANY_PROCESSES = 64;
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
+
+  /** Peaks often come in waves. */
+  private static final Duration CALM_PERIOD = Duration.ofMinutes(1);
+
+  private final RunningProgram server;
+  private volatile @Nullable Thread thread;
+
+  private CpuContention(RunningProgram server) {
+    this.server = server;
+  }
+
+  /** Watches this postmaster until it exits. Does not block. */
+  static CpuContention watch(RunningProgram server) {
+    // Only the main process of a service or container knows what it shares its CPUs with.
+    boolean isMain = ProcessHandle.current().parent().filter(it -> it.pid() != 1).isEmpty();
+    CpuContention contention = new CpuContention(server);
+    if (isMain) {
+      contention.awaitManyProcesses();
+    }
+    return contention;
+  }
+
+  /** Waits until the node has all its CPUs again after the server's exit. */
+  void awaitEnd() throws InterruptedException {
+    Thread current = thread;
+    if (current != null && !server.isRunning()) {
+      current.join(END_TIMEOUT);
+    }
+  }
+
+  /** A server with few processes needs no thread. */
+  private void awaitManyProcesses() {
+    if (children().size() >= MANY_PROCESSES) {
+      thread = Threads.platform("CPU contention", this::control);
+    } else if (server.isRunning()) {
+      EventLoop.later(INTERVAL, this::awaitManyProcesses);
+    }
+  }
+
+  private void control() {
+    boolean hasPriority = ProcessStat.of(ProcessHandle.current().pid()).nice() < 0;
+    PressureGauge gauge = PressureGauge.ofProcess();
+    Deadline peak = Deadline.expired(CALM_PERIOD);
+    try (ReservedCpu cpu = new ReservedCpu(server.pid())) {
+      while (cpu.remaining() > 0 && !server.exitsWithin(INTERVAL)) {
+        List<String> children = children();
+        double limit = new ControlGroups(Path.of("/")).cpuLimit();
+        // With such a limit the reservation costs no throughput, so it precedes the peak.
+        boolean isFree = limit <= cpu.remaining() && children.size() >= MANY_PROCESSES;
+        Optional<Pressure> pressure = gauge.read(System.nanoTime());
+        boolean isExposed = Double.isFinite(limit) || !hasPriority;
+        if ((isExposed && pressure.equals(Optional.of(Pressure.RUN_QUEUE)))
+            || (isFree && pressure.equals(Optional.of(Pressure.CPU_LIMIT)))) {
+          peak.renew();
+        }
+        update(cpu, children, isFree || !peak.hasPassed(), !peak.hasPassed());
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot reserve a CPU for this node: {}", Failures.describe(e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static void update(
+      ReservedCpu cpu, List<String> children, boolean isNeeded, boolean isPeak) throws IOException {
+    if (isNeeded && !cpu.isReserved()) {
+      LOG.info(
+          "keeping {} PostgreSQL processes off one CPU, because they could starve this node",
+          children.size());
+    }
+    if (isNeeded) {
+      cpu.reserve(children, isPeak);
+    } else if (cpu.isReserved()) {
+      cpu.release(children);
+      LOG.info("PostgreSQL may use all CPUs again");
+    }
+  }
+
+  private List<String> children() {
+    String pid = Long.toString(server.pid());
+    return Processes.children(Path.of("/proc", pid, "task", pid));
+  }
+}
