@@ -49,17 +49,13 @@ final class SlowPrimaryPolicy {
    */
   private static boolean needsProbe(Phase phase, ClusterState state, DecisionContext context) {
     Facts facts = context.facts();
-    Phase.Standby standby =
-        phase instanceof Phase.Candidate candidate && !candidate.voteRound().isPastPreVote()
-            ? candidate.base()
-            : phase instanceof Phase.Standby it ? it : null;
+    boolean isUndecided =
+        phase instanceof Phase.Standby
+            || (phase instanceof Phase.Candidate it && !it.voteRound().isPastPreVote());
     boolean isOverdue =
         !facts.witnesses().hearsInTime(state, context.now())
             || facts.lost().contains(state.primary());
-    return standby != null
-        && isOverdue
-        && mayResume(state, context)
-        && StandbyPolicy.mayBeCandidate(standby, state, context);
+    return isUndecided && isOverdue && mayResume(state, context);
   }
 
   /**

@@ -435,9 +435,9 @@ class SettingsReaderTest {
   void allMistakesAreReportedInOneLine() {
     assertThat(complaint(THREE + "regent.timing.lease = soon\nregent.fence.knd = nftables"))
         .isEqualTo(
-            "regent.timing.lease = \"soon\" (application.conf:7): a duration of at least 1ms is"
-                + " expected, such as 300ms, 1s or 2m; regent.fence.knd (application.conf:8):"
-                + " unknown key, did you mean kind?");
+            "regent.fence.knd (application.conf:8): unknown key, did you mean kind?;"
+                + " regent.timing.lease = \"soon\" (application.conf:7): a duration of at least 1ms"
+                + " is expected, such as 300ms, 1s or 2m");
   }
 
   @Test

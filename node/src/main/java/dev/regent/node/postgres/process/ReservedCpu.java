@@ -80,9 +80,7 @@ final class ReservedCpu implements AutoCloseable {
     for (String pid : unread) {
       boolean isWithNode = Processes.title(pid).filter(WITH_NODE.asMatchPredicate()).isPresent();
       places.put(pid, isWithNode ? Place.WITH_NODE : Place.EXCLUDED);
-      if (isWithNode) {
-        apply(ofNode, Stream.of(pid));
-      }
+      apply(isWithNode ? ofNode : others, Stream.of(pid));
     }
   }
 
