@@ -258,6 +258,8 @@ final class RejoinPolicy {
         .filter(m -> !m.primary().equals(context.me()))
         // After an undo, the history names the old primary again, but its server is stopped.
         .filter(m -> !m.awaitsElectionAfterUndo())
+        // The primary may already run the upgraded or restored database, which is not recorded yet.
+        .filter(m -> m.nextSystem().isEmpty())
         .filter(context::hears)
         .filter(m -> !m.history().isEmpty() && m.history().getLast().primary().equals(m.primary()))
         .map(ClusterState::primary);

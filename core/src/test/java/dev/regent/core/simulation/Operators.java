@@ -192,13 +192,8 @@ final class Operators {
                 .filter(it -> !it.formerSystem().map(DatabaseSystem::id).equals(system))
                 .filter(it -> !it.systemId().equals(system))
                 .isPresent();
-    // A clone of a restored or upgraded database from before its promotion is on no known timeline.
-    boolean precedesHistory =
-        member.server().hasDirectory()
-            && member.server().directory().written().timeline().parent() == null;
     if (!world.setting().scenario().leavesCommitsBehind()
         && !missedFinish
-        && !precedesHistory
         && !world.setting().forgetsPromotions()) {
       throw new Violation("KeptWithoutCause", "%s: %s".formatted(member.me(), kept.get()));
     }
