@@ -54,8 +54,7 @@ final class AllApplicationsIT {
       checkPatroniAccepts(trial);
       suite.switchOver();
       suite.killPrimary();
-      suite.changePassword(
-          server, pooler, () -> assertThat(doctor(cluster)).contains("POOLER_LOGIN_FAILED"));
+      suite.changePassword(pooler);
       suite.worksWithoutErrors("new password");
       suite.hasLostNothing();
       assertThat(doctor(cluster)).doesNotContain("POOLER_", "SLOT_LOST");

@@ -21,7 +21,6 @@ final class ApplicationServer implements AutoCloseable {
   private final TestCluster trial;
   private final Cluster cluster;
   private final List<Process> processes = new ArrayList<>();
-  private final List<Path> poolerFolders = new ArrayList<>();
 
   /** Skips the test if there is no PgBouncer. */
   ApplicationServer(TestCluster trial) {
@@ -48,6 +47,13 @@ final class ApplicationServer implements AutoCloseable {
     return new Address("proxy", port, urls);
   }
 
+  /** Starts {@code regent proxy} with the default limit for the lag, and returns its read port. */
+  int startReadProxy() throws IOException {
+    int readPort = FreePorts.choose();
+    start(FreePorts.choose(), "proxy", "--read-port=" + readPort);
+    return readPort;
+  }
+
   private Map<String, String> printedUrls(String where) throws Exception {
     JsonNode printed = url(where, "--json").json();
     return new HashMap<>(
@@ -65,15 +71,16 @@ final class ApplicationServer implements AutoCloseable {
   Address startPooler(String ini) throws IOException {
     int port = FreePorts.choose();
     // The name is short, because the path of a Unix socket may have only 107 characters.
-    Path folder = Files.createDirectory(cluster.folder().resolve("p" + poolerFolders.size()));
+    Path folder = Files.createDirectory(cluster.folder().resolve("p" + port));
     Files.writeString(folder.resolve("pgbouncer.ini"), ini);
     Files.createDirectory(folder.resolve("passwords"));
-    Files.copy(cluster.passwordFile(), folder.resolve("passwords/app"));
+    for (String role : List.of("app", "regent_pooler")) {
+      Files.copy(cluster.passwordFile().resolveSibling(role), folder.resolve("passwords/" + role));
+    }
     Files.copy(
         cluster.folder().resolve("certificates/authority.crt"),
         Files.createDirectory(folder.resolve("tls")).resolve("authority.crt"));
     cluster.plan().account().takeOwnership(folder);
-    poolerFolders.add(folder);
     start(port, "pooler", "--folder=" + folder, "--run=" + folder);
     String rest = "127.0.0.1:%d/app?sslmode=disable".formatted(port);
     String url = "postgresql://app@" + rest;
@@ -82,13 +89,6 @@ final class ApplicationServer implements AutoCloseable {
         port,
         Map.of(
             "LIBPQ_URL", url, "NODE_POSTGRES_URL", url, "JDBC_URL", "jdbc:postgresql://" + rest));
-  }
-
-  /** Gives the poolers the current password of the role {@code app}. */
-  void updatePoolerPasswords() throws IOException {
-    for (Path folder : poolerFolders) {
-      Files.writeString(folder.resolve("passwords/app"), Files.readString(cluster.passwordFile()));
-    }
   }
 
   private void start(int port, String... arguments) throws IOException {

@@ -121,12 +121,9 @@ final class ApplicationSuite implements AutoCloseable {
    *
    * @param beforePoolerKnows runs while the pooler still has the old password
    */
-  void changePassword(ApplicationServer server, Address pooler, Step beforePoolerKnows)
-      throws Exception {
+  void changePassword(Address pooler) throws Exception {
     Files.writeString(cluster.passwordFile(), UUID.randomUUID().toString());
     succeeds(new Operator(cluster, trial.primary().name()).types("passwords"));
-    beforePoolerKnows.run();
-    server.updatePoolerPasswords();
     applications.forEach(ScriptedApplication::close);
     trial.await("the pooler accepts the new password", now -> canLogIn(pooler));
   }

@@ -32,7 +32,7 @@ final class LightApplicationsIT {
       assertThat(suite.errorOf(Software.PG_DUMP, pooler)).contains("needs a session");
       suite.switchOver();
       suite.killPrimary();
-      suite.changePassword(server, pooler, () -> {});
+      suite.changePassword(pooler);
       suite.worksWithoutErrors("new password");
       suite.hasLostNothing();
       suite.dropDatabases();

@@ -151,6 +151,19 @@ final class TestCluster implements AutoCloseable {
     await("all report %s first".formatted(code), now -> now.allReportFirst(code, names));
   }
 
+  /** Waits until the query returns this text for a superuser in the database {@code app}. */
+  void awaitResult(Member server, String query, String expected) {
+    await(
+        query + " returns " + expected,
+        now -> {
+          try (Client client = Client.superuser(server, "app", cluster.passwordFile())) {
+            return expected.equals(client.text(query));
+          } catch (SQLException e) {
+            return false;
+          }
+        });
+  }
+
   Member primary() {
     return cluster.member(redundant().primary().orElseThrow());
   }

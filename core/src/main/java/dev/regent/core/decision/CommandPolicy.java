@@ -119,12 +119,15 @@ final class CommandPolicy {
         return reply.rejectWhilePaused();
       }
     }
-    return whenReady(reply, it -> handOver(it, command.to(), reply, context));
+    return whenReady(reply, it -> handOver(it, command, reply, context));
   }
 
   private static Phase handOver(
-      Primary primary, Optional<MemberId> to, CommandReply reply, DecisionContext context) {
-    Optional<MemberId> target = to.or(() -> SuccessorPolicy.target(primary, context));
+      Primary primary,
+      OperatorCommand.SwitchOver command,
+      CommandReply reply,
+      DecisionContext context) {
+    Optional<MemberId> target = command.to().or(() -> SuccessorPolicy.target(primary, context));
     if (target.isEmpty()) {
       boolean passing = SuccessorPolicy.isAnyCatchingUp(primary, context);
       return reply.send(
@@ -136,7 +139,8 @@ final class CommandPolicy {
     }
     Epoch epoch = primary.committed().epoch();
     reply.accept("%s is handing over to %s; epoch %s ends", context.me(), target.get(), epoch);
-    return HandoverPolicy.switchOver(primary, target.get(), context);
+    return HandoverPolicy.switchOver(
+        primary, target.get(), Duration.ofSeconds(command.waitSeconds()), context);
   }
 
   private static Phase catchUp(boolean wanted, CommandReply reply, DecisionContext context) {

@@ -69,7 +69,7 @@ final class FullDiskPolicy {
     context.warn(
         "this member is short of disk space (%s): handing over to %s, which has free space",
         data.shortage().orElseThrow(), target.get());
-    return Optional.of(HandoverPolicy.begin(phase, target, context));
+    return Optional.of(HandoverPolicy.begin(phase, target, Duration.ZERO, context));
   }
 
   /**

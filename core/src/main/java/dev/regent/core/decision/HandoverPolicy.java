@@ -54,23 +54,29 @@ final class HandoverPolicy {
     String alone =
         paused ? "the cluster is paused, so no standby takes over" : "no standby can take over";
     context.log("asked to stop: %s", target.map(to -> "handing over to " + to).orElse(alone));
-    return begin(phase, target, context);
+    return begin(phase, target, Duration.ZERO, context);
   }
 
   /** Hands over to the target. This member then continues as its standby. */
   static Phase switchOver(Primary phase, MemberId target, DecisionContext context) {
-    context.log("switchover requested: handing over to %s", target);
-    return begin(phase, Optional.of(target), context);
+    return switchOver(phase, target, Duration.ZERO, context);
   }
 
-  static Phase begin(Primary phase, Optional<MemberId> target, DecisionContext context) {
+  /** Waits up to this long for long transactions, and is cancelled if they do not end. */
+  static Phase switchOver(Primary phase, MemberId target, Duration wait, DecisionContext context) {
+    context.log("switchover requested: handing over to %s", target);
+    return begin(phase, Optional.of(target), wait, context);
+  }
+
+  static Phase begin(
+      Primary phase, Optional<MemberId> target, Duration wait, DecisionContext context) {
     if (target.filter(context.rules()::isRemote).isPresent()) {
       // The check of the slots connects to the target, which may be the old primary. Its block (S5)
       // otherwise ends only when a standby joins the in-sync set, as no remote standby does.
       context.emit(new Effect.BlockUpstream(Optional.empty()));
     }
     return context
-        .emit(new Effect.Checkpoint(target, waitLimit(context)))
+        .emit(new Effect.Checkpoint(target, waitLimit(context), wait))
         .to(HandingOver.begin(phase, target));
   }
 

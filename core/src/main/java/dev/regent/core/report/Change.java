@@ -23,7 +23,7 @@ public record Change(Kind kind, String sentence, Map<String, Object> facts) {
     OUTAGE("outage"),
     /** Client access was opened or blocked. */
     ACCESS("access"),
-    /** Established sessions were held after the lease expired, continued, or were reset. */
+    /** Established sessions were held, continued, were reset, or were ended by a switchover. */
     SESSIONS("sessions"),
     /** A primary stepped down or was replaced. */
     DEMOTION("demotion"),
@@ -35,6 +35,8 @@ public record Change(Kind kind, String sentence, Map<String, Object> facts) {
     REJOIN("rejoin"),
     /** PostgreSQL exited unexpectedly, stopped responding, or responds again. */
     DATABASE("database"),
+    /** An operator's file was replaced or moved, or WAL was deleted from {@code pg_wal}. */
+    FILES("files"),
     /** A problem has lasted for two status checks, or has been resolved. */
     FINDING("finding"),
     /** An operator sent a command. */

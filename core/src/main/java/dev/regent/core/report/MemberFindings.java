@@ -121,6 +121,14 @@ public final class MemberFindings {
         Remedies.forStart(reason));
   }
 
+  static Finding witnessRecordMissing() {
+    return warning(
+        ProblemCode.WITNESS_RECORD_MISSING,
+        "has no witness record, and cannot rebuild it because another member has none either",
+        "this member does not vote or start PostgreSQL",
+        "wait if the cluster has a primary; otherwise follow the first line of regent status");
+  }
+
   static Finding foreignDirectory(String reason) {
     return warning(
         ProblemCode.POSTGRES_START_FAILED,

@@ -77,6 +77,12 @@ public final class Remedies {
               "replication slot \\S+ (does not exist|is active)",
               "the primary has not prepared this member's slot yet; if this lasts for a minute, read the primary's log"));
 
+  private static final List<Row> CLONE =
+      List.of(
+          row(
+              "ERROR: +could not open (file|directory) .*Permission denied",
+              "the source of the clone, usually the primary, cannot read that path in its own data directory: give the user postgres access to it there, or move it away"));
+
   private static final List<Row> STREAM =
       List.of(
           row(
@@ -117,7 +123,7 @@ public final class Remedies {
               "PostgreSQL rejects that setting: remove it with regent config unset, or from the file that the error names"),
           row(
               "could not locate .*checkpoint record|WAL is missing|WAL ends before|invalid page|relation mapping file|incorrect checksum in control file",
-              "this member's files are damaged: check its disk. Regent clones a standby again while another member is the primary"));
+              "this member's files are damaged: check its disk. Regent clones it again while another member is the primary. If no member can start, put the missing files back, or restore a backup with regent restore"));
 
   /** The errors of pgBackRest. */
   private static final List<Row> REPOSITORY =
@@ -168,7 +174,7 @@ public final class Remedies {
   }
 
   static String forClone(String error) {
-    return find(error, "the logs of this member and of the primary", CONNECTION, List.of());
+    return find(error, "the logs of this member and of the primary", CLONE, CONNECTION);
   }
 
   /** Also applies to {@code initdb}, which starts a server too. */

@@ -125,6 +125,14 @@ public final class StatusBuilder {
         : status;
   }
 
+  /** Whether this witness has no record, and waits for another one that has none either (S2). */
+  private static boolean cannotRecoverRecord(State state) {
+    return state.phase() instanceof Phase.Starting starting
+        && !state.facts().witnesses().witnessed()
+        && state.facts().clusterState().isPresent()
+        && starting.known().values().stream().anyMatch(it -> !it.recorded());
+  }
+
   /** Returns the most urgent problem that the coordinator knows of. */
   private static Optional<Finding> finding(Rules rules, State state, Moment now) {
     MemberId me = rules.me();
@@ -135,6 +143,10 @@ public final class StatusBuilder {
         .shortage()
         .map(MemberFindings::diskAlmostFull)
         .or(() -> refusal(state).map(MemberFindings::foreignDirectory))
+        .or(
+            () ->
+                Optional.of(MemberFindings.witnessRecordMissing())
+                    .filter(it -> cannotRecoverRecord(state)))
         .or(
             () ->
                 facts

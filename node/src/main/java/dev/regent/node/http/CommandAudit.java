@@ -50,7 +50,7 @@ public final class CommandAudit {
 
   private static String describe(OperatorCommand command) {
     return switch (command) {
-      case OperatorCommand.SwitchOver(var to, var during) ->
+      case OperatorCommand.SwitchOver(var to, var during, var waitSeconds) ->
           "switch over" + to.map(member -> " to " + member.name()).orElse("");
       case OperatorCommand.Failover failover -> "fail over";
       case OperatorCommand.Pause pause -> "pause";

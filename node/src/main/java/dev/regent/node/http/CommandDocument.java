@@ -63,7 +63,11 @@ public final class CommandDocument {
     }
     String order = document.path("order").asText("");
     return switch (order) {
-      case "switch-over" -> new OperatorCommand.SwitchOver(member(document, "to"), epoch(document));
+      case "switch-over" ->
+          new OperatorCommand.SwitchOver(
+              member(document, "to"),
+              epoch(document),
+              Math.max(0, document.path("waitSeconds").asInt()));
       case "failover" -> new OperatorCommand.Failover(epoch(document));
       case "pause" -> new OperatorCommand.Pause();
       case "resume" -> new OperatorCommand.Resume(document.path("force").asBoolean());

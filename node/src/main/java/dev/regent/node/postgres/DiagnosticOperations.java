@@ -16,6 +16,7 @@ import dev.regent.node.postgres.health.Probes;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.replication.ArchiveCheck;
 import dev.regent.node.postgres.roles.PasswordCheck;
+import dev.regent.node.postgres.wal.RecoveryWal;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -23,6 +24,7 @@ import dev.regent.protocol.status.SavedWalFolder;
 import dev.regent.protocol.values.Suspect;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -113,6 +115,7 @@ final class DiagnosticOperations implements Diagnostics {
           all.addAll(damagedFiles.recheck(sql.sessions()));
           all.addAll(caveats.now());
           all.addAll(new MainFile(files.data()).caveats());
+          all.addAll(files.configuration().edits(files.data()));
           all.addAll(archiveCheck.caveats());
           all.addAll(missingLocales.caveats());
           return all;
@@ -125,8 +128,21 @@ final class DiagnosticOperations implements Diagnostics {
   }
 
   @Override
-  public void onSavedWalChange(Consumer<Change> listener) {
-    files.savedWal().onChange(listener);
+  public void onHistoryEntry(Consumer<Change> listener) {
+    files.history().sendTo(listener);
+  }
+
+  @Override
+  public Duration dataAge() {
+    return replication.dataAge.at(System.nanoTime());
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> missingWal() {
+    return Calls.call(
+        "looking for the WAL that the next start needs",
+        Timeouts.SHORT,
+        () -> process.isRunning() ? RecoveryWal.missing(sql.questions()) : Optional.empty());
   }
 
   @Override

@@ -166,6 +166,7 @@ final class DirectoryOperations implements Directory {
             throw new PostgresException(doubt.get());
           }
           finalArchiving.run();
+          files.foreignFiles().moveUnwritable();
           return slots
               .copies()
               .reportingLostSlots(files.data(), primary, () -> rewinding.to(primary, isCurrent));

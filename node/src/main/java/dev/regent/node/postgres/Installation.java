@@ -4,6 +4,7 @@ import dev.regent.node.api.ServerExtension;
 import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.config.Secrets;
 import dev.regent.node.database.directory.DataFolder;
+import dev.regent.node.database.directory.ForeignFiles;
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.programs.InstalledVersions;
 import dev.regent.node.database.programs.SingleUser;
@@ -27,6 +28,7 @@ record Installation(
     MemberId me,
     DataFolder folder,
     SavedWal savedWal,
+    HistoryEntries history,
     Configuration configuration,
     Secrets secrets,
     InstalledVersions versions,
@@ -38,10 +40,15 @@ record Installation(
     Configuration configuration = new Configuration(me, settings, peers);
     Secrets secrets = new Secrets(settings.secrets(), data);
     InstalledVersions versions = new InstalledVersions(settings.binaries(), data);
+    HistoryEntries history = new HistoryEntries();
+    SavedWal savedWal = new SavedWal(data);
+    savedWal.onChange(history);
+    configuration.keptFiles().onChange(history);
     return new Installation(
         me,
         new DataFolder(me, data, versions),
-        new SavedWal(data),
+        savedWal,
+        history,
         configuration,
         secrets,
         versions,
@@ -51,6 +58,10 @@ record Installation(
 
   Path data() {
     return folder.data;
+  }
+
+  ForeignFiles foreignFiles() {
+    return new ForeignFiles(data(), configuration.keptFiles());
   }
 
   /** Returns the current settings. */

@@ -1,7 +1,6 @@
 package dev.regent.node.postgres;
 
 import dev.regent.node.database.config.FormerConfiguration;
-import dev.regent.node.database.config.MainFile;
 import dev.regent.node.database.directory.SideFolder;
 import dev.regent.node.database.roles.SupervisorRole;
 import dev.regent.node.database.sorting.TextIndexes;
@@ -11,6 +10,8 @@ import dev.regent.node.postgres.Maintenance.Step;
 import dev.regent.node.postgres.replication.AbandonedSlots;
 import dev.regent.node.postgres.replication.LastBackup;
 import dev.regent.node.postgres.roles.MemberRoles;
+import dev.regent.node.postgres.roles.PoolerRole;
+import dev.regent.node.postgres.wal.RecoveryWal;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.Threads;
 import java.io.IOException;
@@ -66,6 +67,8 @@ final class MaintenanceJobs {
             sql.ownTransactions());
     AbandonedSlots abandonedSlots = new AbandonedSlots(sessions, sql.maintenance());
     LastBackup lastBackup = new LastBackup(sql.maintenance(), sessions, sql.ownTransactions());
+    PoolerRole poolerRole = new PoolerRole(files.secrets(), sessions, sql.ownTransactions());
+    RecoveryWal recoveryWal = new RecoveryWal(sessions, sql.maintenance(), files.history());
     // Most jobs depend on this connection test. If the server hangs or is still starting, they are
     // skipped instead of each waiting for its own timeout.
     Step session = Step.of("connecting to PostgreSQL", () -> sql.maintenance().run("select 1"));
@@ -94,6 +97,14 @@ final class MaintenanceJobs {
                 Step.of("checking subscriptions", replication.subscriptions::keep, session),
                 Step.of("setting wal_retrieve_retry_interval", this::usePrimaryRetryInterval),
                 Step.of("monitoring the checkpointer", replication.checkpointer::prepare, session),
+                Step.of(
+                    "checking the pooler's role",
+                    () -> poolerRole.keep(sql.maintenance()),
+                    session),
+                Step.of(
+                    "looking for deleted WAL",
+                    () -> recoveryWal.keep(replication.upstream()),
+                    session),
                 Step.of("checking collation versions", textIndexes::keep, session)));
     files.extensions().stream()
         .flatMap(extension -> extension.maintenanceJobs().stream())
@@ -116,7 +127,7 @@ final class MaintenanceJobs {
 
   /** The operator may have reloaded the server after an edit, so the edit may be in effect. */
   private void overrideEdits() throws Exception {
-    if (new MainFile(files.data()).restorePrecedenceIfPresent()) {
+    if (files.configuration().overrideEdits(files.data())) {
       LOG.warn(
           "postgresql.conf or postgresql.auto.conf was edited, so Regent has restored its own"
               + " settings: use regent.postgres.settings instead");

@@ -10,6 +10,7 @@ import dev.regent.node.postgres.api.Replication;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessWatch;
+import dev.regent.node.postgres.replication.DataAge;
 import dev.regent.node.postgres.replication.FailoverSlots;
 import dev.regent.node.postgres.replication.Impostors;
 import dev.regent.node.postgres.replication.ReplayWait;
@@ -54,6 +55,7 @@ final class ReplicationOperations implements Replication {
   final Walsenders walsenders;
   final WalUsageQuery walUsage;
   final SlotStatus slotStatus;
+  final DataAge dataAge = new DataAge(System.nanoTime());
   final Subscriptions subscriptions;
   private final Installation files;
   private final ServerProcess process;
@@ -343,6 +345,7 @@ final class ReplicationOperations implements Replication {
           ReplicationView found = readReplication(readsArchive);
           ReplicationView seen = found.inRecovery() && readsArchive ? found.asReceiving() : found;
           ReplicationView.Remote remote = walReceiver.state(seen, from);
+          dataAge.seen(seen, System.nanoTime());
           streamCheck.seen(seen, from.filter(source -> !remote.backlog()));
           failoverSlots.poll(seen, from, this::correctUpstream);
           slotStatus.poll();

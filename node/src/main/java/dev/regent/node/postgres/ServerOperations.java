@@ -11,11 +11,13 @@ import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.api.Running;
 import dev.regent.node.postgres.api.Server;
+import dev.regent.node.postgres.catalog.VacuumCounters;
 import dev.regent.node.postgres.directory.ConfirmedWal;
 import dev.regent.node.postgres.health.CommitLog;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.InternalWriters;
 import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.server.OpenTransactions;
 import dev.regent.node.postgres.server.OwnSessions;
 import dev.regent.node.postgres.server.Promotion;
 import dev.regent.node.postgres.server.Shutdown;
@@ -32,6 +34,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -63,6 +66,7 @@ final class ServerOperations implements Server {
   private final Checkpoints checkpoints;
   private final Shutdown shutdown;
   private final ConfirmedWal confirmedWal;
+  private final OpenTransactions transactions;
 
   /** Whether the server was promoted, and has not been told to stop since. */
   private volatile BooleanSupplier promoted = () -> false;
@@ -85,6 +89,7 @@ final class ServerOperations implements Server {
     this.directory = directory;
     this.ownSessions = ownSessions;
     sessions = sql.sessions();
+    transactions = new OpenTransactions(sql.questions(), files.history());
     Postmaster postmaster = process.postmaster();
     Configuration configuration = files.configuration();
     internalWriters = new InternalWriters(postmaster::children, sessions::mayServe);
@@ -193,8 +198,19 @@ final class ServerOperations implements Server {
           replication.walReceiver.catchUp(false);
           promoted = isCurrent;
           suspendInside(WORKER_SUSPENSION_DELAY);
+          Threads.virtual("after the promotion", () -> afterPromotion(isCurrent));
           return record;
         });
+  }
+
+  /** Prepares a new primary for the rewind of the old one, and for autovacuum. Blocks. */
+  private void afterPromotion(BooleanSupplier isCurrent) {
+    files.foreignFiles().moveUnreadable();
+    try {
+      new VacuumCounters(sessions, () -> isCurrent.getAsBoolean() && process.isRunning()).restore();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   @Override
@@ -225,6 +241,17 @@ final class ServerOperations implements Server {
   }
 
   @Override
+  public CompletionStage<Void> awaitTransactions(Duration limit) {
+    BooleanSupplier isCurrent = process.runs().current();
+    return limit.isZero()
+        ? CompletableFuture.completedStage(null)
+        : Calls.run(
+            "waiting for long transactions",
+            limit.plus(Timeouts.SHORT),
+            () -> transactions.await(limit, isCurrent));
+  }
+
+  @Override
   public CompletionStage<Void> checkpoint() {
     return Calls.run(
         "checkpoint",
@@ -241,7 +268,7 @@ final class ServerOperations implements Server {
 
   @Override
   public CompletionStage<Optional<Position>> stop() {
-    return stop(() -> shutdown.stop(files.settings().stopDeadline()));
+    return stop(() -> {}, () -> shutdown.stop(files.settings().stopDeadline()));
   }
 
   /**
@@ -255,10 +282,13 @@ final class ServerOperations implements Server {
     boolean mayLose = PostgresSettings.isAsynchronous(files.configuration().synchronousCommit());
     Duration usual = DEMOTE_STAGE_DEADLINE.plus(files.folder().segmentPaddingTime());
     Duration timeout = mayLose || whole.compareTo(usual) < 0 ? whole : usual;
-    return stop(() -> shutdown.demote(successor, new Shutdown.Limits(timeout, whole), onShutDown));
+    return stop(
+        transactions::report,
+        () -> shutdown.demote(successor, new Shutdown.Limits(timeout, whole), onShutDown));
   }
 
-  private CompletionStage<Optional<Position>> stop(Callable<Optional<Position>> way) {
+  private CompletionStage<Optional<Position>> stop(
+      Runnable first, Callable<Optional<Position>> way) {
     internalWriters.discardHeldRequests();
     process.runs().next();
     internalWriters.resume();
@@ -266,6 +296,7 @@ final class ServerOperations implements Server {
         "stopping PostgreSQL",
         files.settings().stopDeadline().plusSeconds(30),
         () -> {
+          first.run();
           directory.cancel();
           process.admission().blockBeforeStop();
           return way.call();

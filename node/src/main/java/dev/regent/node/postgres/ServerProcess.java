@@ -1,6 +1,5 @@
 package dev.regent.node.postgres;
 
-import dev.regent.node.database.config.MainFile;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.disk.FileModes;
 import dev.regent.node.postgres.process.ConnectionCheck;
@@ -38,11 +37,17 @@ record ServerProcess(
     postmaster.beforeReload(
         () -> {
           files.configuration().restoreFiles(files.data());
-          new MainFile(files.data()).restorePrecedenceIfPresent();
+          files.configuration().overrideEdits(files.data());
         });
     postmaster.onExit(() -> files.configuration().forgetFiles(files.data()));
     postmaster.onLogLine(
-        line -> line.deniedFile().ifPresent(file -> FileModes.restorePath(files.data(), file)));
+        line ->
+            line.deniedFile()
+                .ifPresent(
+                    file -> {
+                      FileModes.restorePath(files.data(), file);
+                      files.foreignFiles().moveUnreadable();
+                    }));
     ConnectionCheck connection = new ConnectionCheck(sql.sockets().socket, files.settings().port());
     Reload reload = new Reload(folder, postmaster, connection, sql.urgent(), files.commands());
     boolean startsOpen = files.settings().startsOpen();

@@ -35,6 +35,7 @@ import dev.regent.node.observation.doctor.check.HostFeatures;
 import dev.regent.node.observation.doctor.check.HostNames;
 import dev.regent.node.observation.doctor.check.InstalledSoftware;
 import dev.regent.node.observation.doctor.check.LargePackets;
+import dev.regent.node.observation.doctor.check.MissingWal;
 import dev.regent.node.observation.doctor.check.NextStart;
 import dev.regent.node.observation.doctor.check.OperatorCertificate;
 import dev.regent.node.observation.doctor.check.PasswordFiles;
@@ -48,6 +49,7 @@ import dev.regent.node.observation.doctor.check.SecondSupervisor;
 import dev.regent.node.observation.doctor.check.SourceAddress;
 import dev.regent.node.observation.doctor.check.Stalls;
 import dev.regent.node.observation.doctor.check.StandbyDelay;
+import dev.regent.node.observation.doctor.check.UnreadableFiles;
 import dev.regent.node.observation.doctor.check.UnsafeCommits;
 import dev.regent.node.observation.doctor.check.VacuumHorizon;
 import dev.regent.node.observation.doctor.check.WalDiskSpace;
@@ -64,6 +66,7 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.protocol.values.ClusterState;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -180,6 +183,7 @@ record DoctorWiring(
         side -> {
           Diagnostics postgres = side.postgres().diagnostics();
           checks.add(new NextStart(side.postgres().settings()::startObstacle));
+          checks.add(new UnreadableFiles(directory(), Files::isReadable));
           checks.add(new DataDirectoryPlacement(new Placement(directory())));
           checks.add(
               new DebianClusters(Path.of("/etc/postgresql"), settings.postgres().dataDirectory()));
@@ -194,6 +198,7 @@ record DoctorWiring(
           checks.add(new RemoteSettings(this::remoteSettings, members));
           Stream.of(
                   new UnsafeCommits(postgres::caveats),
+                  new MissingWal(postgres::missingWal),
                   new PendingRestart(postgres::ask),
                   new ExpiringPasswords(postgres::ask),
                   new IdleSlots(postgres::walUsage),

@@ -208,7 +208,7 @@ final class Guardian {
             heartbeat.tell(new Heartbeat.ReportReplay(side.postgres().replication()::skipsReplay)));
     ActorRef<ScatterGather.Command> scatterGather =
         context.spawn(ScatterGather.create(peers), "scatter-gather");
-    data.ifPresent(side -> side.postgres().diagnostics().onSavedWalChange(observers::record));
+    data.ifPresent(side -> side.postgres().diagnostics().onHistoryEntry(observers::record));
     Optional<LocalDatabase.Actuators> database =
         data.map(side -> side.spawn(context, currentMembers, events, Guardian::restarting));
     Runnable peersChanged = () -> database.ifPresent(LocalDatabase.Actuators::membersChanged);

@@ -132,7 +132,9 @@ final class HttpWiring {
 
   private Route healthRoutes(BooleanSupplier isTakingOver) {
     long maximumLag = settings.replication().maximumLag();
-    return new HealthRoutes(observers.state()::observe, maximumLag, isTakingOver).routes();
+    Supplier<Duration> dataAge =
+        () -> data.map(it -> it.postgres().diagnostics().dataAge()).orElse(Duration.ZERO);
+    return new HealthRoutes(observers.state()::observe, dataAge, maximumLag, isTakingOver).routes();
   }
 
   /** Returns the actor that checks the cluster for problems periodically. */

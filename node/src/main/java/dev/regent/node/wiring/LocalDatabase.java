@@ -320,6 +320,7 @@ record LocalDatabase(
             server.tell(new ServerActuator.Execute(it));
             if (it instanceof Effect.Promote || it instanceof Effect.Follow) {
               caveatProbe.tell(new Poller.Within(DELAY_AFTER_PROMOTION));
+              maintenance.tell(new Poller.Within(DELAY_AFTER_PROMOTION));
             }
           }
         }

@@ -20,7 +20,7 @@ final class Secrets {
     try {
       Files.createDirectory(folder);
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
-      for (String role : List.of("superuser", "replicator", "rewind", "app")) {
+      for (String role : List.of("superuser", "replicator", "rewind", "app", "regent_pooler")) {
         byte[] bytes = new byte[BYTES];
         RANDOM.nextBytes(bytes);
         Path file =

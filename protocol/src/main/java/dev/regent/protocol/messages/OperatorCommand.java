@@ -39,8 +39,15 @@ public sealed interface OperatorCommand {
    *
    * @param during the epoch that was current when the operator ran the command. The command is
    *     rejected in any other epoch, so that a repeated command does not cause a second switchover
+   * @param waitSeconds how long to wait for long transactions before the switchover is cancelled; 0
+   *     to end them. Versions before 0.6.0 ignore this field
    */
-  record SwitchOver(Optional<MemberId> to, Optional<Epoch> during) implements OperatorCommand {}
+  record SwitchOver(Optional<MemberId> to, Optional<Epoch> during, int waitSeconds)
+      implements OperatorCommand {
+    public SwitchOver(Optional<MemberId> to, Optional<Epoch> during) {
+      this(to, during, 0);
+    }
+  }
 
   /**
    * Allows the in-sync standbys to replace a failed primary although failover is manual.

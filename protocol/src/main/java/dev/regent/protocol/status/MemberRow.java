@@ -142,7 +142,14 @@ public record MemberRow(
   /** Whether it answers, and can write the record that each vote and its own election need. */
   public boolean canVote() {
     return reachable
+        && !lacksRecord()
         && findings.stream().noneMatch(it -> it.code() == ProblemCode.WITNESS_WRITE_FAILED);
+  }
+
+  /** Whether it cannot rebuild its witness record. It then neither votes nor runs PostgreSQL. */
+  public boolean lacksRecord() {
+    return reachable
+        && findings.stream().anyMatch(it -> it.code() == ProblemCode.WITNESS_RECORD_MISSING);
   }
 
   /** Whether its PostgreSQL runs as the primary. */

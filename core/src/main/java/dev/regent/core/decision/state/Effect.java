@@ -150,8 +150,15 @@ public sealed interface Effect {
    * Prepares a handover. The actuator waits, for at most {@code patience}, until the successor has
    * the replication slots that must survive the handover. The actuator also runs checkpoints until
    * few dirty buffers are left, so that the shutdown is short.
+   *
+   * @param forTransactions how long to wait for long transactions; zero to end them
    */
-  record Checkpoint(Optional<MemberId> successor, Duration patience) implements ToLifecycle {}
+  record Checkpoint(Optional<MemberId> successor, Duration patience, Duration forTransactions)
+      implements ToLifecycle {
+    public Checkpoint(Optional<MemberId> successor, Duration patience) {
+      this(successor, patience, Duration.ZERO);
+    }
+  }
 
   /**
    * Prepares an upgrade to this major version while clients are still served. It creates an empty

@@ -134,8 +134,14 @@ public final class PromoteCommand extends ResultCommand {
                   + "changed: --off must name exactly the members that do not answer")
               .formatted(names(confirmed.get()), names(silent)));
     }
+    // A member without a witness record neither votes nor runs PostgreSQL, like one that is off.
+    Set<String> absent = new TreeSet<>(silent);
+    node.status().stream()
+        .flatMap(status -> status.members().stream())
+        .filter(row -> row.lacksRecord() && !row.member().equals(name))
+        .forEach(row -> absent.add(row.member()));
     Outcome outcome =
-        node.sendWithRetries(Force.promotion(Usage.member(spec, name).name(), silent), TIMEOUT);
+        node.sendWithRetries(Force.promotion(Usage.member(spec, name).name(), absent), TIMEOUT);
     return switch (outcome) {
       case Outcome.Declined declined -> notDone(declined.reason());
       case Outcome.Accepted(String sentence, var document) -> {

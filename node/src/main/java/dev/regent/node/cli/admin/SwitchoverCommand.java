@@ -1,5 +1,6 @@
 package dev.regent.node.cli.admin;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import dev.regent.node.cli.command.Cancellation;
 import dev.regent.node.cli.command.ExitStatus;
@@ -8,6 +9,7 @@ import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.StartTime;
 import dev.regent.node.cli.command.Usage;
+import dev.regent.node.postgres.server.OpenTransactions;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
@@ -91,6 +93,14 @@ public final class SwitchoverCommand extends ResultCommand {
       description = "How long to wait for the new primary. Default: ${DEFAULT-VALUE}")
   private int timeout = 60;
 
+  @Option(
+      names = "--wait-for-transactions",
+      paramLabel = "SECONDS",
+      description =
+          "Wait until no transaction has been open for a second, and cancel the switchover if"
+              + " that takes longer than this. By default, open transactions are rolled back.")
+  private int waitSeconds;
+
   @Mixin private WarmUp warmUp = new WarmUp();
 
   /** The chosen standby, if it has to catch up before it can take over. */
@@ -107,6 +117,9 @@ public final class SwitchoverCommand extends ResultCommand {
   public Integer call() throws InterruptedException {
     Usage.checkSeconds(spec, "--timeout", timeout);
     warmUp.check(spec);
+    if (waitSeconds < 0) {
+      throw usageError("--wait-for-transactions: must be 0 or more (seconds)");
+    }
     if (to != null && site != null) {
       throw usageError("--to and --site are mutually exclusive");
     }
@@ -157,6 +170,9 @@ public final class SwitchoverCommand extends ResultCommand {
       case Outcome.Declined declined -> fail(declined.reason());
       case Outcome.Accepted(String sentence, var document) -> {
         say(sentence);
+        if (waitSeconds > 0) {
+          say("waiting up to %d s for long transactions".formatted(waitSeconds));
+        }
         yield await(node, before, cancellation);
       }
     };
@@ -200,7 +216,7 @@ public final class SwitchoverCommand extends ResultCommand {
   private OperatorCommand switchover(PrimaryTerm before) {
     Optional<MemberId> successor = Optional.ofNullable(to).map(name -> Usage.member(spec, name));
     Optional<Epoch> during = Optional.of(new Epoch(before.epoch()));
-    return new OperatorCommand.SwitchOver(successor, during);
+    return new OperatorCommand.SwitchOver(successor, during, waitSeconds);
   }
 
   private int await(NodeClient node, PrimaryTerm before, Cancellation cancellation)
@@ -208,7 +224,7 @@ public final class SwitchoverCommand extends ResultCommand {
     Deadline.pause(FIRST_POLL_DELAY);
     Optional<ClusterStatus> told =
         node.await(
-            Duration.ofSeconds(timeout),
+            Duration.ofSeconds(timeout).plusSeconds(waitSeconds),
             status -> status.servingPrimary().isPresent() && !isHandingOver(status, before));
     if (told.isEmpty()) {
       return fail(
@@ -224,7 +240,7 @@ public final class SwitchoverCommand extends ResultCommand {
                   "the switchover was cancelled: see the log of %s for the reason"
                       .formatted(before.primary())));
     }
-    int result = printResult(node, told.get(), before);
+    int result = printResult(node, told.get(), before, cancellation);
     boolean changedSite =
         told.get().member(before.primary()).filter(told.get()::isRemote).isPresent();
     return result == ExitStatus.OK && changedSite ? awaitVoters(node) : result;
@@ -254,14 +270,19 @@ public final class SwitchoverCommand extends ResultCommand {
             .isPresent();
   }
 
-  private int printResult(NodeClient node, ClusterStatus status, PrimaryTerm before)
+  private int printResult(
+      NodeClient node, ClusterStatus status, PrimaryTerm before, Cancellation history)
       throws InterruptedException {
     PrimaryTerm after = promotion(status);
     Optional<Long> outage =
         promptStatus(node)
             .filter(now -> promotion(now).equals(after))
             .flatMap(now -> outage(now, before.primary(), after.primary()));
-    printJson(new Output(before.primary(), after.primary(), after.epoch(), outage));
+    Optional<JsonNode> ended = history.entryWith(OpenTransactions.ENDED);
+    long transactions =
+        ended.map(it -> it.path("facts").path(OpenTransactions.ENDED).asLong()).orElse(0L);
+    printJson(new Output(before.primary(), after.primary(), after.epoch(), outage, transactions));
+    ended.ifPresent(it -> say(it.path("sentence").asText()));
     String blocked =
         outage
             .map(millis -> String.format(Locale.ROOT, "%.2f s", millis / 1000.0))
@@ -315,5 +336,6 @@ public final class SwitchoverCommand extends ResultCommand {
   }
 
   /** The output of {@code --json}. */
-  record Output(String from, String to, long epoch, Optional<Long> outageMillis) {}
+  record Output(
+      String from, String to, long epoch, Optional<Long> outageMillis, long endedTransactions) {}
 }

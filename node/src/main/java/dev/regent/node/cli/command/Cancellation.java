@@ -37,17 +37,21 @@ public final class Cancellation {
 
   /** Returns the newest history entry about a cancellation. Blocks for a few seconds at most. */
   public Optional<String> reason() throws InterruptedException {
-    HistoryClient history = HistoryClient.ofMembers(settings);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      for (JsonNode entry : history.read().entries().reversed()) {
-        String sentence = entry.path("sentence").asText();
-        if (entry.path("facts").has("cancelled")
-            && Instant.parse(entry.path("at").asText()).isAfter(since)) {
-          return Optional.of(sentence);
-        }
+      Optional<JsonNode> entry = entryWith("cancelled");
+      if (entry.isPresent()) {
+        return entry.map(it -> it.path("sentence").asText());
       }
       Deadline.pause(RETRY_DELAY);
     }
     return Optional.empty();
+  }
+
+  /** Returns the newest history entry since the command that has this fact. */
+  public Optional<JsonNode> entryWith(String fact) {
+    return HistoryClient.ofMembers(settings).read().entries().reversed().stream()
+        .filter(entry -> entry.path("facts").has(fact))
+        .filter(entry -> Instant.parse(entry.path("at").asText()).isAfter(since))
+        .findFirst();
   }
 }

@@ -3,6 +3,7 @@ package dev.regent.node.cli.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.Confirmation;
 import dev.regent.node.settings.cluster.SettingKeys;
 import java.util.ArrayList;
@@ -90,6 +91,13 @@ final class SetCommand extends ConfigRequest {
     }
     if (!yes && isVeryLongLease(name, value) && !isConfirmed(value)) {
       return notDone("not confirmed, nothing was changed: choose a shorter lease, or add --yes");
+    }
+    if (name.matches("(?i)(.*\\.)?default_transaction_read_only")
+        && value.matches("(?i)'?(on|t|y|1).*")) {
+      CommandOutput.error(
+          spec,
+          "regent: warning: clients with target_session_attrs=read-write, as in the URL from regent url,"
+              + " cannot connect while this is on. Readers can use target_session_attrs=primary");
     }
     // With a semicolon, the node reads a string as SQL does, and not as postgresql.conf does.
     boolean isSql = first.group("sql") != null || "to".equalsIgnoreCase(operator);

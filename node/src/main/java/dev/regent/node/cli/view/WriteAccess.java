@@ -23,6 +23,7 @@ record WriteAccess(List<ClusterStatus> views, List<Finding> findings) {
           ProblemCode.PRIMARY_DEGRADED,
           ProblemCode.CONNECTION_LIMIT_REACHED,
           ProblemCode.DATABASE_REJECTS_CONNECTIONS,
+          ProblemCode.PRIMARY_READ_ONLY,
           ProblemCode.LOCALE_MISSING);
 
   /** Whether this status alone shows if a primary accepts clients. */
@@ -49,7 +50,11 @@ record WriteAccess(List<ClusterStatus> views, List<Finding> findings) {
             it ->
                 it.code() == ProblemCode.POOLER_LOGIN_FAILED
                     || (OF_PRIMARY.contains(it.code()) && it.members().contains(primary)))
-        .map(it -> "see %s below".formatted(it.code()))
+        .map(
+            it ->
+                it.code() == ProblemCode.PRIMARY_READ_ONLY
+                    ? "default_transaction_read_only is on"
+                    : "see %s below".formatted(it.code()))
         .findFirst()
         .or(() -> Optional.of("its commits wait for a standby").filter(it -> commitsWait))
         .map(

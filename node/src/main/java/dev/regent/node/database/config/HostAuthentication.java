@@ -35,6 +35,11 @@ public final class HostAuthentication {
   public static final String MEMBERS_DATABASE = "regent_members";
 
   /**
+   * The role with which a pooler reads the other roles' passwords. Its secret has this name too.
+   */
+  public static final String POOLER = "regent_pooler";
+
+  /**
    * Matches lines of an adopted {@code pg_hba.conf} that have no effect, because one of Regent's
    * lines matches first. These are TCP lines for the role {@code postgres}, lines for Unix-domain
    * sockets, and replication lines other than the defaults that initdb writes.
@@ -160,6 +165,11 @@ public final class HostAuthentication {
                     .formatted(
                         line.replaceFirst("\\s+\\w+=.*", " …"),
                         role)); // An option may be a secret.
+  }
+
+  /** Returns the line that admits {@link #POOLER}, which an adopted file would not do. */
+  static String ofPooler(String network) {
+    return "host %s %s %s scram-sha-256".formatted(MEMBERS_DATABASE, POOLER, network);
   }
 
   /** Admits clients from these networks with a password. */

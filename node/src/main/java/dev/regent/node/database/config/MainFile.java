@@ -48,10 +48,8 @@ public final class MainFile {
   public boolean restorePrecedence() throws IOException {
     // A start, a reload and the periodic check may run at the same time.
     synchronized (MainFile.class) {
-      String overrides = FormerConfiguration.readIfPresent(auto);
       boolean hasAutoSettings =
-          overrides.contains(ZERO)
-              || (NAME.matcher(overrides).find() && !overrides.contains(OWN_SETTINGS));
+          hasAutoSettings() || FormerConfiguration.readIfPresent(auto).contains(ZERO);
       if (hasAutoSettings) {
         // The file is written in place, because the name of its temporary file may be taken by the
         // directory that blocks ALTER SYSTEM.
@@ -68,9 +66,10 @@ public final class MainFile {
     }
   }
 
-  /** Like {@link #restorePrecedence}, but does nothing while an editor has moved the file away. */
-  public boolean restorePrecedenceIfPresent() throws IOException {
-    return Files.exists(main) && restorePrecedence();
+  /** Whether an operator has put settings into {@code postgresql.auto.conf}. */
+  boolean hasAutoSettings() throws IOException {
+    String overrides = FormerConfiguration.readIfPresent(auto);
+    return NAME.matcher(overrides).find() && !overrides.contains(OWN_SETTINGS);
   }
 
   /**

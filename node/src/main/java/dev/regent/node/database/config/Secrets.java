@@ -33,6 +33,11 @@ public final class Secrets {
     this.passwordFile = dataDirectory.resolveSibling(dataDirectory.getFileName() + ".passfile");
   }
 
+  /** Whether the role has a password file. */
+  public boolean has(String role) {
+    return Files.exists(file(role));
+  }
+
   /** Reads the password of a role. */
   public String password(String role) throws IOException {
     try {

@@ -1,8 +1,12 @@
 package dev.regent.node.database.config;
 
+import dev.regent.node.disk.Checksummed;
+import dev.regent.node.runtime.Failures;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,14 +14,34 @@ import org.slf4j.LoggerFactory;
 /**
  * Remembers the generated configuration files, and writes them again if they are lost. A running
  * server would otherwise reset its settings at the next reload, including its synchronous standbys.
+ * Each file ends with its checksum, so that an operator's edit is kept even after a restart.
  */
 final class WrittenFiles {
   private static final Logger LOG = LoggerFactory.getLogger(WrittenFiles.class);
 
   private final Map<Path, String> contents = new HashMap<>();
 
-  /** Replaces a file like {@link FormerConfiguration#write}. */
-  synchronized void write(Path file, String text) throws IOException {
+  private final KeptFiles kept;
+
+  WrittenFiles(KeptFiles kept) {
+    this.kept = kept;
+  }
+
+  /** Names the setting that replaces an edit of this file. */
+  static String settingFor(Path file) {
+    return switch (file.toFile().getName()) {
+      case FormerConfiguration.HOSTS -> "regent.postgres.hba";
+      case FormerConfiguration.USERS -> "regent.postgres.ident";
+      default -> "regent config set";
+    };
+  }
+
+  /** Replaces a file like {@link FormerConfiguration#write}, and keeps it if it was edited. */
+  synchronized void write(Path file, String plain) throws IOException {
+    String text = Checksummed.of(plain);
+    if (isEdited(file)) {
+      keep(file);
+    }
     contents.remove(file); // After a failed write, the file may have either content.
     FormerConfiguration.write(file, text);
     contents.put(file, text);
@@ -35,6 +59,36 @@ final class WrittenFiles {
       }
     }
     return restored;
+  }
+
+  /** Returns the directory's generated files that were edited. */
+  synchronized List<Path> edited(Path directory) {
+    return contents.keySet().stream()
+        .filter(file -> directory.equals(file.getParent()) && isEdited(file))
+        .sorted()
+        .toList();
+  }
+
+  /** A failure is only logged, because a full disk must not prevent a failover. */
+  void keep(Path file) {
+    try {
+      kept.copyEdited(file, Files.readAllBytes(file), settingFor(file));
+    } catch (IOException e) {
+      LOG.warn("{} was edited, and is replaced without a copy: {}", file, Failures.describe(e));
+    }
+  }
+
+  private boolean isEdited(Path file) {
+    try {
+      String found = FormerConfiguration.read(file);
+      String written = contents.get(file);
+      // A rewind or another instance of this class may have written a valid file meanwhile.
+      return Checksummed.isIn(found)
+          ? !Checksummed.isValid(found)
+          : written != null && !isDamaged(file, written);
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   synchronized void forget(Path directory) {

@@ -1,5 +1,6 @@
 package dev.regent.node.database.sql;
 
+import dev.regent.node.database.values.Upstream;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -11,6 +12,8 @@ import java.time.Duration;
  */
 public record Checkpoints(Sessions sessions) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration REMOTE_TIMEOUT = Duration.ofMinutes(15);
 
   /** A checkpoint that takes less than this leaves little to write. */
   private static final Duration SHORT = Duration.ofMillis(100);
@@ -28,6 +31,13 @@ public record Checkpoints(Sessions sessions) {
         last = took;
         took = checkpoint(session);
       }
+    }
+  }
+
+  /** Runs a checkpoint on another member, after which its standbys can make a restartpoint. */
+  public void runOn(Upstream primary) throws SQLException, IOException {
+    try (Session remote = sessions.rewind(primary, Sessions.APPLICATION_NAME, REMOTE_TIMEOUT)) {
+      remote.run("checkpoint");
     }
   }
 

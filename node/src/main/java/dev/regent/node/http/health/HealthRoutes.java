@@ -13,6 +13,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.reject;
 import dev.regent.core.report.Observation;
 import dev.regent.node.api.JsonResponse;
 import dev.regent.node.settings.FormerNames;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -22,6 +23,7 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 
@@ -33,7 +35,11 @@ public final class HealthRoutes {
   private static final Set<HttpMethod> METHODS =
       Set.of(HttpMethods.GET, HttpMethods.HEAD, HttpMethods.OPTIONS);
 
+  /** The header in which {@code /replica} says how many milliseconds old its data may be. */
+  public static final String DATA_AGE = "Regent-Data-Age";
+
   private final Supplier<Observation> member;
+  private final Supplier<Duration> dataAge;
   private final HealthPolicy policy;
   private final BooleanSupplier isTakingOver;
 
@@ -45,7 +51,12 @@ public final class HealthRoutes {
    * @param isTakingOver whether the member passes the primary's checks before it accepts clients. A
    *     load balancer that marked Patroni's leader as down would prolong the migration's outage
    */
-  public HealthRoutes(Supplier<Observation> member, long maximumLag, BooleanSupplier isTakingOver) {
+  public HealthRoutes(
+      Supplier<Observation> member,
+      Supplier<Duration> dataAge,
+      long maximumLag,
+      BooleanSupplier isTakingOver) {
+    this.dataAge = dataAge;
     this.isTakingOver = isTakingOver;
     this.member = member;
     this.policy = new HealthPolicy(maximumLag);
@@ -82,6 +93,11 @@ public final class HealthRoutes {
         || (isTakingOver.getAsBoolean() && HealthPolicy.PRIMARY_PATHS.contains(check));
   }
 
+  private Route withDataAge(Route response) {
+    return Directives.respondWithHeader(
+        RawHeader.create(DATA_AGE, Long.toString(dataAge.get().toMillis())), () -> response);
+  }
+
   private Route answer(String check) {
     return extractMethod(
         method ->
@@ -93,9 +109,11 @@ public final class HealthRoutes {
                           passes(check, query, now)
                               ? StatusCodes.OK
                               : StatusCodes.SERVICE_UNAVAILABLE;
-                      return method.equals(HttpMethods.GET)
-                          ? JsonResponse.of(code, MemberDocument.of(now))
-                          : complete(HttpResponse.create().withStatus(code));
+                      Route response =
+                          method.equals(HttpMethods.GET)
+                              ? JsonResponse.of(code, MemberDocument.of(now))
+                              : complete(HttpResponse.create().withStatus(code));
+                      return check.equals("replica") ? withDataAge(response) : response;
                     })
                 : reject());
   }

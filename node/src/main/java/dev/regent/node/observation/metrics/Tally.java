@@ -9,6 +9,7 @@ import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Counts events as they happen, for metrics that cannot be read at scrape time. */
@@ -106,7 +107,8 @@ public final class Tally {
     if (ChangeRecorder.WITHHELD_FAILOVER.equals(change.facts().get("reason"))) {
       withheld.inc();
     }
-    if (change.kind() == Kind.SESSIONS && !"held".equals(change.facts().get("state"))) {
+    if (change.kind() == Kind.SESSIONS
+        && !Set.of("held", "ended").contains(String.valueOf(change.facts().get("state")))) {
       holds.labelValues(String.valueOf(change.facts().get("state"))).inc();
     }
     if (change.facts().get("stagesMillis") instanceof Map<?, ?> millis) {

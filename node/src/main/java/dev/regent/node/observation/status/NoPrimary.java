@@ -31,6 +31,7 @@ record NoPrimary(ClusterStatus status) {
             state ->
                 unreachableFromHere(state)
                     .or(() -> withoutQuorum(state))
+                    .or(() -> withoutRecords(state))
                     .or(this::upgrading)
                     .or(this::blocked)
                     .or(this::damaged)
@@ -109,6 +110,41 @@ record NoPrimary(ClusterStatus status) {
             : finding);
   }
 
+  /**
+   * Reports that too many voters have lost their records, so that they wait for each other (S2).
+   */
+  private Optional<Finding> withoutRecords(RecordedState state) {
+    List<MemberRow> voters = voters(state);
+    List<MemberRow> lacking = voters.stream().filter(MemberRow::lacksRecord).toList();
+    if (2 * lacking.size() < voters.size()) {
+      return Optional.empty();
+    }
+    Finding finding =
+        bad(
+            ProblemCode.WITNESS_RECORD_MISSING,
+            "%s have lost their witness records".formatted(names(lacking)),
+            "no majority can vote, so no primary is elected",
+            "put the witness directories back if they still exist, and restart those nodes");
+    boolean allAnswer = UnreachableTime.of(status).isEmpty();
+    return Optional.of(
+        candidate(state)
+            .map(
+                left ->
+                    finding
+                        .withRemedy(
+                            "%s. Otherwise promote %s; commits that it %s will be lost"
+                                .formatted(
+                                    finding.remedy(),
+                                    left.member(),
+                                    hasAllCommits(left, state)
+                                        ? "has not confirmed"
+                                        : "has not received"))
+                        .withCommand(
+                            "regent promote --accept-data-loss %s%s"
+                                .formatted(left.member(), allAnswer ? " --off ''" : "")))
+            .orElseGet(() -> finding.withCommand("regent explain " + finding.code())));
+  }
+
   private List<MemberRow> voters(RecordedState state) {
     return status.members().stream()
         .filter(row -> state.witnesses().isEmpty() || state.witnesses().contains(row.member()))
@@ -117,7 +153,7 @@ record NoPrimary(ClusterStatus status) {
 
   private Optional<MemberRow> candidate(RecordedState state) {
     return status.members().stream()
-        .filter(row -> row.reachable() && row.copy().isPresent())
+        .filter(row -> row.reachable() && row.copy().isPresent() && !row.lacksRecord())
         .min((a, b) -> Boolean.compare(hasAllCommits(b, state), hasAllCommits(a, state)));
   }
 

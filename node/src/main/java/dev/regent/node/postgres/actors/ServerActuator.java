@@ -112,11 +112,24 @@ public final class ServerActuator {
               case Execute(Effect.Start start) ->
                   startWhenEnded(new Stage(stage.ends(), stage.asked(), true));
               case Ended ended -> startWhenEnded(stage.ended());
-              case Execute(Effect.Checkpoint(Optional<MemberId> successor, Duration patience)) -> {
-                successor
-                    .map(to -> postgres.replication().handOverSlots(upstreams.apply(to), patience))
-                    .map(slots -> slots.handle((done, failure) -> hindrance(failure)))
-                    .orElse(CompletableFuture.completedStage(Optional.empty()))
+              case Execute(
+                      Effect.Checkpoint(
+                          Optional<MemberId> successor,
+                          Duration patience,
+                          Duration wait)) -> {
+                postgres
+                    .server()
+                    .awaitTransactions(wait)
+                    .thenCompose(
+                        done ->
+                            successor
+                                .map(
+                                    to ->
+                                        postgres
+                                            .replication()
+                                            .handOverSlots(upstreams.apply(to), patience))
+                                .orElse(CompletableFuture.completedStage(null)))
+                    .handle((done, failure) -> hindrance(failure))
                     .thenCompose(this::checkpoint)
                     .thenCompose(this::probeIfHindered)
                     .thenAccept(hindrance -> coordinator.tell(new Event.Checkpointed(hindrance)));

@@ -8,6 +8,7 @@ import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.SavedWalFolder;
 import dev.regent.protocol.values.Suspect;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -47,8 +48,11 @@ public interface Diagnostics {
    */
   List<SavedWalFolder> savedWal();
 
-  /** Sets the listener for the history entries about WAL that is saved, deleted or lost. */
-  void onSavedWalChange(Consumer<Change> listener);
+  /** Sets the listener for history entries, such as those about WAL that is saved or deleted. */
+  void onHistoryEntry(Consumer<Change> listener);
+
+  /** Returns how old the data may be that queries on this standby see. Does not block. */
+  Duration dataAge();
 
   /**
    * Runs a diagnostic query that an operator requested, and returns its rows as text; empty if the
@@ -82,6 +86,9 @@ public interface Diagnostics {
    * while replication is being polled.
    */
   List<MemberStatus.Slot> logicalSlots();
+
+  /** Returns which WAL segment the next start needs and does not have, if there is one. */
+  CompletionStage<Optional<String>> missingWal();
 
   /** Reads the state of the replication slots and the archiver. Used for reports only. */
   CompletionStage<WalUsage> walUsage();

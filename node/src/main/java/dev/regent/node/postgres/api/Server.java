@@ -4,6 +4,7 @@ import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -53,6 +54,11 @@ public interface Server {
    * harmless.
    */
   CompletionStage<Void> checkpoint();
+
+  /**
+   * Waits until no client has a long transaction, and fails after the limit unless that is zero.
+   */
+  CompletionStage<Void> awaitTransactions(Duration limit);
 
   /**
    * Resumes ({@code true}) or suspends ({@code false}) the subscriptions and other background

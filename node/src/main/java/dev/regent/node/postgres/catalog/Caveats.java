@@ -31,11 +31,28 @@ public record Caveats(Path data, Supplier<String> synchronousCommit, PersistentS
         order by datname\
       """;
 
+  /**
+   * Selects where transactions are read-only by default, and the command that ends that. The node's
+   * own sessions override the parameter, so it cannot use {@code current_setting}.
+   */
+  private static final String READ_ONLY =
+      """
+      select place, command from (
+        (select 'in all databases' place, 'regent config set default_transaction_read_only off' command, setting
+           from pg_file_settings where lower(name) = 'default_transaction_read_only' order by seqno desc limit 1)
+        union all select coalesce('in the database ' || quote_ident(datname), 'for all roles'),
+            coalesce('ALTER DATABASE ' || quote_ident(datname), 'ALTER ROLE ALL') || ' RESET default_transaction_read_only',
+            split_part(each, '=', 2)
+          from pg_db_role_setting left join pg_database on oid = setdatabase, unnest(setconfig) each
+         where setrole = 0 and starts_with(each, 'default_transaction_read_only=')) settings
+       where setting ~* '^(on|t|y|1)'""";
+
   /** The results of the catalog queries on a running primary. */
   private record Catalog(
       List<CommitLevels.Setting> levels,
       String unreadableLines,
-      List<List<String>> closedDatabases) {}
+      List<List<String>> closedDatabases,
+      List<List<String>> readOnly) {}
 
   /**
    * Checks the running server. Returns an empty list on a standby, because the primary reports the
@@ -51,7 +68,8 @@ public record Caveats(Path data, Supplier<String> synchronousCommit, PersistentS
                         new Catalog(
                             CommitLevels.of(open),
                             unreadableLines(open),
-                            open.rows(CLOSED_DATABASES))));
+                            open.rows(CLOSED_DATABASES),
+                            open.rows(READ_ONLY))));
     if (catalog.isEmpty()) {
       return List.of();
     }
@@ -79,7 +97,21 @@ public record Caveats(Path data, Supplier<String> synchronousCommit, PersistentS
                   + " this is intended, run on the primary: "
                   + PsqlLine.inAnyDatabase(closed.stream().map(List::getLast).toList())));
     }
+    catalog.get().readOnly().stream().limit(1).map(Caveats::readOnly).forEach(all::add);
     return all;
+  }
+
+  private static Finding readOnly(List<String> placeAndCommand) {
+    String command = placeAndCommand.getLast();
+    return Finding.warning(
+        ProblemCode.PRIMARY_READ_ONLY,
+        "the primary rejects writes, because default_transaction_read_only is on "
+            + placeAndCommand.getFirst(),
+        "unless this is intended, run "
+            + (command.startsWith("regent")
+                ? command
+                : "on the primary: SET default_transaction_read_only = off; %s;"
+                    .formatted(command)));
   }
 
   /** The lines of {@code pg_hba.conf} that PostgreSQL cannot read; empty if there are none. */

@@ -2,6 +2,7 @@ package dev.regent.node.postgres.health;
 
 import dev.regent.core.values.Health;
 import dev.regent.node.database.directory.LossMark;
+import dev.regent.node.database.sql.Checkpoints;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.Upstream;
@@ -47,8 +48,6 @@ final class DamagedRelations {
 
   /** A client can create files that need a checkpoint, so this limits the load that it causes. */
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(30);
-
-  private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(15);
 
   /** The access method of an extension may leave its files empty. */
   private static final String RELATIONS =
@@ -216,10 +215,7 @@ final class DamagedRelations {
     try {
       Optional<Upstream> upstream = primary.get().filter(it -> isStandby && isDue);
       if (upstream.isPresent()) {
-        try (Session remote =
-            sessions.rewind(upstream.get(), Sessions.APPLICATION_NAME, CHECKPOINT_TIMEOUT)) {
-          remote.run("checkpoint");
-        }
+        new Checkpoints(sessions).runOn(upstream.get());
       }
       if (isStandby || isDue) {
         session.run("checkpoint");

@@ -473,7 +473,7 @@ class GeneratedFilesTest {
     configuration.admit(folder, true, "on 1");
     assertThat(Files.readString(folder.resolve("pg_hba.conf")))
         .contains("reject\nhostnossl all all all reject\nhost bücher all all md5\nhost ")
-        .endsWith(" 10.0.0.0/8          scram-sha-256\n");
+        .contains(" 10.0.0.0/8          scram-sha-256\n#");
     configuration.admit(folder, false, "off 2");
     assertThat(Files.readString(folder.resolve("pg_hba.conf"))).doesNotContain("hostnossl");
   }
@@ -493,7 +493,7 @@ class GeneratedFilesTest {
     Files.writeString(hba, "host all all 10.0.0.0/8 md5\n");
     new FormerConfiguration(folder).keep(Map.of());
     configuration.admit(folder, true, "on 2");
-    assertThat(hba).content().contains("10.0.0.0/8").doesNotContain("0.0.0.0/0");
+    assertThat(hba).content().contains("10.0.0.0/8").doesNotContain("postgres 0.0.0.0/0");
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -28,7 +29,10 @@ class HealthRoutesTest {
 
   @BeforeAll
   static void start() throws Exception {
-    pages = Pages.open(new HealthRoutes(() -> member, MEGABYTE, () -> isTakingOver).routes());
+    pages =
+        Pages.open(
+            new HealthRoutes(() -> member, () -> Duration.ZERO, MEGABYTE, () -> isTakingOver)
+                .routes());
   }
 
   @AfterAll

@@ -72,6 +72,9 @@ class ServerActuatorTest {
               if (method.getName().equals("onWalFound")) {
                 return null;
               }
+              if (method.getName().equals("awaitTransactions")) {
+                return CompletableFuture.completedFuture(null);
+              }
               calls.add(method.getName());
               return switch (method.getName()) {
                 case "stop" -> stop;

@@ -9,7 +9,7 @@ import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.catalog.WalFiles;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.wal.WalSegment;
-import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Checksummed;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Lines;
@@ -25,9 +25,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The cluster's pgBackRest repository. Using it requires neither a node nor a data directory. */
 public final class Repository {
+  private static final Logger LOG = LoggerFactory.getLogger(Repository.class);
+
   private static final int UPLOAD_CHECKS = 10;
   private static final Duration UPLOAD_CHECK_INTERVAL = Duration.ofSeconds(2);
 
@@ -90,8 +94,14 @@ public final class Repository {
       throws IOException {
     BackupSettings.Location location = settings.repository().orElseThrow();
     String text = new PgBackRestOptions(settings).ofClient(location);
-    if (!Files.exists(file) || !Files.readString(file).equals(text)) {
-      Durable.write(file, text);
+    if (!Files.exists(file) || !Files.readString(file).equals(Checksummed.of(text))) {
+      Checksummed.replace(file, text)
+          .ifPresent(
+              copy ->
+                  LOG.warn(
+                      "{} was edited, and Regent has replaced it: use regent.backup.options instead. The edited file is in {}",
+                      file,
+                      copy));
     }
     return new Repository(
         location.toString(),

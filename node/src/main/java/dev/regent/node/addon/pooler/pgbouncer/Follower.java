@@ -6,6 +6,7 @@ import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.MemberSource;
 import dev.regent.node.addon.pooler.polling.MemberWatch;
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
+import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
@@ -135,9 +136,16 @@ public final class Follower {
     if (!passwords.rejected().isEmpty()) {
       return Optional.of(passwords.rejected());
     }
-    return server.isEmpty()
-        ? Optional.of("the pooler is still starting")
-        : new LoginCheck(settings, files.effective(), passwords.byRole(), server.get()).run();
+    if (server.isEmpty()) {
+      return Optional.of("the pooler is still starting");
+    }
+    if (passwords.byRole().isEmpty()) {
+      return Optional.of("the pooler has no password files");
+    }
+    return new LoginCheck(
+            settings, files.effective(), files.roles.merge(passwords.byRole()), server.get())
+        .run()
+        .or(files.roles::problem);
   }
 
   private void follow(Route route) throws InterruptedException {
@@ -179,7 +187,13 @@ public final class Follower {
       if (files.update()) {
         bouncer.reload();
       }
-      String rejected = files.readPasswords().rejected();
+      PoolerFiles.Passwords passwords = files.readPasswords();
+      // The pooler's own sessions do not support PgBouncer's other TLS settings.
+      Optional<String> own =
+          Optional.ofNullable(passwords.byRole().get(HostAuthentication.POOLER))
+              .filter(it -> files.effective().otherServerTlsSetting().isEmpty());
+      primary.ifPresent(it -> files.roles.refresh(it, files.effective(), own));
+      String rejected = passwords.rejected();
       problems.append(rejected.isEmpty() ? "" : rejected + ". ");
     } catch (IOException e) {
       problems

@@ -4,10 +4,7 @@ import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.runtime.Threads;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -15,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -38,9 +34,6 @@ record LoginCheck(
 
   /** Returns the first problem, or empty if every role that can be tested gets through. */
   Optional<String> run() {
-    if (passwords.isEmpty()) {
-      return Optional.of("the pooler has no password files");
-    }
     List<Map<String, String>> pools;
     try (Console console = Console.open(settings.socket(), TIMEOUT)) {
       pools = console.show("POOLS", TIMEOUT);
@@ -109,25 +102,8 @@ record LoginCheck(
 
   private void query(String address, String database, String role, String sslMode)
       throws SQLException {
-    Properties properties = new Properties();
-    properties.setProperty("user", role);
-    properties.setProperty("password", passwordOf(role));
-    properties.setProperty("ApplicationName", "regent doctor");
-    properties.setProperty("sslmode", sslMode);
-    if (!effective.authority().isEmpty()) {
-      properties.setProperty("sslrootcert", effective.authority());
-    }
-    properties.setProperty("sslcert", ""); // Otherwise the driver would search for a certificate.
-    properties.setProperty("sslkey", "");
-    properties.setProperty("gssEncMode", "disable");
-    properties.setProperty("preferQueryMode", "simple");
-    properties.setProperty("assumeMinServerVersion", "15");
-    properties.setProperty("connectTimeout", Long.toString(TIMEOUT.toSeconds()));
-    properties.setProperty("socketTimeout", Long.toString(TIMEOUT.toSeconds()));
-    String url =
-        "jdbc:postgresql://%s/%s"
-            .formatted(address, URLEncoder.encode(database, StandardCharsets.UTF_8));
-    try (Connection connection = DriverManager.getConnection(url, properties);
+    try (Connection connection =
+            new DirectLogin(effective, role, passwordOf(role)).open(address, database, sslMode);
         Statement statement = connection.createStatement()) {
       statement.execute("select 1");
     }

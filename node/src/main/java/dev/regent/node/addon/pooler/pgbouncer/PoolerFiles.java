@@ -43,6 +43,7 @@ final class PoolerFiles {
       server_login_retry = 0.1
       """;
 
+  final DatabaseRoles roles = new DatabaseRoles();
   private final PoolerSettings settings;
   private final PgBouncerVersion version;
   private OperatorSettings operator = OperatorSettings.NONE;
@@ -236,7 +237,7 @@ final class PoolerFiles {
   }
 
   boolean hasNoUsers() throws IOException {
-    return users().isEmpty();
+    return readPasswords().byRole().isEmpty();
   }
 
   Path passwords() {
@@ -318,8 +319,8 @@ final class PoolerFiles {
 
   private String users() throws IOException {
     StringBuilder users = new StringBuilder();
-    readPasswords()
-        .byRole()
+    roles
+        .merge(readPasswords().byRole())
         .forEach(
             (role, password) ->
                 users.append(Quoted.identifier(role) + " " + Quoted.identifier(password) + "\n"));

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.pooler.polling;
 
+import dev.regent.node.http.health.HealthRoutes;
 import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Threads;
@@ -69,6 +70,7 @@ public final class MemberWatch implements AutoCloseable {
   private final Set<Endpoint> admitting = new HashSet<>();
   private final Set<Endpoint> upgrading = new HashSet<>();
   private final Set<Endpoint> silent = new HashSet<>();
+  private final Map<Endpoint, Duration> dataAges = new HashMap<>();
 
   /**
    * The address that the member behind each address has reported as its own. Unlike {@link #known},
@@ -99,6 +101,7 @@ public final class MemberWatch implements AutoCloseable {
    * @param members all data members that the member knows
    * @param upgrading whether a major upgrade is running
    * @param timeouts the member's timeouts, which older versions do not report
+   * @param dataAge how old a standby's data may be; zero for older versions
    */
   private record Answer(
       Endpoint member,
@@ -106,9 +109,11 @@ public final class MemberWatch implements AutoCloseable {
       Optional<Endpoint> itself,
       List<Endpoint> members,
       boolean upgrading,
-      Optional<ConnectionTimeouts> timeouts) {
+      Optional<ConnectionTimeouts> timeouts,
+      Duration dataAge) {
     static Answer missing(Endpoint member, int status) {
-      return new Answer(member, status, Optional.empty(), List.of(), false, Optional.empty());
+      return new Answer(
+          member, status, Optional.empty(), List.of(), false, Optional.empty(), Duration.ZERO);
     }
   }
 
@@ -205,6 +210,11 @@ public final class MemberWatch implements AutoCloseable {
     return silent.contains(member);
   }
 
+  /** Returns how old this standby's data may be, according to its last health check. */
+  public Duration dataAge(Endpoint standby) {
+    return dataAges.getOrDefault(standby, Duration.ZERO);
+  }
+
   /** Whether both addresses lead to the same member, such as its host name and its IP address. */
   public boolean isSameMember(Endpoint one, Endpoint other) {
     return identities.getOrDefault(one, one).equals(identities.getOrDefault(other, other));
@@ -217,6 +227,7 @@ public final class MemberWatch implements AutoCloseable {
 
   private void accept(Answer answer) {
     KnownMembers before = known;
+    dataAges.put(answer.member(), answer.dataAge());
     if (answer.upgrading()) {
       upgrading.add(answer.member());
     } else {
@@ -264,6 +275,7 @@ public final class MemberWatch implements AutoCloseable {
     admitting.retainAll(members);
     upgrading.retainAll(members);
     silent.retainAll(members);
+    dataAges.keySet().retainAll(members);
     for (Endpoint member : members) {
       pollers.computeIfAbsent(member, it -> Threads.platform("watch-" + it, () -> poll(it)));
     }
@@ -345,7 +357,8 @@ public final class MemberWatch implements AutoCloseable {
               .flatMap(
                   lease ->
                       millis(headers, PoolerRoutes.HOLD)
-                          .map(hold -> new ConnectionTimeouts(lease, hold))));
+                          .map(hold -> new ConnectionTimeouts(lease, hold))),
+          millis(headers, HealthRoutes.DATA_AGE).orElse(Duration.ZERO));
     } catch (SocketTimeoutException e) {
       return Answer.missing(member, statusIfLate);
     } catch (IOException | IllegalArgumentException e) { // The address may not be a valid URI.

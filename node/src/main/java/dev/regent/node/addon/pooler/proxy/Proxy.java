@@ -62,9 +62,15 @@ public final class Proxy implements AutoCloseable {
    * @param maxWait how long a new connection waits for a server
    * @param fallbackAfter how long after its last successful health check the proxy tries a primary
    *     whose health check does not answer
+   * @param maxLag how old the data of a standby that gets new connections may be; zero for no limit
    */
   public record Settings(
-      String listen, int port, int readPort, Duration maxWait, Duration fallbackAfter) {}
+      String listen,
+      int port,
+      int readPort,
+      Duration maxWait,
+      Duration fallbackAfter,
+      Duration maxLag) {}
 
   /** Prepares a proxy without starting it. The log receives one message for each change. */
   public Proxy(MemberSource members, Settings settings, Consumer<String> log) {
@@ -94,7 +100,7 @@ public final class Proxy implements AutoCloseable {
         routeLog.log(follow(primaries));
         if (settings.readPort() > 0) {
           replicas.watch(primaries.watched());
-          standbys = List.copyOf(replicas.admitting(Duration.ZERO));
+          standbys = currentStandbys(replicas);
         }
         if (nextFileCheck.hasPassed()) {
           nextFileCheck.renew();
@@ -204,6 +210,14 @@ public final class Proxy implements AutoCloseable {
     } finally {
       sessions.remove(session);
     }
+  }
+
+  /** Without a primary no standby receives WAL, and any of them is better than no server. */
+  private List<Endpoint> currentStandbys(MemberWatch replicas) throws InterruptedException {
+    boolean acceptsAll = settings.maxLag().isZero() || primary.isEmpty();
+    return replicas.admitting(Duration.ZERO).stream()
+        .filter(it -> acceptsAll || replicas.dataAge(it).compareTo(settings.maxLag()) <= 0)
+        .toList();
   }
 
   /**

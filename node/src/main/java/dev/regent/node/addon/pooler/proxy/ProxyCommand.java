@@ -54,14 +54,26 @@ public final class ProxyCommand implements Callable<Integer> {
       description = "The port for a standby, or 0 for none. Default: ${DEFAULT-VALUE}")
   private int readPort = 6434;
 
+  @Option(
+      names = "--max-lag",
+      paramLabel = "SECONDS",
+      description =
+          "The read port avoids a standby whose data may be older than this; 0 for no limit."
+              + " Default: ${DEFAULT-VALUE}")
+  private int maxLag = 10;
+
   @Override
   public Integer call() throws InterruptedException {
     if (port < 1 || port > MAX_PORT || readPort < 0 || readPort > MAX_PORT) {
       throw new ParameterException(spec.commandLine(), "a port must be between 1 and " + MAX_PORT);
     }
+    if (maxLag < 0) {
+      throw new ParameterException(spec.commandLine(), "--max-lag: must be 0 or more (seconds)");
+    }
     MemberSource source = common.members(spec, folder);
     Proxy.Settings settings =
-        new Proxy.Settings(common.listen(), port, readPort, MAX_WAIT, FALLBACK_AFTER);
+        new Proxy.Settings(
+            common.listen(), port, readPort, MAX_WAIT, FALLBACK_AFTER, Duration.ofSeconds(maxLag));
     try (Proxy proxy = new Proxy(source, settings, line -> CommandOutput.line(spec, line))) {
       proxy.listen();
       proxy.run();

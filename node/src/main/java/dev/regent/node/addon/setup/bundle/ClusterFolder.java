@@ -8,6 +8,7 @@ import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.TemporaryFolder;
 import dev.regent.node.certificates.Authority;
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.runtime.AddressBook;
 import dev.regent.protocol.status.MemberRow;
@@ -152,13 +153,16 @@ public record ClusterFolder(Host host, Path path) {
     return files;
   }
 
-  /** Packs the data members' addresses, the application password and the CA certificate. */
+  /** Packs the data members' addresses, the pooler's passwords and the CA certificate. */
   public void packPooler(List<ListedMember> members, Ports ports) throws IOException {
     try (TemporaryFolder temporary = TemporaryFolder.create()) {
       Path content = temporary.path().resolve(POOLER);
-      Files.copy(
-          secrets().resolve("app"),
-          Files.createDirectories(content.resolve("passwords")).resolve("app"));
+      Path passwords = Files.createDirectories(content.resolve("passwords"));
+      Files.copy(secrets().resolve("app"), passwords.resolve("app"));
+      Path own = secrets().resolve(HostAuthentication.POOLER);
+      if (Files.exists(own)) { // A cluster from before 0.6.0 has none.
+        Files.copy(own, passwords.resolve(HostAuthentication.POOLER));
+      }
       Files.copy(
           path.resolve(Credentials.AUTHORITY),
           Files.createDirectories(content.resolve(MemberFiles.TLS)).resolve(Credentials.AUTHORITY));

@@ -49,6 +49,7 @@ public record FormerRoles(Host host, Path data) {
       host.say(
           "  reassign owned by %1$s to postgres;\n  drop owned by %1$s;\n  drop role %1$s;", roles);
     }
+    host.say("  drop role if exists %s;", HostAuthentication.POOLER);
     host.say(
         "The roles postgres, app, replicator and rewind keep the passwords in %s.%s",
         secrets,

@@ -6,6 +6,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.certificates.Credentials;
+import dev.regent.node.database.config.HostAuthentication;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,10 @@ record JoinPooler(Host host) {
   /** Only the pooler needs the password and the CA certificate. */
   private static final List<String> POOLER_FILES =
       List.of(
-          ClusterFolder.MEMBERS, "passwords/app", MemberFiles.TLS + "/" + Credentials.AUTHORITY);
+          ClusterFolder.MEMBERS,
+          "passwords/app",
+          "passwords/" + HostAuthentication.POOLER,
+          MemberFiles.TLS + "/" + Credentials.AUTHORITY);
 
   /** Installs the files of an unpacked pooler bundle. */
   void run(Path content) throws IOException {
@@ -70,7 +74,8 @@ record JoinPooler(Host host) {
     boolean changed = false;
     for (String name : names) {
       Path target = folder.resolve(name);
-      if (!Files.exists(target) || Files.mismatch(content.resolve(name), target) >= 0) {
+      if (Files.exists(content.resolve(name))
+          && (!Files.exists(target) || Files.mismatch(content.resolve(name), target) >= 0)) {
         Files.createDirectories(target.resolve("..").normalize());
         // Writing in place keeps the owner and the mode, so a running proxy can still read it.
         Files.write(target, Files.readAllBytes(content.resolve(name)));

@@ -56,7 +56,8 @@ class ProxyTest {
             FreePorts.choose(),
             FreePorts.choose(),
             Duration.ofMinutes(1),
-            Duration.ofMinutes(1));
+            Duration.ofMinutes(1),
+            Duration.ofSeconds(10));
   }
 
   @AfterEach
@@ -116,7 +117,12 @@ class ProxyTest {
     first.role = "standby";
     settings =
         new Proxy.Settings(
-            "127.0.0.1", settings.port(), 0, Duration.ofMillis(200), Duration.ofMinutes(1));
+            "127.0.0.1",
+            settings.port(),
+            0,
+            Duration.ofMillis(200),
+            Duration.ofMinutes(1),
+            Duration.ofSeconds(10));
     start();
     String url = "jdbc:postgresql://127.0.0.1:%d/app?sslmode=disable".formatted(settings.port());
 
@@ -176,7 +182,13 @@ class ProxyTest {
   @Test
   void theLastKnownPrimaryIsTriedOnlyWhileItsHealthCheckDoesNotAnswer() throws Exception {
     settings =
-        new Proxy.Settings("127.0.0.1", settings.port(), 0, settings.maxWait(), Duration.ZERO);
+        new Proxy.Settings(
+            "127.0.0.1",
+            settings.port(),
+            0,
+            settings.maxWait(),
+            Duration.ZERO,
+            Duration.ofSeconds(10));
     start();
     first.silent = true;
     awaitLog("trying its PostgreSQL");

@@ -99,7 +99,7 @@ class SetupTest {
     assertThat(settings.postgres().own()).containsEntry("shared_buffers", "4000MB");
     assertThat(second.configuration().getInt("regent.backup.port")).isEqualTo(8627);
     assertThat(MemberFiles.contents(second.folder().resolve("secrets")))
-        .containsOnlyKeys("app", "replicator", "rewind", "superuser")
+        .containsOnlyKeys("app", "regent_pooler", "replicator", "rewind", "superuser")
         .containsEntry("app", "chosen\n");
     assertThat(unpacked("arbiter").folder().resolve("secrets")).doesNotExist();
     try (InputStream archive = Files.newInputStream(bundle("arbiter"))) {

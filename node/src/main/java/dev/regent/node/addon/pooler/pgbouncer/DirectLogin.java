@@ -1,0 +1,36 @@
+package dev.regent.node.addon.pooler.pgbouncer;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Properties;
+
+/** Opens a session of the pooler's own, which trusts the same authority as PgBouncer. */
+record DirectLogin(EffectiveSettings effective, String role, String password) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  Connection open(String address, String database, String sslMode) throws SQLException {
+    Properties properties = new Properties();
+    properties.setProperty("user", role);
+    properties.setProperty("password", password);
+    properties.setProperty("ApplicationName", "regent pooler");
+    properties.setProperty("sslmode", sslMode);
+    if (!effective.authority().isEmpty()) {
+      properties.setProperty("sslrootcert", effective.authority());
+    }
+    properties.setProperty("sslcert", ""); // Otherwise the driver would search for a certificate.
+    properties.setProperty("sslkey", "");
+    properties.setProperty("gssEncMode", "disable");
+    properties.setProperty("preferQueryMode", "simple");
+    properties.setProperty("assumeMinServerVersion", "15");
+    properties.setProperty("connectTimeout", Long.toString(TIMEOUT.toSeconds()));
+    properties.setProperty("socketTimeout", Long.toString(TIMEOUT.toSeconds()));
+    String url =
+        "jdbc:postgresql://%s/%s"
+            .formatted(address, URLEncoder.encode(database, StandardCharsets.UTF_8));
+    return DriverManager.getConnection(url, properties);
+  }
+}

@@ -1,0 +1,80 @@
+package dev.regent.node.postgres.server;
+
+import dev.regent.core.report.Change;
+import dev.regent.node.database.sql.PersistentSession;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.postgres.process.Calls;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.protocol.text.PlainText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the clients' transactions that a switchover ends. */
+public record OpenTransactions(PersistentSession session, Consumer<Change> history) {
+  /** The key of the number of transactions in the history entry. */
+  public static final String ENDED = "endedTransactions";
+
+  private static final Logger LOG = LoggerFactory.getLogger(OpenTransactions.class);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  /** Clients are already blocked, so a slow answer is not worth waiting for. */
+  private static final Duration REPORT_TIMEOUT = Duration.ofMillis(100);
+
+  /** Selects the oldest transactions, each with the number of all of them. */
+  private static final String OLDER_THAN =
+      """
+      select count(*) over (), format('process %%s (%%s in %%s, open for %%s s)', pid, usename, datname,
+          round(extract(epoch from clock_timestamp() - xact_start), 1))
+        from pg_stat_activity
+       where backend_type = 'client backend' and xact_start <= clock_timestamp() - interval '%d s'
+         and pid <> pg_backend_pid() and usename not in ('regent', 'replicator', 'rewind', 'regent_pooler')
+       order by xact_start limit 5""";
+
+  /** Waits until no transaction is older than the second that poolers get anyway. */
+  public void await(Duration limit, BooleanSupplier isWanted) throws Exception {
+    String query = OLDER_THAN.formatted(1);
+    boolean ended =
+        Deadline.after(limit)
+            .await(POLL_INTERVAL, () -> !isWanted.getAsBoolean() || session.rows(query).isEmpty());
+    List<List<String>> open = ended ? List.of() : session.rows(query);
+    if (!open.isEmpty()) {
+      throw new PostgresException(
+          "%s did not end within %d s: %s".formatted(count(open), limit.toSeconds(), list(open)));
+    }
+  }
+
+  /** Adds the open transactions to the history, just before the shutdown ends them. */
+  public void report() {
+    CompletableFuture<List<List<String>>> answer =
+        Calls.repeat(
+            "listing open transactions",
+            REPORT_TIMEOUT,
+            () -> session.rows(OLDER_THAN.formatted(0)));
+    List<List<String>> open = answer.exceptionally(failure -> List.of()).join();
+    if (!open.isEmpty()) {
+      String sentence = "the switchover ended %s: %s".formatted(count(open), list(open));
+      LOG.info(sentence);
+      history.accept(
+          new Change(
+              Change.Kind.SESSIONS,
+              sentence,
+              Map.of("state", "ended", ENDED, Long.valueOf(open.getFirst().getFirst()))));
+    }
+  }
+
+  private static String count(List<List<String>> open) {
+    String number = open.getFirst().getFirst();
+    return number + (number.equals("1") ? " transaction" : " transactions");
+  }
+
+  private static String list(List<List<String>> open) {
+    return PlainText.of(open.stream().map(List::getLast).collect(Collectors.joining(", ")), 1000);
+  }
+}

@@ -1,0 +1,72 @@
+package dev.regent.playground;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.playground.cluster.Member;
+import dev.regent.testing.Area;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What clients of the pooler and of the proxy's read port expect without asking for it. */
+@OnPlayground(patient = true)
+@Area("habits")
+final class ClientHabitsIT {
+  @Test
+  void thePoolerFollowsNewRolesPasswordsAndNologin(TestCluster trial) throws Exception {
+    Member primary = trial.primary();
+    String original = Files.readString(trial.cluster().passwordFile()).strip();
+    try (ApplicationServer server = new ApplicationServer(trial)) {
+      int port = server.startPooler("").port();
+
+      trial.sql(primary, "create role shop login password 'first'");
+      trial.await("shop logs in", now -> isInRecovery(port, "shop", "first").isPresent());
+
+      // Unlike shop, app has a password file.
+      for (String role : new String[] {"shop", "app"}) {
+        trial.sql(primary, "alter role %s password 'second'".formatted(role));
+        trial.await("the password is new", now -> isInRecovery(port, role, "second").isPresent());
+        assertThat(isInRecovery(port, role, role.equals("app") ? original : "first")).isEmpty();
+
+        trial.sql(primary, "alter role %s nologin".formatted(role));
+        trial.await("the role is rejected", now -> isInRecovery(port, role, "second").isEmpty());
+      }
+      assertThat(new Operator(trial.cluster(), "arbiter").types("doctor").out())
+          .contains("Clients can write")
+          .doesNotContain("POOLER_LOGIN_FAILED");
+    } finally {
+      trial.sql(primary, "alter role app login password '%s'".formatted(original));
+    }
+  }
+
+  @Test
+  void theReadPortAvoidsAStandbyWithOldData(TestCluster trial) throws Exception {
+    Member standby = trial.standby();
+    String password = Files.readString(trial.cluster().passwordFile()).strip();
+    try (ApplicationServer server = new ApplicationServer(trial)) {
+      int port = server.startReadProxy();
+      trial.await("the standby reads", now -> isInRecovery(port, "app", password).orElse(false));
+
+      trial.sql(standby, "select pg_wal_replay_pause()");
+      trial.await("the primary reads", now -> !isInRecovery(port, "app", password).orElse(true));
+
+      trial.sql(standby, "select pg_wal_replay_resume()");
+      trial.await("the standby reads", now -> isInRecovery(port, "app", password).orElse(false));
+    }
+  }
+
+  /** Returns empty if the login fails. */
+  private static Optional<Boolean> isInRecovery(int port, String role, String password) {
+    String url = "jdbc:postgresql://127.0.0.1:%d/app?socketTimeout=30".formatted(port);
+    try (Connection connection = DriverManager.getConnection(url, role, password);
+        ResultSet rows = connection.createStatement().executeQuery("select pg_is_in_recovery()")) {
+      return Optional.of(rows.next() && rows.getBoolean(1));
+    } catch (SQLException e) {
+      return Optional.empty();
+    }
+  }
+}
