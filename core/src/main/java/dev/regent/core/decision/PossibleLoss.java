@@ -120,7 +120,7 @@ public final class PossibleLoss {
           .formatted(has, last.primaryCopy().orElseThrow(), missingWal(last, context));
     }
     return ("%s; commits that %s acknowledged after that are lost (%s)%s. If"
-            + " that member returns with more WAL, it keeps its data until you run regent reinit")
+            + " that member returns with more WAL, its data is set aside and it is cloned")
         .formatted(has, last.primary(), missingWal(last, context), exception);
   }
 

@@ -20,7 +20,7 @@ public final class PathProbe {
 
   private static final int CONNECT_MILLIS = 1500;
   private static final int SMALL_MILLIS = 700;
-  private static final int LARGE_MILLIS = 2500;
+  private static final int LARGE_MILLIS = 1800;
 
   /** More than a jumbo frame holds. */
   private static final int LARGE_BYTES = 12_000;
@@ -62,12 +62,17 @@ public final class PathProbe {
 
   /**
    * Sends a large request to a member's management port, and fetches a large response. A stall
-   * counts only if small requests are answered promptly before and after it.
+   * counts only if small requests are answered promptly before and after it, and if it happens
+   * twice, because a busy machine causes single stalls.
    *
    * @return the direction in which large packets are lost: "to", "from" or "to and from"
    */
   public static Optional<String> lostLargePackets(String host, int port) {
     InetSocketAddress member = new InetSocketAddress(host, port);
+    return lostLargePackets(member).filter(it -> lostLargePackets(member).equals(Optional.of(it)));
+  }
+
+  private static Optional<String> lostLargePackets(InetSocketAddress member) {
     if (!answersPromptly(member)) {
       return Optional.empty();
     }
