@@ -124,8 +124,8 @@ public final class FailoverPolicy {
       case Phase.Electing phase when event instanceof Event.Exited ->
           phase.base().withServerState(Phase.ServerState.FAILED, context.now());
       case Candidate phase -> ElectionPolicy.candidate(phase, event, context);
-      case Elected phase -> ElectionPolicy.elected(phase, event, context);
-      case Detaching phase -> ElectionPolicy.detaching(phase, event, context);
+      case Elected phase -> DetachmentPolicy.elected(phase, event, context);
+      case Detaching phase -> DetachmentPolicy.detaching(phase, event, context);
       case Promoting phase -> PromotionPolicy.promoting(phase, event, context);
       case Primary phase when event instanceof Event.CheckedForWrites looked ->
           UpgradePolicy.onWritesChecked(phase, looked, context);

@@ -31,7 +31,7 @@ final class Predecessor {
         copy(bound, context)
             .filter(copy -> acknowledgesNothing && mayTakeOver(copy.member(), context))
             // Each of these copies has every commit, so any one of them is enough for an election.
-            .map(copy -> standbys.with(copy, Integer.MAX_VALUE))
+            .map(copy -> standbys.with(copy, standbys.copies().size() + 1))
             .orElse(standbys);
     return bound.succeededBy(epoch, context.me(), electable);
   }

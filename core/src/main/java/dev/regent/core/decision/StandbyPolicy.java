@@ -45,68 +45,209 @@ public final class StandbyPolicy {
   private static final Duration SINGLE_ROUND = Duration.ofNanos(1);
 
   static Phase standby(Standby before, Event event, DecisionContext context) {
-    Moment now = context.now();
+    Standby phase = update(before, event, context);
+    return interrupt(phase, event, context).orElseGet(() -> next(phase, context));
+  }
+
+  private static Phase next(Standby before, DecisionContext context) {
     Standby phase =
-        switch (event) {
-          case Event.Started e -> before.withServerState(ServerState.RUNNING, now);
-          case Event.Stopped e when before.server() == ServerState.STOPPING ->
-              before.withServerState(ServerState.FAILED, now);
-          case Event.Followed e -> before.moved(true, now);
-          case Event.Failed(var operation, String reason) ->
-              failed(before, operation, reason, context);
-          case Event.Exited e when isLeftDown(before, context) ->
-              context
-                  .warn(DemotionPolicy.LEFT_DOWN)
-                  .to(before.withServerState(ServerState.LEFT_STOPPED, now));
-          case Event.Exited e -> {
-            Crashes crashes = context.facts().health().crashes();
-            long seconds = Math.max(1, crashes.delay().toSeconds());
-            context.warn(
-                "PostgreSQL exited; restarting in %d s, attempt %d", seconds, crashes.inARow());
-            yield before.withServerState(ServerState.FAILED, now);
-          }
-          case Event.CandidacyRequested e when !isOver(e.epoch(), context) ->
-              requested(before, context);
-          case Event.PromotionRequested e when context.facts().paused() -> {
-            context.log("promotion requested, but the cluster is paused: run regent resume first");
-            yield before;
-          }
-          case Event.PromotionRequested e -> {
-            context.log("promotion requested: asking the witnesses for their votes");
-            ManualFailoverPolicy.permit(context);
-            yield before.candidacyRequested(
-                now, new CandidacyRequest(now.plus(SINGLE_ROUND), true));
-          }
-          case Event.Ticked due -> before;
-          case Event.FromMembers other -> before;
-          case Event.FromDatabase other -> before;
-          case Event.FromOperator other -> before;
-        };
+        before.isCandidacyRequested(context.now()) ? before : before.withoutCandidacyRequest();
+    return restartPostgres(phase, context).orElseGet(() -> watchPrimary(phase, context));
+  }
+
+  private static Phase watchPrimary(Standby phase, DecisionContext context) {
+    ClusterState state = context.facts().clusterState().orElse(null);
+    if (state == null) {
+      return phase;
+    }
+    if (mayRollBack(phase, state, context)) {
+      return RejoinPolicy.rollBack(context);
+    }
+    if (!isSuspected(state, phase, context)) {
+      return follow(phase, state, context);
+    }
+    return mayBeCandidate(phase, state, context)
+        ? becomeCandidate(phase, state, context)
+        : awaitSuccessor(phase, state, context);
+  }
+
+  /**
+   * S3: whether the primary seems lost: gossip cannot reach it, its heartbeats are missing, or it
+   * has resigned.
+   */
+  public static boolean isSuspected(
+      ClusterState clusterState, Standby phase, DecisionContext context) {
+    Facts facts = context.facts();
+    return clusterState.primary().equals(context.me())
+        || phase.isCandidacyRequested(context.now())
+        || facts.hasResigned(clusterState.epoch())
+        || facts.lost().contains(clusterState.primary())
+        || context.now().isAfter(facts.witnesses().leaseEnd(context.rules().lease()));
+  }
+
+  /**
+   * Whether this cluster state allows this standby to become a candidate (S4). After the election,
+   * the check is repeated with the newest cluster state among the votes.
+   *
+   * <p>While the cluster is paused, only the primary named in the cluster state may be a candidate.
+   * The exception is a standby that was explicitly asked to become a candidate, for example by
+   * {@code regent resume}.
+   */
+  public static boolean mayBeCandidate(
+      Standby phase, ClusterState clusterState, DecisionContext context) {
+    boolean ready =
+        phase.isRunning()
+            || (phase.server() == ServerState.ABSENT && clusterState.systemId().isEmpty());
+    boolean recorded =
+        context.facts().isNamedIn(clusterState) || OldPrimary.hasSentAllWal(clusterState, context);
+    boolean free = !clusterState.paused() || phase.isCandidacyRequested(context.now());
+    boolean isComplete = !context.facts().health().fault().hasLostRows(); // S20
+    return ready && isComplete && (PrimaryCopy.isHere(clusterState, context) || (recorded && free));
+  }
+
+  /** Requests votes as soon as no delay is left. */
+  private static Phase becomeCandidate(Standby phase, ClusterState state, DecisionContext context) {
+    boolean isDelayed = !ElectionDelayPolicy.delays(phase, state, context).isEmpty();
+    Optional<Standby> fetching = SnapshotPolicy.fetch(phase, state, isDelayed, context);
+    if (fetching.isPresent()) {
+      return fetching.get();
+    }
+    if (!isDelayed) {
+      return new Candidate(phase, VoteRound.begin(state, context));
+    }
+    boolean awaitsAnswers =
+        !context.facts().snapshotCheck().passed() || SiteRestartPolicy.isWaiting(context);
+    return awaitsAnswers
+        ? inquire(phase, SnapshotPolicy.isFollowUpDue(phase, context), context)
+        : phase;
+  }
+
+  /** A standby that cannot be elected keeps following, and asks who the new primary is. */
+  private static Phase awaitSuccessor(Standby phase, ClusterState state, DecisionContext context) {
+    if (phase.isCandidacyRequested(context.now())) {
+      context.log(
+          "not a candidate: this standby is not ready, or not in sync in cluster state %s",
+          state.version());
+    }
+    return follow(inquire(phase.withoutCandidacyRequest(), false, context), state, context);
+  }
+
+  private static Phase follow(Standby phase, ClusterState state, DecisionContext context) {
+    return state.primary().equals(context.me())
+        ? phase
+        : StreamingPolicy.follow(phase, state, context);
+  }
+
+  /**
+   * Periodically asks the other members what they know, because this member's cluster state may be
+   * outdated.
+   */
+  private static Standby inquire(Standby phase, boolean atOnce, DecisionContext context) {
+    if (!atOnce && !phase.inquiredAt().isOlderThan(INQUIRY_INTERVAL, context.now())) {
+      return phase;
+    }
+    context.ask(context.rules().others(), new Request.Inquire());
+    return phase.withInquiredAt(context.now());
+  }
+
+  private static boolean mayRollBack(Standby phase, ClusterState state, DecisionContext context) {
+    return RejoinPolicy.needsRollback(state, context)
+        && phase.server() != ServerState.STOPPING
+        && !phase.moving();
+  }
+
+  /** Starts a server that has exited, or kills one that hangs. Empty if neither is due. */
+  private static Optional<Phase> restartPostgres(Standby phase, DecisionContext context) {
+    Facts facts = context.facts();
+    Moment now = context.now();
+    boolean isDown =
+        phase.server() == ServerState.FAILED
+            || (phase.server() == ServerState.LEFT_STOPPED && !isLeftDown(phase, context));
+    if (isDown
+        && phase.since().isOlderThan(restartDelay(facts), now)
+        && !facts.health().crashes().isRestartDelayed(now)) {
+      context.emit(new Effect.Start());
+      return Optional.of(phase.withServerState(ServerState.STARTING, now));
+    }
+    boolean hangs = facts.health().isFatalAfter(context.rules().timing().unresponsive());
+    if (phase.isRunning() && hangs && !isPaused(phase, context)) {
+      context.warn("PostgreSQL does not answer, restarting it: %s", facts.health().reason());
+      context.emit(new Effect.AdmitReaders(false), new Effect.Kill());
+      return Optional.of(phase.withServerState(ServerState.STOPPING, now));
+    }
+    return Optional.empty();
+  }
+
+  /** Handles another member's election, a planned stop or a repair. Empty if there is none. */
+  private static Optional<Phase> interrupt(Standby phase, Event event, DecisionContext context) {
+    if (event instanceof Event.DetachRequested asked) {
+      return Optional.of(detachFor(phase, asked, context));
+    }
+    if (MembershipPolicy.isRemovalComplete(context)) {
+      context.warn("this member was removed from the cluster: stopping");
+    }
+    if (isExiting(context) || phase.leaving().isPresent()) {
+      return Optional.of(leave(phase, context));
+    }
+    return isNeeded(phase, event, context)
+        ? Optional.empty()
+        : ServerFaultPolicy.standby(phase, event, it -> leave(it, context), context);
+  }
+
+  /** Applies the event to the phase, and does what is due whatever the next phase is. */
+  private static Standby update(Standby before, Event event, DecisionContext context) {
+    Standby phase = record(before, event, context);
     FullDiskPolicy.askToLeaveInSyncSet(phase, event, context);
     if (context.facts().health().fault().hasLostRows() && context.facts().data().readers()) {
       context.emit(new Effect.AdmitReaders(false)); // S20
     }
-    boolean out = MembershipPolicy.isRemovalComplete(context);
-    boolean ends = context.facts().stopping() || out;
-    if (!ends && phase.leaving().isPresent() && isNeeded(phase, event, context)) {
+    if (phase.leaving().isPresent() && !isExiting(context) && isNeeded(phase, event, context)) {
       context.log(
           "the restart of PostgreSQL is cancelled, because this standby may have to take over");
-      phase = phase.staying();
+      return phase.staying();
     }
-    if (event instanceof Event.DetachRequested asked) {
-      return detachFor(phase, asked, context);
-    }
-    if (out) {
-      context.warn("this member was removed from the cluster: stopping");
-    }
-    if (ends || phase.leaving().isPresent()) {
-      return leave(phase, context);
-    }
-    Optional<Phase> repair =
-        isNeeded(phase, event, context)
-            ? Optional.empty()
-            : ServerFaultPolicy.standby(phase, event, it -> leave(it, context), context);
-    return repair.isPresent() ? repair.get() : next(phase, context);
+    return phase;
+  }
+
+  private static Standby record(Standby before, Event event, DecisionContext context) {
+    Moment now = context.now();
+    return switch (event) {
+      case Event.Started e -> before.withServerState(ServerState.RUNNING, now);
+      case Event.Stopped e when before.server() == ServerState.STOPPING ->
+          before.withServerState(ServerState.FAILED, now);
+      case Event.Followed e -> before.moved(true, now);
+      case Event.Failed(var operation, String reason) -> failed(before, operation, reason, context);
+      case Event.Exited e when isLeftDown(before, context) ->
+          context
+              .warn(DemotionPolicy.LEFT_DOWN)
+              .to(before.withServerState(ServerState.LEFT_STOPPED, now));
+      case Event.Exited e -> {
+        Crashes crashes = context.facts().health().crashes();
+        long seconds = Math.max(1, crashes.delay().toSeconds());
+        context.warn(
+            "PostgreSQL exited; restarting in %d s, attempt %d", seconds, crashes.inARow());
+        yield before.withServerState(ServerState.FAILED, now);
+      }
+      case Event.CandidacyRequested e when !isOver(e.epoch(), context) ->
+          requested(before, context);
+      case Event.PromotionRequested e when context.facts().paused() -> {
+        context.log("promotion requested, but the cluster is paused: run regent resume first");
+        yield before;
+      }
+      case Event.PromotionRequested e -> {
+        context.log("promotion requested: asking the witnesses for their votes");
+        ManualFailoverPolicy.permit(context);
+        yield before.candidacyRequested(now, new CandidacyRequest(now.plus(SINGLE_ROUND), true));
+      }
+      case Event.Ticked due -> before;
+      case Event.FromMembers other -> before;
+      case Event.FromDatabase other -> before;
+      case Event.FromOperator other -> before;
+    };
+  }
+
+  private static boolean isExiting(DecisionContext context) {
+    return context.facts().stopping() || MembershipPolicy.isRemovalComplete(context);
   }
 
   /** Whether the election for this epoch is over, because it or a later one has been recorded. */
@@ -166,118 +307,6 @@ public final class StandbyPolicy {
     return isPaused(phase, context) && context.facts().health().exitedUnexpectedly();
   }
 
-  private static Phase next(Standby before, DecisionContext context) {
-    Facts facts = context.facts();
-    Moment now = context.now();
-    Standby phase = before.isCandidacyRequested(now) ? before : before.withoutCandidacyRequest();
-    boolean left = isLeftDown(phase, context);
-    boolean ended =
-        phase.server() == ServerState.FAILED
-            || (phase.server() == ServerState.LEFT_STOPPED && !left);
-    boolean rests = facts.health().crashes().isRestartDelayed(now);
-    if (ended && phase.since().isOlderThan(restartDelay(facts), now) && !rests) {
-      return context.emit(new Effect.Start()).to(phase.withServerState(ServerState.STARTING, now));
-    }
-    boolean unhealthy = facts.health().isFatalAfter(context.rules().timing().unresponsive());
-    if (phase.isRunning() && unhealthy && !isPaused(phase, context)) {
-      context.warn("PostgreSQL does not answer, restarting it: %s", facts.health().reason());
-      return context
-          .emit(new Effect.AdmitReaders(false), new Effect.Kill())
-          .to(phase.withServerState(ServerState.STOPPING, now));
-    }
-    Optional<ClusterState> clusterState = facts.clusterState();
-    if (clusterState.isEmpty()) {
-      return phase;
-    }
-    if (RejoinPolicy.needsRollback(clusterState.get(), context)
-        && phase.server() != ServerState.STOPPING
-        && !phase.moving()) {
-      return RejoinPolicy.rollBack(context);
-    }
-    if (isSuspected(clusterState.get(), phase, context)) {
-      return suspect(phase, clusterState.get(), context);
-    }
-    return clusterState.get().primary().equals(context.me())
-        ? phase
-        : StreamingPolicy.follow(phase, clusterState.get(), context);
-  }
-
-  /**
-   * S3: whether the primary seems lost: gossip cannot reach it, its heartbeats are missing, or it
-   * has resigned.
-   */
-  public static boolean isSuspected(
-      ClusterState clusterState, Standby phase, DecisionContext context) {
-    Facts facts = context.facts();
-    return clusterState.primary().equals(context.me())
-        || phase.isCandidacyRequested(context.now())
-        || facts.hasResigned(clusterState.epoch())
-        || facts.lost().contains(clusterState.primary())
-        || context.now().isAfter(facts.witnesses().leaseEnd(context.rules().lease()));
-  }
-
-  private static Phase suspect(Standby phase, ClusterState clusterState, DecisionContext context) {
-    Moment now = context.now();
-    if (mayBeCandidate(phase, clusterState, context)) {
-
-      boolean early = !ElectionDelayPolicy.delays(phase, clusterState, context).isEmpty();
-      Optional<Standby> fetching = SnapshotPolicy.fetch(phase, clusterState, early, context);
-      if (fetching.isPresent()) {
-        return fetching.get();
-      }
-      if (!early) {
-
-        return new Candidate(phase, VoteRound.begin(clusterState, context));
-      }
-      return context.facts().snapshotCheck().passed() && !SiteRestartPolicy.isWaiting(context)
-          ? phase
-          : inquire(phase, SnapshotPolicy.isFollowUpDue(phase, context), context);
-    }
-    Standby idle = phase;
-    if (phase.isCandidacyRequested(now)) {
-      context.log(
-          "not a candidate: this standby is not ready, or not in sync in cluster state %s",
-          clusterState.version());
-      idle = idle.withoutCandidacyRequest();
-    }
-    idle = inquire(idle, false, context);
-    return clusterState.primary().equals(context.me())
-        ? idle
-        : StreamingPolicy.follow(idle, clusterState, context);
-  }
-
-  /**
-   * Periodically asks the other members what they know, because this member's cluster state may be
-   * outdated.
-   */
-  private static Standby inquire(Standby phase, boolean atOnce, DecisionContext context) {
-    if (!atOnce && !phase.inquiredAt().isOlderThan(INQUIRY_INTERVAL, context.now())) {
-      return phase;
-    }
-    context.ask(context.rules().others(), new Request.Inquire());
-    return phase.withInquiredAt(context.now());
-  }
-
-  /**
-   * Whether this cluster state allows this standby to become a candidate (S4). After the election,
-   * the check is repeated with the newest cluster state among the votes.
-   *
-   * <p>While the cluster is paused, only the primary named in the cluster state may be a candidate.
-   * The exception is a standby that was explicitly asked to become a candidate, for example by
-   * {@code regent resume}.
-   */
-  public static boolean mayBeCandidate(
-      Standby phase, ClusterState clusterState, DecisionContext context) {
-    boolean ready =
-        phase.isRunning()
-            || (phase.server() == ServerState.ABSENT && clusterState.systemId().isEmpty());
-    boolean recorded =
-        context.facts().isNamedIn(clusterState) || OldPrimary.hasSentAllWal(clusterState, context);
-    boolean free = !clusterState.paused() || phase.isCandidacyRequested(context.now());
-    boolean isComplete = !context.facts().health().fault().hasLostRows(); // S20
-    return ready && isComplete && (PrimaryCopy.isHere(clusterState, context) || (recorded && free));
-  }
-
   /**
    * Stops or restarts PostgreSQL as planned. The standby first leaves the in-sync set, so that no
    * commit waits for it.
@@ -323,7 +352,7 @@ public final class StandbyPolicy {
           case ABSENT, FAILED, LEFT_STOPPED -> false;
           case STARTING, RUNNING, STOPPING -> true;
         };
-    if (context.facts().stopping() || MembershipPolicy.isRemovalComplete(context)) {
+    if (isExiting(context)) {
       return DemotionPolicy.stop(mayRun, context);
     }
     Standby staying = phase.staying();
