@@ -28,6 +28,8 @@ record Roles(Member primary, Member standby, Member witness, List<Member> rest) 
     Member primary = member(cluster, clusterState.get().primary().name());
     List<Member> standbys =
         clusterState.get().inSync().copies().stream()
+            // The cluster state may still name a copy that a clone has just replaced.
+            .filter(copy -> member(cluster, copy.member().name()).server().runsOn(copy))
             .map(Copy::member)
             .map(id -> member(cluster, id.name()))
             .filter(each -> each.server().isReceiving())
