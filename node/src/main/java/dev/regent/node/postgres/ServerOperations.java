@@ -263,6 +263,9 @@ final class ServerOperations implements Server {
             slots.creationPause().endLater();
           }
           ownSessions.end();
+          if (!files.settings().startsOpen()) {
+            transactions.note();
+          }
         });
   }
 

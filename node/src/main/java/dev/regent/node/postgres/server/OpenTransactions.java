@@ -9,7 +9,6 @@ import dev.regent.protocol.text.PlainText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -17,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the clients' transactions that a switchover ends. */
-public record OpenTransactions(PersistentSession session, Consumer<Change> history) {
+public final class OpenTransactions {
   /** The key of the number of transactions in the history entry. */
   public static final String ENDED = "endedTransactions";
 
@@ -25,7 +24,7 @@ public record OpenTransactions(PersistentSession session, Consumer<Change> histo
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   /** Clients are already blocked, so a slow answer is not worth waiting for. */
-  private static final Duration REPORT_TIMEOUT = Duration.ofMillis(100);
+  private static final Duration REPORT_TIMEOUT = Duration.ofMillis(500);
 
   /** Selects the oldest transactions, each with the number of all of them. */
   private static final String OLDER_THAN =
@@ -36,6 +35,15 @@ public record OpenTransactions(PersistentSession session, Consumer<Change> histo
        where backend_type = 'client backend' and xact_start <= clock_timestamp() - interval '%d s'
          and pid <> pg_backend_pid() and usename not in ('regent', 'replicator', 'rewind', 'regent_pooler')
        order by xact_start limit 5""";
+
+  private final PersistentSession session;
+  private final Consumer<Change> history;
+  private volatile List<List<String>> noted = List.of();
+
+  public OpenTransactions(PersistentSession session, Consumer<Change> history) {
+    this.session = session;
+    this.history = history;
+  }
 
   /** Waits until no transaction is older than the second that poolers get anyway. */
   public void await(Duration limit, BooleanSupplier isWanted) throws Exception {
@@ -50,14 +58,15 @@ public record OpenTransactions(PersistentSession session, Consumer<Change> histo
     }
   }
 
+  /** Notes the long transactions in advance, for a fence that ends them before the shutdown. */
+  public void note() {
+    noted = olderThan(1);
+  }
+
   /** Adds the open transactions to the history, just before the shutdown ends them. */
   public void report() {
-    CompletableFuture<List<List<String>>> answer =
-        Calls.repeat(
-            "listing open transactions",
-            REPORT_TIMEOUT,
-            () -> session.rows(OLDER_THAN.formatted(0)));
-    List<List<String>> open = answer.exceptionally(failure -> List.of()).join();
+    List<List<String>> open = noted.isEmpty() ? olderThan(0) : noted;
+    noted = List.of();
     if (!open.isEmpty()) {
       String sentence = "the switchover ended %s: %s".formatted(count(open), list(open));
       LOG.info(sentence);
@@ -67,6 +76,15 @@ public record OpenTransactions(PersistentSession session, Consumer<Change> histo
               sentence,
               Map.of("state", "ended", ENDED, Long.valueOf(open.getFirst().getFirst()))));
     }
+  }
+
+  private List<List<String>> olderThan(int seconds) {
+    return Calls.repeat(
+            "listing open transactions",
+            REPORT_TIMEOUT,
+            () -> session.rows(OLDER_THAN.formatted(seconds)))
+        .exceptionally(failure -> List.of())
+        .join();
   }
 
   private static String count(List<List<String>> open) {
