@@ -21,6 +21,7 @@ import dev.regent.node.http.CommandRouter;
 import dev.regent.node.http.RingRoutes;
 import dev.regent.node.http.StatusCollector;
 import dev.regent.node.http.StatusRoutes;
+import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.PeriodicJob;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.gossip.Liveness;
@@ -33,6 +34,7 @@ import dev.regent.node.network.messaging.RequestRouter;
 import dev.regent.node.network.messaging.RetryingRequest;
 import dev.regent.node.network.messaging.ScatterGather;
 import dev.regent.node.network.settings.SettingsReplica;
+import dev.regent.node.network.tls.CredentialsFolder;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.status.LastAnswers;
@@ -54,6 +56,7 @@ import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -255,7 +258,9 @@ final class Guardian {
     if (!services.isShared()) {
       context.spawn(restarting(http.findingsWatch()), "findings");
     }
-    for (PeriodicJob.Plan plan : addOns.collect(MemberExtension::backgroundJobs)) {
+    List<PeriodicJob.Plan> plans = new ArrayList<>(addOns.collect(MemberExtension::backgroundJobs));
+    node.credentials().map(Guardian::certificateReload).ifPresent(plans::add);
+    for (PeriodicJob.Plan plan : plans) {
       context.spawn(restarting(PeriodicJob.create(plan, node.jobs())), plan.actor());
     }
     context.spawn(
@@ -446,5 +451,11 @@ final class Guardian {
             .witnessGone(settings.timing().witnessGone())
             .unresponsive(settings.timing().unresponsive())
             .build());
+  }
+
+  /** Otherwise an idle member would check its next connection against a CA that was removed. */
+  private static PeriodicJob.Plan certificateReload(CredentialsFolder credentials) {
+    Job job = new Job("loading the certificates", credentials::reloadIfChanged);
+    return new PeriodicJob.Plan("certificates", job, Duration.ofSeconds(10), Duration.ofMinutes(1));
   }
 }

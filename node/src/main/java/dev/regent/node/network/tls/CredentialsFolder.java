@@ -109,7 +109,8 @@ public final class CredentialsFolder {
                 .formatted(folder, days, LocalDate.ofInstant(end, ZoneOffset.UTC)));
   }
 
-  private void reloadIfChanged() {
+  /** Reads the files again if they have changed. Blocks. */
+  public synchronized void reloadIfChanged() {
     try {
       List<Object> versions = Credentials.versions(folder);
       if (!versions.equals(read)) {
