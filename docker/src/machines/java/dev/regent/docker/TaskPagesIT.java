@@ -116,8 +116,9 @@ final class TaskPagesIT {
 
   @Test
   @Order(1)
-  void theReadmeInstallsThePackageFromARepositoryAndFromAFile() throws IOException {
-    List<String> commands = page("../README.md").code("apt install regent .*").lines().toList();
+  void theManualInstallsThePackageFromARepositoryAndFromAFile() throws IOException {
+    List<String> commands =
+        page("install/debian.md").code("apt install regent .*").lines().toList();
     THIRD.type(ADD_REPOSITORY);
     FOURTH.type("ln regent.deb " + MachineCluster.built("*_a??64.deb").getFileName());
 

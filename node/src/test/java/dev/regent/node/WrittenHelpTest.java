@@ -3,6 +3,7 @@ package dev.regent.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.regent.node.cli.Regent;
 import dev.regent.node.cli.TypedCommand;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,16 @@ class WrittenHelpTest {
                       case "version" -> "regent 1.2.3\n";
                       default -> run(name, "--help");
                     }));
+  }
+
+  @Test
+  void theListOfCommandsHasOneLineForEach() {
+    String list = run("--help").replaceFirst("(?s).*\nCommands:\n(.*?)\n\n.*", "$1");
+
+    assertThat(
+            list.lines().filter(it -> it.startsWith("  ")).map(it -> it.strip().split(" ", 2)[0]))
+        .containsExactlyInAnyOrderElementsOf(
+            Regent.forHelp(Main.addOns()).getSubcommands().keySet());
   }
 
   private static String run(String... words) {

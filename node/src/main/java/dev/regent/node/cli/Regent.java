@@ -113,6 +113,7 @@ public final class Regent {
         commands.containsKey(first)
             ? new CommandLine(CommandSpec.create().name("regent"))
             : new CommandLine(new Regent());
+    CommandList.addTo(line);
     commands.forEach(
         (name, command) -> {
           if (name.equals(first) || !commands.containsKey(first)) {
