@@ -145,8 +145,8 @@ tests:
   - name: a forgotten slot holds back vacuum until a database approaches wraparound
     interval: 1m
     input_series:
-      - {series: 'regent_xmin_horizon_age{cluster="shop", member="pg-1", kind="slot", holder="cdc"}', values: "1100000000x70"}
-      - {series: 'regent_database_xid_age{cluster="shop", member="pg-1", database="app"}', values: "1100000000x70"}
+      - {series: 'regent_xmin_horizon_age{cluster="shop", member="pg-1", kind="slot", holder="cdc"}', values: "1300000000x70"}
+      - {series: 'regent_database_xid_age{cluster="shop", member="pg-1", database="app"}', values: "1300000000x70"}
     alert_rule_test:
       - eval_time: 61m
         alertname: RegentVacuumHeldBack

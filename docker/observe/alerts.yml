@@ -117,7 +117,7 @@ groups:
           summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}{{ $labels.holder }} ({{ $labels.kind }}) holds back vacuum on {{ or $labels.member $labels.instance }}."
 
       - alert: RegentWraparoundApproaches
-        expr: max by (cluster, database) (regent_database_xid_age > 1e9 or regent_database_multixact_age > 1e9)
+        expr: max by (cluster, database) (regent_database_xid_age > 1.2e9 or regent_database_multixact_age > 1.2e9)
         labels: {severity: critical, code: WRAPAROUND_APPROACHING}
         annotations:
           summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}The database {{ $labels.database }} is over halfway to wraparound."

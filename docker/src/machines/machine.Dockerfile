@@ -16,6 +16,8 @@ RUN ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519 \
 # systemd needs cgroup v2, which an older Docker engine does not provide to containers.
 RUN printf '%s\n' '#!/bin/sh' 'umount -R /sys/fs/cgroup' 'mount -t cgroup2 cgroup2 /sys/fs/cgroup' 'exec /sbin/init' >/start \
  && chmod +x /start
+# Unlike an image, a machine lets packages start their services.
+RUN rm -f /usr/sbin/policy-rc.d
 ENV container=docker
 STOPSIGNAL SIGRTMIN+3
 CMD ["/start"]

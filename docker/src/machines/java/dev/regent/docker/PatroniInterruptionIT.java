@@ -73,7 +73,7 @@ final class PatroniInterruptionIT {
           "mv *.yml",
           "* start patroni@*");
 
-  private static final String BACK = "regent setup --to-patroni";
+  private static final String BACK = "regent setup --to-patroni --accept-changes";
   private static final MachineCluster CLUSTER = new MachineCluster();
   private static RemoteWriter everywhere;
   private static List<String> inodes;
@@ -85,7 +85,9 @@ final class PatroniInterruptionIT {
     DATA.forEach(each -> each.type(TRAP));
     inodes = PatroniMachines.inodes();
     everywhere = PatroniMachines.onEveryServer();
-    FIRST.type(String.join("\n", PatroniMachines.commands("Migrate", FIRST).subList(0, 3)));
+    List<String> commands = PatroniMachines.commands("Migrate", FIRST);
+    FIRST.type(commands.getFirst() + " --accept-changes");
+    FIRST.type(String.join("\n", commands.subList(1, 3)));
   }
 
   @AfterAll
@@ -127,7 +129,7 @@ final class PatroniInterruptionIT {
   }
 
   private static void returnAll() {
-    CLUSTER.type(PatroniMachines.PAGE, "Return to Patroni");
+    PatroniMachines.returnAcceptingChanges(FIRST, SECOND);
     PatroniMachines.awaitReplica(FIRST, SECOND);
     assertUnderPatroni(FIRST, "/primary");
     assertUnderPatroni(SECOND, "/replica");

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Debian's Patroni on two machines, with etcd on the arbiter and HAProxy on the web server. */
@@ -49,6 +50,19 @@ public final class PatroniMachines {
    * @param edits sed commands for the configuration that Debian's template gives
    */
   public static void begin(String edits) throws IOException {
+    beginWith(
+        each ->
+            """
+            printf 'etcd3:\\n  hosts: 10.0.7.3:2379\\n' >/etc/patroni/dcs.yml
+            pg_createconfig_patroni --hostip=%s --network=10.0.7.0/24 --port=5432 17 main
+            sed -i -e 's/^#\\(      - host .*10.0\\)/\\1/' -e '%s' %s
+            install -d -o postgres -g postgres -m 700 /srv/patroni
+            systemctl enable --now patroni@17-main"""
+                .formatted(each.address(), edits, YAML));
+  }
+
+  /** Like {@link #begin}, with a script that configures and starts Patroni on a machine. */
+  static void beginWith(Function<Machine, String> script) throws IOException {
     Machine.createNetwork();
     MachineCluster.boot(Debian.TRIXIE.withPatroni(), "*_all.deb", FIRST, SECOND, ARBITER, WEB);
     ARBITER.type(
@@ -56,14 +70,7 @@ public final class PatroniMachines {
         printf 'ETCD_%s_CLIENT_URLS=http://10.0.7.3:2379\\n' LISTEN ADVERTISE >/etc/default/etcd
         systemctl enable --now etcd""");
     for (Machine each : DATA) {
-      each.type(
-          """
-          printf 'etcd3:\\n  hosts: 10.0.7.3:2379\\n' >/etc/patroni/dcs.yml
-          pg_createconfig_patroni --hostip=%s --network=10.0.7.0/24 --port=5432 17 main
-          sed -i -e 's/^#\\(      - host .*10.0\\)/\\1/' -e '%s' %s
-          install -d -o postgres -g postgres -m 700 /srv/patroni
-          systemctl enable --now patroni@17-main"""
-              .formatted(each.address(), edits, YAML));
+      each.type(script.apply(each));
       awaitLeader();
     }
     for (Machine each : List.of(FIRST, SECOND, ARBITER, WEB)) {
@@ -79,6 +86,16 @@ public final class PatroniMachines {
   public static void keepPassword() {
     FIRST.type(
         "mkdir -p -m 700 regent regent/secrets; echo %s >regent/secrets/app".formatted(PASSWORD));
+  }
+
+  /** Runs the manual's commands for the return of a database that was moved. */
+  static void returnAcceptingChanges(Machine primary, Machine standby) {
+    for (Machine each : List.of(ARBITER, primary, standby)) {
+      each.type("regent setup --to-patroni --accept-changes");
+    }
+    standby.type(
+        "patronictl -c $(ls %s /etc/patroni/patroni.yml 2>/dev/null) resume --wait"
+            .formatted(YAML));
   }
 
   /** Returns the HTTP status of a health check at Patroni's port. */

@@ -140,8 +140,8 @@ final class SetupCommand implements Callable<Integer> {
   @Option(
       names = "--accept-changes",
       description =
-          "Adopt the existing database even if that locks out some of its clients or changes"
-              + " its settings. Without this option, the command lists those changes and stops.")
+          "Adopt or return the database even if that locks out some of its clients, or changes"
+              + " its settings or its path. Without this option, the command lists those changes and stops.")
   private boolean acceptChanges;
 
   @Option(
@@ -221,9 +221,9 @@ final class SetupCommand implements Callable<Integer> {
   private void run(Host host) throws IOException {
     Ports chosen = ports == null ? Ports.DEFAULT : Ports.parse(ports);
     if (undo) {
-      new ToPatroni(host).undo(chosen);
+      new ToPatroni(host, true).undo(chosen);
     } else if (toPatroni) {
-      new ToPatroni(host).run(chosen);
+      new ToPatroni(host, acceptChanges).run(chosen);
     } else if (protectData) {
       new Undo(host).protectData();
     } else if (unprotectData) {

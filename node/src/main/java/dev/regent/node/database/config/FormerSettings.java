@@ -49,7 +49,7 @@ public final class FormerSettings {
   private FormerSettings() {}
 
   /** Returns the original settings that stay in effect, by name. */
-  public static Map<String, String> staying(OfflineSettings files)
+  public static Map<String, String> staying(SettingSource files)
       throws IOException, InterruptedException {
     Map<String, String> staying = new LinkedHashMap<>();
     for (String name : PREFERENCES) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Reads settings from a directory's configuration files with {@code postgres -C}, without starting
  * a server. The values are cached, so the files must not change meanwhile.
  */
-public final class OfflineSettings {
+public final class OfflineSettings implements SettingSource {
   /** The settings that name libraries which each new session loads. */
   public static final List<String> SESSION_LIBRARIES =
       List.of("session_preload_libraries", "local_preload_libraries");
@@ -51,6 +51,7 @@ public final class OfflineSettings {
    *
    * @throws PostgresException if the files cannot be read; the message says why
    */
+  @Override
   public String value(String name) throws IOException, InterruptedException {
     return ask(name, List.of());
   }
@@ -102,7 +103,8 @@ public final class OfflineSettings {
   }
 
   /** Whether the configuration files change this setting from its built-in default. */
-  boolean isSet(String name) throws IOException, InterruptedException {
+  @Override
+  public boolean isSet(String name) throws IOException, InterruptedException {
     return isMentioned(name) && !value(name).equals(builtIn(name));
   }
 

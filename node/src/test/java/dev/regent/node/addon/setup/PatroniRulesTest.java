@@ -67,6 +67,7 @@ class PatroniRulesTest {
           /dynamic/standby_cluster                | {"host": "a"} | standby cluster
           /settings/citus                         | {"group": 0}  | Citus
           /settings/raft                          | {"a": 1}      | Raft
+          /settings/postgresql/pg_hba_replica     | ["a"]         | follow the role
           /members/0/port                         | 5433          | same port
           /members/0/host                         | "192.0.2.9"   | is not a data member
           /members/0/status                       | null          | does not answer
@@ -119,13 +120,71 @@ class PatroniRulesTest {
     assertThat(equivalents.clusterName()).isEqualTo("17-main");
     assertThat(equivalents.members()).map(ListedMember::name).containsExactly("db-1", "pg-2");
     assertThat(cluster.members())
-        .map(Equivalents::attributes)
+        .map(equivalents::attributes)
         .containsExactly(", priority = 5", ", nofailover = true");
     assertThat(equivalents.settings())
         .containsExactly(
-            "regent.management.health-port = 8009", "regent.replication.confirmations = 2");
+            "regent.management.health-port = 8009",
+            "regent.replication.confirmations = 2",
+            "regent.replication.synchronous-commit = on");
     assertThat(equivalents.secrets()).isEqualTo(Map.of("replicator", "secret\n"));
     assertThat(equivalents.losses()).singleElement().asString().contains("noloadbalance");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"failover_priority": -1} | false | false
+          {"failover_priority": 0}  | false | false
+          {"sync_priority": 0}      | true  | false
+          {"nosync": true}          | true  | false
+          {"nosync": true}          | false | true
+          {}                        | true  | true
+          """)
+  void aReplicaMayBePromotedIfPatroniWouldPromoteIt(
+      String tags, String isSynchronous, boolean mayBePromoted) throws IOException {
+    set("/members/0/tags", tags);
+    set("/dynamic/synchronous_mode", isSynchronous);
+    Equivalents equivalents = new Equivalents(cluster);
+
+    assertThat(equivalents.attributes(cluster.members().getLast()).isEmpty())
+        .isEqualTo(mayBePromoted);
+    assertThat(equivalents.notes().toString().contains("cannot fail over"))
+        .isNotEqualTo(mayBePromoted);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/settings/postgresql/pre_promote, pre_promote",
+    "/settings/postgresql/before_stop, before_stop",
+    "/settings/restapi/certfile, certificate"
+  })
+  void scriptsAndCertificatesThatStopWorkingMustBeAccepted(String pointer, String text)
+      throws IOException {
+    set(pointer, "\"/etc/file\"");
+
+    assertThat(new Equivalents(cluster).losses()).singleElement().asString().contains(text);
+  }
+
+  @Test
+  void theReturnNamesTheSlotsThatPatroniWouldDropOrCreateAgain() throws IOException {
+    set("/settings/postgresql/parameters", "{\"wal_level\": \"logical\"}");
+    set("/dynamic/slots", "{\"lost\": {\"plugin\": \"pgoutput\"}, \"kept\": {}, \"gone\": {}}");
+    set("/dynamic/ignore_slots", "[{\"plugin\": \"wal2json\"}]");
+    String slots =
+        """
+        [{"name": "kept", "type": "physical"}, {"name": "walbox", "type": "physical"},
+         {"name": "ignored", "type": "logical", "plugin": "wal2json"}]""";
+
+    List<String> found = new ReturnChecks(AGENT, cluster).ofSlots(json.readTree(slots), 1);
+
+    assertThat(found).hasSize(2);
+    assertThat(found.getFirst())
+        .contains("drop the slots walbox:")
+        .endsWith("--set 'ignore_slots=[{\"plugin\":\"wal2json\"},{\"name\":\"walbox\"}]'");
+    assertThat(found.getLast()).endsWith("--set slots.lost=null");
   }
 
   @Test

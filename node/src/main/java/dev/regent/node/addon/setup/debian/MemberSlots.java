@@ -17,10 +17,21 @@ public record MemberSlots(Host host, Path data) {
   /** The position of the database's ID in a slot's state file. It is 0 for a physical slot. */
   private static final int DATABASE_OFFSET = 80;
 
+  /** The position of the flag that marks a standby's copy of a failover slot. */
+  private static final int SYNCED_OFFSET = 193;
+
   private static final String NO_DATABASE = "\0\0\0\0";
 
   /** Drops the slots and returns their names. Does nothing while a server uses the directory. */
   public List<String> drop() throws IOException {
+    return drop(false);
+  }
+
+  /**
+   * Like {@link #drop()}, but can also drop a standby's copies of failover slots. No SQL command
+   * drops them, and they would hold back the primary's vacuum.
+   */
+  public List<String> drop(boolean withCopies) throws IOException {
     Path folder = data.resolve("pg_replslot");
     if (!Files.isDirectory(folder)) {
       return List.of();
@@ -38,11 +49,9 @@ public record MemberSlots(Host host, Path data) {
     List<String> dropped = new ArrayList<>();
     for (Path slot : Folders.list(folder).stream().sorted().toList()) {
       String name = String.valueOf(slot.getFileName());
-      if (name.matches("regent_\\w+")
-          && postgres
-              .read(slot.resolve("state"))
-              .orElse("")
-              .startsWith(NO_DATABASE, DATABASE_OFFSET)) {
+      String state = postgres.read(slot.resolve("state")).orElse("");
+      if ((name.matches("regent_\\w+") && state.startsWith(NO_DATABASE, DATABASE_OFFSET))
+          || (withCopies && name.matches("\\w+") && state.startsWith("\1", SYNCED_OFFSET))) {
         // PostgreSQL deletes a directory with this suffix, but does not start if a slot has lost
         // only its state file.
         postgres.run("mv", "-T", slot, slot + ".tmp").orFail();

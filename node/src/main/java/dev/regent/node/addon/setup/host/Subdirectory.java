@@ -3,6 +3,7 @@ package dev.regent.node.addon.setup.host;
 import dev.regent.node.disk.DataLocation;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Moves a stopped database into a subdirectory of its data directory, and back, by renaming its
@@ -34,6 +35,24 @@ public record Subdirectory(Host host, Path data) {
 
   public Path path() {
     return data.resolve(DataLocation.SUBDIRECTORY);
+  }
+
+  /** Describes what the move means for other programs, if it is needed. */
+  public Optional<String> effect() throws IOException {
+    return isNeeded() ? Optional.of(effect(data, path())) : Optional.empty();
+  }
+
+  /** Describes what {@link #leave} means for other programs, if it would move the database. */
+  public Optional<String> effectOfLeaving() {
+    return DataLocation.of(data).equals(data)
+        ? Optional.empty()
+        : Optional.of(effect(path(), data));
+  }
+
+  private static String effect(Path from, Path to) {
+    return ("data_directory would move from %s to %s, which stops archiving and backups that name"
+            + " the old path: change it afterwards, for example in pgBackRest's pg1-path")
+        .formatted(from, to);
   }
 
   public void enter() throws IOException {

@@ -32,15 +32,24 @@ public record Equivalents(PatroniCluster cluster) {
   }
 
   /** Returns the fields to append to a member's entry in {@code regent.members}. */
-  public static String attributes(Node node) {
-    int priority = node.tags().path("failover_priority").asInt(-1);
-    if (node.hasTag("nofailover") || node.hasTag("nosync") || priority == 0) {
+  public String attributes(Node node) {
+    int priority = node.tags().path("failover_priority").asInt(0);
+    if (!mayBePromoted(node)) {
       return ", nofailover = true";
     }
     return priority > 0 ? ", priority = " + Math.min(priority, 1000) : "";
   }
 
-  /** Returns lines for {@code application.conf}. PostgreSQL's parameters stay in their files. */
+  /** Only in synchronous mode does Patroni promote no asynchronous replica. */
+  private boolean mayBePromoted(Node node) {
+    boolean isAsynchronous =
+        node.hasTag("nosync") || node.tags().path("sync_priority").asInt(1) <= 0;
+    return !node.hasTag("nofailover")
+        && node.tags().path("failover_priority").asInt(1) > 0
+        && !(isAsynchronous && cluster.isSynchronous());
+  }
+
+  /** Returns lines for {@code application.conf}. {@code Parameters} adds PostgreSQL's. */
   public List<String> settings() {
     List<String> lines = new ArrayList<>();
     lines.add("regent.management.health-port = " + cluster.apiPort());
@@ -49,9 +58,8 @@ public record Equivalents(PatroniCluster cluster) {
       lines.add("regent.replication.confirmations = " + count);
     }
     String level = cluster.setting("/postgresql/parameters/synchronous_commit").asText();
-    if (cluster.isSynchronous() && level.matches("remote_apply|remote_write")) {
-      lines.add("regent.replication.synchronous-commit = " + level);
-    }
+    boolean waits = cluster.isSynchronous() && level.matches("remote_apply|remote_write");
+    lines.add("regent.replication.synchronous-commit = " + (waits ? level : "on"));
     long lag = cluster.dynamic("/maximum_lag_on_failover").asLong();
     if (lag > 0) {
       lines.add("regent.replication.maximum-lag = " + lag + "B");
@@ -77,6 +85,18 @@ public record Equivalents(PatroniCluster cluster) {
     List<String> losses = new ArrayList<>();
     if (!cluster.setting("/postgresql/callbacks").isEmpty()) {
       losses.add("Patroni's callbacks would no longer run: replace them with regent.hooks");
+    }
+    for (String script : List.of("pre_promote", "before_stop")) {
+      if (cluster.setting("/postgresql").hasNonNull(script)) {
+        losses.add(
+            "the script %s would no longer run: see docs/monitoring/hooks.md".formatted(script));
+      }
+    }
+    if (cluster.setting("/restapi").hasNonNull("certfile")) {
+      losses.add(
+          ("port %d would present the member's certificate: let load balancers and scripts trust"
+                  + " /etc/regent/tls/authority.crt too, unless they verify none")
+              .formatted(cluster.apiPort()));
     }
     if (PatroniCluster.isOn(cluster.setting("/consul/register_service"))) {
       losses.add(
@@ -104,15 +124,17 @@ public record Equivalents(PatroniCluster cluster) {
         ("port %d keeps answering health checks such as /primary and /replica, except for those with"
                 + " tag_ parameters. Point tools that read /patroni or /cluster at Regent's HTTP port")
             .formatted(cluster.apiPort()));
-    if (cluster.setting("/restapi").has("certfile")) {
-      notes.add(
-          "HTTPS checks will see the member's certificate: let the load balancer trust"
-              + " /etc/regent/tls/authority.crt too, unless it has verify none");
+    notes.add(
+        "Patroni's keys in the DCS will expire: first replace every program that reads them, such as"
+            + " confd or vip-manager");
+    if (cluster.members().stream().skip(1).noneMatch(this::mayBePromoted)) {
+      notes.add("no replica may be promoted because of its tags, so the cluster cannot fail over");
     }
     if (!cluster.isSynchronous()) {
       notes.add(
           "commits will wait for a standby. To keep asynchronous replication, run afterwards: regent"
               + " config set replication.synchronous-commit local");
+      notes.add("a standby that keeps up will fail the check /async: use /replica instead");
     }
     if (!PatroniCluster.isOn(cluster.setting("/postgresql/use_slots"))) {
       notes.add("use_slots is off, so a replica is cloned if the leader removes WAL that it needs");

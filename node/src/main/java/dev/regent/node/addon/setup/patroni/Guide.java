@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Tells the operator what the migration of a Patroni cluster will do, and its order of steps. */
-public record Guide(Host host, PatroniServer server, Obstacles checks) {
+public record Guide(Host host, PatroniServer server, Obstacles checks, Parameters parameters) {
   private static final String HBA = "postgres.hba";
 
   /** Returns a member's entry in {@code regent.members}, with the equivalents of its tags. */
@@ -24,7 +24,7 @@ public record Guide(Host host, PatroniServer server, Obstacles checks) {
     String attributes =
         checks.cluster().members().stream()
             .filter(node -> member.isData() && checks.isSame(node, member))
-            .map(Equivalents::attributes)
+            .map(equivalents()::attributes)
             .findFirst()
             .orElse("");
     return member.entry(ports).replaceFirst("}$", attributes + "}");
@@ -33,6 +33,7 @@ public record Guide(Host host, PatroniServer server, Obstacles checks) {
   /** Returns the lines that Patroni's configuration adds to {@code application.conf}. */
   public List<String> settings() throws IOException {
     List<String> lines = new ArrayList<>(equivalents().settings());
+    lines.addAll(parameters.settings(checks.cluster()));
     List<String> rules = new Lockouts(host, server).movedRules();
     if (!rules.isEmpty()) {
       lines.add(
@@ -51,6 +52,11 @@ public record Guide(Host host, PatroniServer server, Obstacles checks) {
           "vip-manager would remove the virtual IP when Patroni's leader lock expires: replace it as"
               + " docs/applications/virtual-ip.md describes");
     }
+    if (new Units(host).isActive("confd*")) {
+      losses.add(
+          "confd would remove all servers when Patroni's keys expire: stop it, and keep the"
+              + " configuration that it has generated");
+    }
     return losses;
   }
 
@@ -59,7 +65,11 @@ public record Guide(Host host, PatroniServer server, Obstacles checks) {
     print("Members:", members.stream().map(member -> entry(member, ports)).toList());
     List<String> settings = new ArrayList<>(List.of("regent.cluster = " + name));
     settings.addAll(equivalents().settings());
-    print("Settings, besides PostgreSQL's parameters, which stay in its files:", settings);
+    settings.addAll(parameters.shownSettings(checks.cluster()));
+    print("Settings:", settings);
+    print(
+        "Regent sets these parameters, for the reasons in docs/reference/differences.md. All others stay:",
+        List.of(String.join(", ", parameters.changed(checks.cluster()))));
     print("Passwords that Patroni's roles keep:", List.copyOf(equivalents().secrets().keySet()));
     Lockouts lockouts = new Lockouts(host, server);
     print("Lines of pg_hba.conf that keep admitting clients:", shown(lockouts.keptRules()));
@@ -92,7 +102,8 @@ public record Guide(Host host, PatroniServer server, Obstacles checks) {
   }
 
   /** Prints the commands that remain after the bundles have been created. */
-  public void printSteps(ClusterFolder folder, List<ListedMember> members) {
+  public void printSteps(ClusterFolder folder, List<ListedMember> members, boolean acceptChanges) {
+    String join = acceptChanges ? "regent setup --accept-changes --join" : "regent setup --join";
     PatroniCluster cluster = checks.cluster();
     String leader = checks.members().getFirst().name();
     List<String> steps = new ArrayList<>();
@@ -103,11 +114,11 @@ public record Guide(Host host, PatroniServer server, Obstacles checks) {
     for (ListedMember member : members.reversed()) {
       if (!member.name().equals(leader)) {
         steps.add(
-            "on %s, with a copy of %s: regent setup --join %1$s.bundle"
-                .formatted(member.name(), folder.bundle(member.name())));
+            "on %s, with a copy of %s: %s %1$s.bundle"
+                .formatted(member.name(), folder.bundle(member.name()), join));
       }
     }
-    steps.add("here, which restarts PostgreSQL: regent setup --join " + folder.bundle(leader));
+    steps.add("here, which restarts PostgreSQL: %s %s".formatted(join, folder.bundle(leader)));
     if (cluster.isStrict()) {
       steps.add("here: regent config set replication.strict true");
     }

@@ -6,6 +6,7 @@ import dev.regent.node.addon.setup.patroni.PatroniCluster.Node;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -105,6 +106,13 @@ public record Obstacles(
     if (cluster.setting("/postgresql/recovery_conf").has("recovery_min_apply_delay")) {
       found.add("recovery_min_apply_delay would be lost: remove it, and see replication.delay");
     }
+    cluster
+        .setting("/postgresql")
+        .propertyStream()
+        .map(Map.Entry::getKey)
+        .filter(key -> key.matches("(parameters|pg_hba|pg_ident)_(primary|replica|standby_leader)"))
+        .map("%s would no longer follow the role: use the same values for every role"::formatted)
+        .forEach(found::add);
     return found;
   }
 

@@ -7,6 +7,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.config.FormerConfiguration;
+import dev.regent.node.disk.DataLocation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,10 +26,11 @@ public record Release(Host host, PatroniServer server) {
   /** Returns the obstacles that the slots of the running primary are for Patroni. */
   public List<String> checkSlots(ReturnChecks checks, int port) throws IOException {
     String slots =
-        ("select slot_type from pg_replication_slots where not temporary and slot_name !~ '^regent_'"
-                + " and slot_name <> all(%1$s) union all select 'physical' from unnest(%1$s)")
+        ("select slot_name as name, slot_type as type, database, plugin from pg_replication_slots"
+                + " where not temporary and slot_name !~ '^regent_' and slot_name <> all(%s)")
             .formatted(Takeover.array(server.memberSlots()));
-    return checks.ofSlots(new PostgresUser(host).query(server.underRegent(port), slots));
+    return checks.ofSlots(
+        new PostgresUser(host).query(server.underRegent(port), slots), server.memberSlots().size());
   }
 
   /** Keeps the WAL that the standbys need when they return, which is later than the primary. */
@@ -62,7 +64,7 @@ public record Release(Host host, PatroniServer server) {
     PostgresUser postgres = new PostgresUser(host);
     if (HandBack.isAdopted(data) || Configuration.isIn(data)) {
       restoreConfiguration(data);
-      new MemberSlots(host, data).drop();
+      new MemberSlots(host, data).drop(!server.primary());
       if (server.primary()) {
         postgres.run("rm", "-f", data.resolve("standby.signal")).orFail();
       } else {
@@ -70,6 +72,10 @@ public record Release(Host host, PatroniServer server) {
       }
     }
     postgres.run("sh", "-c", "rm -rf \"$0\"/regent.* && sync \"$0\"", data).orFail();
+    // These files are next to the data directory, or inside it if the database was moved.
+    for (Path used : List.of(data, data.toRealPath(), data.resolve(DataLocation.SUBDIRECTORY))) {
+      postgres.run("rm", "-rf", used + ".passfile", used + ".socket").orFail();
+    }
     ServerFiles.removeCopies(host, data);
   }
 }

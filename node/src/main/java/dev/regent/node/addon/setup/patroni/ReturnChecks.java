@@ -1,6 +1,8 @@
 package dev.regent.node.addon.setup.patroni;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.regent.node.database.supervisors.Supervisor;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.protocol.status.ClusterStatus;
@@ -10,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -86,22 +89,79 @@ public record ReturnChecks(PatroniAgent agent, PatroniCluster cluster) {
     return found;
   }
 
-  /** PostgreSQL does not start if its parameters do not allow the slots that it has. */
-  List<String> ofSlots(JsonNode slots) {
+  /**
+   * Checks that PostgreSQL starts with these slots, and that Patroni leaves them as they are.
+   *
+   * @param slots the name, type, database and plugin of each slot of the clients
+   * @param ofMembers the number of slots that Patroni's members need
+   */
+  public List<String> ofSlots(JsonNode slots, int ofMembers) {
     List<String> found = new ArrayList<>();
     JsonNode parameters = cluster.setting("/postgresql/parameters");
-    if (slots.findValuesAsText("slot_type").contains("logical")
+    if (slots.findValuesAsText("type").contains("logical")
         && !parameters.path("wal_level").asText().equals("logical")) {
-      found.add(
-          "there are logical slots: run " + agent.control("edit-config --pg wal_level=logical"));
+      found.add("there are logical slots: run " + edit("--pg wal_level=logical"));
     }
-    if (slots.size() > parameters.path("max_replication_slots").asInt(10)) {
+    int count = slots.size() + ofMembers;
+    if (count > parameters.path("max_replication_slots").asInt(10)) {
       found.add(
           "there are %d slots: run %s"
-              .formatted(
-                  slots.size(),
-                  agent.control("edit-config --pg max_replication_slots=" + slots.size())));
+              .formatted(count, edit("--pg max_replication_slots=" + count)));
+    }
+    if (PatroniCluster.isOn(cluster.setting("/postgresql/use_slots"))) {
+      ofUnknownSlots(slots).ifPresent(found::add);
+      found.addAll(ofLostSlots(slots));
     }
     return found;
+  }
+
+  private Optional<String> ofUnknownSlots(JsonNode slots) {
+    List<String> names =
+        slots
+            .valueStream()
+            .filter(slot -> !isKnown(slot))
+            .map(slot -> slot.path("name").asText())
+            .toList();
+    if (names.isEmpty()) {
+      return Optional.empty();
+    }
+    ArrayNode ignored = JsonNodeFactory.instance.arrayNode();
+    cluster.dynamic("/ignore_slots").forEach(ignored::add);
+    names.forEach(name -> ignored.addObject().put("name", name));
+    return Optional.of(
+        "Patroni would drop the slots %s: drop them yourself, or keep them with %s"
+            .formatted(
+                String.join(", ", names), edit("--set 'ignore_slots=%s'".formatted(ignored))));
+  }
+
+  private boolean isKnown(JsonNode slot) {
+    return cluster.dynamic("/slots").has(slot.path("name").asText())
+        || cluster
+            .dynamic("/ignore_slots")
+            .valueStream()
+            .anyMatch(
+                rule ->
+                    rule.propertyStream()
+                        .allMatch(
+                            it -> it.getValue().asText().equals(slot.path(it.getKey()).asText())));
+  }
+
+  /** The consumer of a physical slot notices a gap, but that of a logical slot does not. */
+  private List<String> ofLostSlots(JsonNode slots) {
+    List<String> names = slots.findValuesAsText("name");
+    return cluster
+        .dynamic("/slots")
+        .propertyStream()
+        .filter(it -> it.getValue().has("plugin") && !names.contains(it.getKey()))
+        .map(
+            it ->
+                ("Patroni would create the lost slot %s again, and its consumer would skip changes:"
+                        + " create it yourself and resynchronize the consumer, or remove it with %s")
+                    .formatted(it.getKey(), edit("--set slots.%s=null".formatted(it.getKey()))))
+        .toList();
+  }
+
+  private String edit(String options) {
+    return agent.control("edit-config --force " + options);
   }
 }

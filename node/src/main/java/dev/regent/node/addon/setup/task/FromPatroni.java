@@ -9,10 +9,12 @@ import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.debian.Lockouts;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.addon.setup.host.SupervisorGuard;
 import dev.regent.node.addon.setup.patroni.Equivalents;
 import dev.regent.node.addon.setup.patroni.Guide;
 import dev.regent.node.addon.setup.patroni.Obstacles;
+import dev.regent.node.addon.setup.patroni.Parameters;
 import dev.regent.node.addon.setup.patroni.PatroniAgent;
 import dev.regent.node.addon.setup.patroni.PatroniCluster;
 import dev.regent.node.addon.setup.patroni.PatroniServer;
@@ -95,8 +97,11 @@ public final class FromPatroni {
     secrets.putAll(new BackupRepository(create.repository()).keys(host.environment()));
     Lockouts lockouts = new Lockouts(host, server);
     Optional<Certificate> certificate = create.chooseCertificate(lockouts);
-    Guide guide = new Guide(host, server, checks);
+    Guide guide =
+        new Guide(
+            host, server, checks, new Parameters(host, server, create.repository().isEmpty()));
     List<String> changes = new ArrayList<>(guide.losses());
+    new Subdirectory(host, server.data()).effect().ifPresent(changes::add);
     changes.addAll(lockouts.find(secrets, certificate));
     String configuration = configuration(members, certificate, guide);
 
@@ -129,7 +134,7 @@ public final class FromPatroni {
     }
     create.adviseOnLease();
     if (!dryRun) {
-      guide.printSteps(folder(), members);
+      guide.printSteps(folder(), members, acceptChanges);
     }
   }
 

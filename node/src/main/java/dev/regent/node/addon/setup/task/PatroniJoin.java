@@ -90,7 +90,7 @@ record PatroniJoin(Host host, MemberFiles files, NodeSettings settings) {
           if (server.hasBeenAdopted()) {
             host.say("Regent runs the database already: run this command again to finish.");
           } else {
-            new ToPatroni(host).run(ports);
+            new ToPatroni(host, true).run(ports);
           }
         });
     takeover.finish(data().size() - 1);

@@ -63,7 +63,12 @@ record SupervisorChecks(Host host, Supervisor.Database database) {
   /** Like {@link #requireNone}, but tolerates the Patroni from which setup takes over. */
   void requireOnly(Supervisor patroni, boolean acceptUnknown) throws IOException {
     for (Supervisor other : new SupervisorGuard(host).find()) {
-      if (!other.equals(patroni)) {
+      // Debian's template unit has an instance for every file in /etc/patroni, also for this one.
+      boolean isUnusedAlias =
+          !other.isActive()
+              && other.configuration().isPresent()
+              && other.configuration().equals(patroni.configuration());
+      if (!other.equals(patroni) && !isUnusedAlias) {
         require(other, acceptUnknown);
       }
     }

@@ -28,8 +28,10 @@ import java.util.Optional;
 /**
  * Ends this machine's membership and hands its server back to Patroni, during or after a migration.
  * The server's role is recorded before the node stops, so an interrupted return can be repeated.
+ *
+ * @param acceptChanges whether the operator accepts that a moved database gets its old path back
  */
-public record ToPatroni(Host host) {
+public record ToPatroni(Host host, boolean acceptChanges) {
   /**
    * Implements {@code regent setup --undo}. It returns to Patroni only from an unfinished
    * migration, because Patroni may no longer exist afterwards.
@@ -115,6 +117,10 @@ public record ToPatroni(Host host) {
         checks.ofDatabase(
             host.path(settings.postgres().dataDirectory()),
             MemberFiles.contents(host.path(settings.postgres().secrets()))));
+    new Subdirectory(host, server.data())
+        .effectOfLeaving()
+        .filter(it -> !acceptChanges)
+        .ifPresent(effect -> obstacles.add(effect + ". To accept that, add --accept-changes"));
     Release release = new Release(host, server);
     if (primary) {
       obstacles.addAll(ReturnChecks.ofMajority(status.orElseThrow(), this::runsNoNode));

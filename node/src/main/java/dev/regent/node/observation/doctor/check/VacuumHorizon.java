@@ -60,14 +60,14 @@ public record VacuumHorizon(Queries postgres) implements Check {
         order by transactions desc, holder""";
 
   /**
-   * Selects the databases whose age exceeds one billion transactions. PostgreSQL stops accepting
-   * writes at about two billion.
+   * Selects the databases whose age exceeds 1.2 billion transactions. PostgreSQL stops accepting
+   * writes at about two billion, and some installations begin to freeze only at one billion.
    */
   private static final String OLD_DATABASES =
       """
       select datname, datallowconn from pg_database
         where not pg_is_in_recovery()
-          and greatest(age(datfrozenxid), mxid_age(datminmxid)) > 1000000000
+          and greatest(age(datfrozenxid), mxid_age(datminmxid)) > 1200000000
         order by datname""";
 
   @Override

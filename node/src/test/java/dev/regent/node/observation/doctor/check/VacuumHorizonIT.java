@@ -42,7 +42,10 @@ class VacuumHorizonIT {
               query ->
                   one.postgres
                       .diagnostics()
-                      .ask(query.replaceAll("> 1000000(000)?", "> 5").replace("1 minute", "0 s")));
+                      .ask(
+                          query
+                              .replaceAll("> 1(000000|200000000)\\b", "> 5")
+                              .replace("1 minute", "0 s")));
       List<Finding> later = check.findings();
 
       assertThat(later)

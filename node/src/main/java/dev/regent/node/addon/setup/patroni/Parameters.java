@@ -1,0 +1,149 @@
+package dev.regent.node.addon.setup.patroni;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.ConfigFactory;
+import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
+import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.database.config.Configuration;
+import dev.regent.node.database.config.FormerSettings;
+import dev.regent.node.database.config.SettingSource;
+import dev.regent.node.settings.NodeSettings;
+import dev.regent.node.settings.SecretSettings;
+import dev.regent.node.settings.SettingsReader;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+
+/**
+ * Compares the parameters of Patroni's leader with Regent's defaults. It keeps those that safety
+ * does not depend on, and names the others.
+ */
+public final class Parameters implements SettingSource {
+  /** Regent has other defaults for these than PostgreSQL, so even a default value is kept. */
+  private static final List<String> ALWAYS_KEPT =
+      List.of("log_line_prefix", "max_standby_archive_delay", "max_standby_streaming_delay");
+
+  private static final List<String> KEPT_IF_SET =
+      List.of(
+          "log_destination",
+          "logging_collector",
+          "tcp_keepalives_count",
+          "tcp_keepalives_idle",
+          "tcp_keepalives_interval");
+
+  /** These depend on the member or on its role. */
+  private static final List<String> MANAGED =
+      List.of(
+          "config_file",
+          "hot_standby_feedback",
+          "max_replication_slots",
+          "max_wal_senders",
+          "primary_conninfo",
+          "primary_slot_name",
+          "sync_replication_slots",
+          "synchronized_standby_slots",
+          "synchronous_standby_names",
+          "wal_receiver_timeout",
+          "wal_sender_timeout");
+
+  private final Map<String, JsonNode> loaded = new HashMap<>();
+  private final PatroniServer server;
+  private final boolean keepsArchive;
+
+  /**
+   * Reads the parameters of the running server.
+   *
+   * @param keepsArchive whether the operator's archive stays, instead of Regent's own backups
+   */
+  public Parameters(Host host, PatroniServer server, boolean keepsArchive) throws IOException {
+    this.server = server;
+    this.keepsArchive = keepsArchive;
+    String sql =
+        "select name, reset_val, boot_val, current_setting(name) as shown from pg_settings";
+    new PostgresUser(host)
+        .query(server, sql)
+        .forEach(it -> loaded.put(it.path("name").asText(), it));
+  }
+
+  @Override
+  public boolean isSet(String name) {
+    return loaded.containsKey(name) && !value(name).equals(field(name, "boot_val"));
+  }
+
+  @Override
+  public String value(String name) {
+    return field(name, "reset_val");
+  }
+
+  private String field(String name, String column) {
+    return loaded.containsKey(name) ? loaded.get(name).path(column).asText("") : "";
+  }
+
+  /** Returns the lines of {@code application.conf} that keep the parameters. */
+  List<String> settings(PatroniCluster cluster) {
+    return lines(cluster, (key, value) -> value);
+  }
+
+  /** Like {@link #settings}, but without secrets. */
+  List<String> shownSettings(PatroniCluster cluster) {
+    return lines(cluster, SecretSettings::shown);
+  }
+
+  private List<String> lines(PatroniCluster cluster, BiFunction<String, String, String> filter) {
+    return kept(cluster).entrySet().stream()
+        .map(it -> Map.entry("postgres.settings." + it.getKey(), it.getValue()))
+        .map(
+            it ->
+                "regent.%s = %s"
+                    .formatted(
+                        it.getKey(),
+                        ClusterConfiguration.quoted(filter.apply(it.getKey(), it.getValue()))))
+        .toList();
+  }
+
+  private Map<String, String> kept(PatroniCluster cluster) {
+    Map<String, String> kept = new TreeMap<>();
+    ALWAYS_KEPT.forEach(name -> kept.put(name, field(name, "shown")));
+    KEPT_IF_SET.stream().filter(this::isSet).forEach(name -> kept.put(name, value(name)));
+    // Patroni writes restore_command only on a replica. Regent needs both commands to keep the
+    // archive free of gaps.
+    String restore =
+        cluster
+            .setting("/postgresql/recovery_conf/restore_command")
+            .asText(value("restore_command"));
+    if (keepsArchive && !restore.isEmpty() && isSet("archive_mode") && isSet("archive_command")) {
+      kept.put("archive_command", value("archive_command"));
+      kept.put("restore_command", restore);
+    }
+    return kept;
+  }
+
+  /** Returns the names of the parameters that may get another value. */
+  Set<String> changed(PatroniCluster cluster) throws IOException {
+    NodeSettings defaults = SettingsReader.readLeniently(ConfigFactory::empty).settings();
+    Set<String> names = new TreeSet<>(MANAGED);
+    try {
+      new Configuration(defaults.me().name(), defaults.postgres(), List.of())
+          .inForce(server.data(), Integer.parseInt(server.version()), FormerSettings.staying(this))
+          .forEach(
+              (name, value) -> {
+                if (!value.equals(field(name, "shown"))) {
+                  names.add(name);
+                }
+              });
+    } catch (InterruptedException e) {
+      throw new InterruptedIOException();
+    }
+    names.retainAll(loaded.keySet());
+    names.removeAll(kept(cluster).keySet());
+    names.remove("synchronous_commit"); // Equivalents translates it.
+    return names;
+  }
+}
