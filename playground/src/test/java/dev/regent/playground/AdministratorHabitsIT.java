@@ -45,7 +45,10 @@ final class AdministratorHabitsIT {
     }
     trial.sql(primary, "create table after_wal ()");
     String end = text(primary, "select pg_current_wal_lsn()");
-    String old = text(primary, "select pg_walfile_name(pg_current_wal_lsn() - 32 * 1024 * 1024)");
+    String old =
+        text(
+            primary,
+            "select pg_walfile_name(redo_lsn + bytes_per_wal_segment) from pg_control_checkpoint(), pg_control_init()");
     for (Member member : List.of(primary, standby)) {
       Files.delete(trial.file(member, "data/pg_wal/" + old));
     }
@@ -118,7 +121,7 @@ final class AdministratorHabitsIT {
         stray, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     assertThat(doctor(FILE_NOT_READABLE)).contains(stray.toString());
 
-    assertThat(operator.types("reinit", standby.name(), "--force").status()).isZero();
+    assertThat(operator.types("reinit", standby.name(), "--force", "--yes").status()).isZero();
 
     trial.redundant();
     assertThat(trial.file(primary, "data.kept/files/postgresql.conf.bak.1")).exists();

@@ -34,7 +34,7 @@ public record VacuumCounters(Sessions sessions, BooleanSupplier isPrimary) {
   /** Selects the users' tables and {@code pg_largeobject}, unless they were analyzed meanwhile. */
   private static final String NEXT_TABLES =
       """
-      select oid, oid::regclass from pg_class
+      select oid, oid::regclass as name from pg_class
        where relkind in ('r', 'm') and relpersistence = 'p' and oid > %d and (oid >= 16384 or oid = 2613)
          and current_setting('autovacuum')::bool
          and greatest(pg_stat_get_last_analyze_time(oid), pg_stat_get_last_autoanalyze_time(oid), '-infinity')
@@ -86,8 +86,13 @@ public record VacuumCounters(Sessions sessions, BooleanSupplier isPrimary) {
       }
       return last;
     } catch (SQLException e) {
-      LOG.debug("cannot analyze the database {}: {}", database, Session.reason(e));
-      return PersistentSession.hasEnded(e) || "53300".equals(e.getSQLState()) ? last : DONE;
+      if (PersistentSession.hasEnded(e) || "53300".equals(e.getSQLState())) {
+        return last;
+      }
+      if (isPrimary.getAsBoolean()) {
+        LOG.warn("cannot analyze the database {}: {}", database, Session.reason(e));
+      }
+      return DONE;
     }
   }
 
