@@ -299,7 +299,9 @@ final class FaultInjection implements ScenarioCluster {
 
   @Override
   public boolean restore(Member victim, DataDirectory backup) {
-    boolean may = isRedundant() && victim.server().hasDirectory();
+    // A database cannot be backed up before its first promotion, because it admits no client.
+    boolean hasServed = backup.written().timeline().parent() != null;
+    boolean may = hasServed && isRedundant() && victim.server().hasDirectory();
     if (may) {
       down(victim);
       if (isRedundant()) { // A pending write of its record may have changed the cluster state.
