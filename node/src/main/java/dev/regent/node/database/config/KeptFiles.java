@@ -47,13 +47,12 @@ public final class KeptFiles {
         copy);
   }
 
-  /** Moves a file of another owner out of the data directory. */
+  /** Moves a file of another owner or a stale socket out of the data directory. */
   public synchronized void moveForeign(Path file) throws IOException {
     Path copy = place(file);
     Durable.rename(file, copy);
     report(
-        "%s belongs to another user and would prevent a rewind or a clone, so Regent has moved it to %s"
-            .formatted(file, copy),
+        "%s would prevent a rewind or a clone, so Regent has moved it to %s".formatted(file, copy),
         file,
         copy);
   }
