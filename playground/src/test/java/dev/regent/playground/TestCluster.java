@@ -148,7 +148,15 @@ final class TestCluster implements AutoCloseable {
   /** Waits until every running member reports this problem of these members first. */
   void awaitFirstProblem(ProblemCode code, Member... affected) {
     String[] names = Stream.of(affected).map(Member::name).toArray(String[]::new);
-    await("all report %s first".formatted(code), now -> now.allReportFirst(code, names));
+    // A member that has just been started does not answer yet.
+    List<String> others =
+        cluster.members().stream()
+            .filter(it -> it.runs() && !List.of(affected).contains(it))
+            .map(Member::name)
+            .toList();
+    await(
+        "all report %s first".formatted(code),
+        now -> now.firstProblems().keySet().containsAll(others) && now.allReportFirst(code, names));
   }
 
   /** Waits until the query returns this text for a superuser in the database {@code app}. */
