@@ -129,8 +129,8 @@ final class MachineInstallIT {
     cluster.type("upgrades/regent.md", "Rolling upgrade on servers");
 
     cluster.awaitRedundant(FIRST, SECOND);
-    assertThat(FIRST.type("readlink /proc/$(systemctl show -P MainPID regent)/exe"))
-        .startsWith("/usr/lib/regent/runtime/");
+    FIRST.type(
+        "cmp /proc/$(systemctl show -P MainPID regent)/exe /usr/lib/regent/runtime/bin/java");
     assertThat(FIRST.type("pg_lsclusters")).contains(" online", "managed-by-regent");
     assertThat(SECOND.type("regent setup --join pg-2.bundle")).contains("Nothing was changed.");
     assertThat(FIRST.type("regent setup --add arbiter-2=10.0.7.5 --role arbiter"))

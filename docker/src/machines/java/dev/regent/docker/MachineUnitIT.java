@@ -148,6 +148,8 @@ final class MachineUnitIT {
 
     assertThat(FIRST.type("cut -d ' ' -f 19 %s/stat".formatted(node))).contains("-15");
     assertThat(FIRST.type("readlink %s/exe".formatted(node))).contains("/var/cache/regent/");
+    assertThat(FIRST.type("regent switchover --lacking 2>&1 || true"))
+        .doesNotContain("[error]", "[warning]");
     assertThat(FIRST.type("grep jsa %s/maps".formatted(node))).contains("/var/cache/regent/");
   }
 

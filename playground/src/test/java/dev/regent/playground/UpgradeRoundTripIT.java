@@ -180,7 +180,10 @@ final class UpgradeRoundTripIT {
         .lines()
         .filter(line -> !line.isEmpty() && !line.matches("--.*|\\\\(un)?restrict .*"))
         // Regent maintains its own roles.
-        .filter(line -> !line.matches("(ALTER ROLE|GRANT .* TO) (regent|replicator|rewind)\\b.*"))
+        .filter(
+            line ->
+                !line.matches(
+                    "(ALTER ROLE|GRANT .* TO) (regent|regent_pooler|replicator|rewind)\\b.*"))
         // From version 16 on, grants have more options, and views omit needless table names.
         .map(line -> line.replace(" WITH INHERIT TRUE GRANTED BY postgres", ""))
         .map(line -> line.replaceAll("\\b(kinds|measurements)\\.", ""))

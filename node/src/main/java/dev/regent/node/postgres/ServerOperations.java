@@ -262,10 +262,8 @@ final class ServerOperations implements Server {
           } finally {
             slots.creationPause().endLater();
           }
+          transactions.note();
           ownSessions.end();
-          if (!files.settings().startsOpen()) {
-            transactions.note();
-          }
         });
   }
 

@@ -23,16 +23,15 @@ public final class OpenTransactions {
   private static final Logger LOG = LoggerFactory.getLogger(OpenTransactions.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-  /** Clients are already blocked, so a slow answer is not worth waiting for. */
-  private static final Duration REPORT_TIMEOUT = Duration.ofMillis(500);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** Selects the oldest transactions, each with the number of all of them. */
-  private static final String OLDER_THAN =
+  private static final String LONG_TRANSACTIONS =
       """
-      select count(*) over (), format('process %%s (%%s in %%s, open for %%s s)', pid, usename, datname,
+      select count(*) over (), format('process %s (%s in %s, open for %s s)', pid, usename, datname,
           round(extract(epoch from clock_timestamp() - xact_start), 1))
         from pg_stat_activity
-       where backend_type = 'client backend' and xact_start <= clock_timestamp() - interval '%d s'
+       where backend_type = 'client backend' and xact_start <= clock_timestamp() - interval '1 s'
          and pid <> pg_backend_pid() and usename not in ('regent', 'replicator', 'rewind', 'regent_pooler')
        order by xact_start limit 5""";
 
@@ -47,25 +46,29 @@ public final class OpenTransactions {
 
   /** Waits until no transaction is older than the second that poolers get anyway. */
   public void await(Duration limit, BooleanSupplier isWanted) throws Exception {
-    String query = OLDER_THAN.formatted(1);
     boolean ended =
         Deadline.after(limit)
-            .await(POLL_INTERVAL, () -> !isWanted.getAsBoolean() || session.rows(query).isEmpty());
-    List<List<String>> open = ended ? List.of() : session.rows(query);
+            .await(
+                POLL_INTERVAL,
+                () -> !isWanted.getAsBoolean() || session.rows(LONG_TRANSACTIONS).isEmpty());
+    List<List<String>> open = ended ? List.of() : session.rows(LONG_TRANSACTIONS);
     if (!open.isEmpty()) {
       throw new PostgresException(
           "%s did not end within %d s: %s".formatted(count(open), limit.toSeconds(), list(open)));
     }
   }
 
-  /** Notes the long transactions in advance, for a fence that ends them before the shutdown. */
+  /** Notes the long transactions in advance, because the shutdown must not wait for a query. */
   public void note() {
-    noted = olderThan(1);
+    noted =
+        Calls.call("listing open transactions", TIMEOUT, () -> session.rows(LONG_TRANSACTIONS))
+            .exceptionally(failure -> List.of())
+            .join();
   }
 
-  /** Adds the open transactions to the history, just before the shutdown ends them. */
+  /** Adds the noted transactions to the history, just before the shutdown ends them. */
   public void report() {
-    List<List<String>> open = noted.isEmpty() ? olderThan(0) : noted;
+    List<List<String>> open = noted;
     noted = List.of();
     if (!open.isEmpty()) {
       String sentence = "the switchover ended %s: %s".formatted(count(open), list(open));
@@ -76,15 +79,6 @@ public final class OpenTransactions {
               sentence,
               Map.of("state", "ended", ENDED, Long.valueOf(open.getFirst().getFirst()))));
     }
-  }
-
-  private List<List<String>> olderThan(int seconds) {
-    return Calls.repeat(
-            "listing open transactions",
-            REPORT_TIMEOUT,
-            () -> session.rows(OLDER_THAN.formatted(seconds)))
-        .exceptionally(failure -> List.of())
-        .join();
   }
 
   private static String count(List<List<String>> open) {

@@ -42,11 +42,16 @@ public final class Parameters implements SettingSource {
   private static final List<String> MANAGED =
       List.of(
           "config_file",
+          "hba_file",
           "hot_standby_feedback",
+          "ident_file",
           "max_replication_slots",
           "max_wal_senders",
           "primary_conninfo",
           "primary_slot_name",
+          "ssl",
+          "ssl_cert_file",
+          "ssl_key_file",
           "sync_replication_slots",
           "synchronized_standby_slots",
           "synchronous_standby_names",
@@ -127,7 +132,9 @@ public final class Parameters implements SettingSource {
 
   /** Returns the names of the parameters that may get another value. */
   Set<String> changed(PatroniCluster cluster) throws IOException {
-    NodeSettings defaults = SettingsReader.readLeniently(ConfigFactory::empty).settings();
+    NodeSettings defaults =
+        SettingsReader.readLeniently(() -> SettingsReader.withDefaults(ConfigFactory.empty()))
+            .settings();
     Set<String> names = new TreeSet<>(MANAGED);
     try {
       new Configuration(defaults.me().name(), defaults.postgres(), List.of())
