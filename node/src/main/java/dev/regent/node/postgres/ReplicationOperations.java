@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
@@ -276,10 +277,15 @@ final class ReplicationOperations implements Replication {
   @Override
   public CompletionStage<Lsn> setSyncStandbys(InSyncSet list) {
     BooleanSupplier isCurrent = syncStandbysRequests.next();
+    Callable<Lsn> request = synchronousStandbys.request(list, isCurrent);
     return Calls.call(
         "setting synchronous_standby_names for " + list,
         Timeouts.LONG,
-        synchronousStandbys.request(list, isCurrent));
+        () -> {
+          Lsn position = request.call();
+          files.foreignFiles().moveUnreadable(); // A standby that has left may need a clone.
+          return position;
+        });
   }
 
   @Override
