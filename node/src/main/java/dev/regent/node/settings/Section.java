@@ -7,8 +7,8 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
+import dev.regent.node.settings.syntax.Quantities;
 import dev.regent.node.settings.syntax.Spelling;
-import dev.regent.node.settings.syntax.Units;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,7 +124,7 @@ public final class Section {
   }
 
   public long bytes(String key, long min, String expected) {
-    Long bytes = read(key, min, expected, it -> Units.bytes(config, it));
+    Long bytes = read(key, min, expected, it -> Quantities.bytes(config, it));
     if (bytes < min) {
       reportError(key, expected);
     }
@@ -133,7 +133,8 @@ public final class Section {
 
   public Duration duration(String key) {
     String expected = "a duration of at least 1ms is expected, such as 300ms, 1s or 2m";
-    Duration duration = read(key, Duration.ofMillis(1), expected, it -> Units.duration(config, it));
+    Duration duration =
+        read(key, Duration.ofMillis(1), expected, it -> Quantities.duration(config, it));
     if (duration.toMillis() < 1) {
       reportError(key, expected);
     } else if (isWrittenAs(key, NUMBER)) {
@@ -147,7 +148,7 @@ public final class Section {
   /** Reads a duration for which zero turns a feature off. Zero needs no unit. */
   public Duration durationOrZero(String key) {
     String expected = "a duration such as 10s is expected, or 0";
-    Duration duration = read(key, Duration.ZERO, expected, it -> Units.duration(config, it));
+    Duration duration = read(key, Duration.ZERO, expected, it -> Quantities.duration(config, it));
     return duration.isZero() ? duration : duration(key);
   }
 

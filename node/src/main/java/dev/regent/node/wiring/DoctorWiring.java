@@ -40,7 +40,7 @@ import dev.regent.node.observation.doctor.check.NextStart;
 import dev.regent.node.observation.doctor.check.OperatorCertificate;
 import dev.regent.node.observation.doctor.check.PasswordFiles;
 import dev.regent.node.observation.doctor.check.PendingRestart;
-import dev.regent.node.observation.doctor.check.Ports;
+import dev.regent.node.observation.doctor.check.PortReachability;
 import dev.regent.node.observation.doctor.check.PreloadedLibraries;
 import dev.regent.node.observation.doctor.check.RemoteSettings;
 import dev.regent.node.observation.doctor.check.ReplicationLimits;
@@ -165,7 +165,8 @@ record DoctorWiring(
     checks.add(appliedSettings);
     checks.add(new HostNames(members, settings.hooks()));
     checks.add(
-        new Ports(member, members, port -> data.map(it -> it.fence().portTo(port)).orElse(port)));
+        new PortReachability(
+            member, members, port -> data.map(it -> it.fence().portTo(port)).orElse(port)));
     checks.add(new SecondSupervisor(SupervisorSearch::ofThisMachine, this::database));
     checks.add(new LargePackets(members::others));
     checks.add(HostFeatures.ofThisMachine(data.map(side -> side.fence()::isRemovable)));

@@ -5,7 +5,7 @@ import dev.regent.core.decision.state.Event;
 import dev.regent.node.api.MemberContext;
 import dev.regent.node.api.ServerContext;
 import dev.regent.node.core.coordinator.CurrentState;
-import dev.regent.node.observation.doctor.check.Ports;
+import dev.regent.node.observation.doctor.check.PortReachability;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.protocol.messages.MemberStatus;
@@ -99,7 +99,7 @@ record MemberAccess(
 
   @Override
   public List<Finding> checkPort(List<Member> members, int port) {
-    return Ports.blocked(members, port);
+    return PortReachability.blocked(members, port);
   }
 
   @Override

@@ -3,7 +3,7 @@ package dev.regent.node.wiring;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.regent.node.addon.fleet.clusters.ClusterFile;
-import dev.regent.node.addon.fleet.clusters.ClusterFolder;
+import dev.regent.node.addon.fleet.clusters.ClusterFiles;
 import dev.regent.node.settings.WrittenSettings;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,7 +17,7 @@ class NodeStartIT {
   @Test
   void aPortInUseIsReportedInOneLine(@TempDir Path path) throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      ClusterFolder folder = new ClusterFolder(path);
+      ClusterFiles folder = new ClusterFiles(path);
       Files.writeString(
           folder.file("acme"),
           """

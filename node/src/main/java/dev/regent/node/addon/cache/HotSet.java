@@ -37,7 +37,7 @@ final class HotSet {
    * @param buffered the blocks that were used repeatedly in {@code shared_buffers}
    * @param cached the other blocks that are in the page cache
    */
-  record Entry(RelationFile file, BitSet buffered, BitSet cached) {
+  record Entry(CachedFile file, BitSet buffered, BitSet cached) {
     int blocks() {
       return buffered.cardinality() + cached.cardinality();
     }
@@ -63,7 +63,7 @@ final class HotSet {
         throw new IOException("the primary's hot set has an unknown format: upgrade this member");
       }
       while (in.read() > 0) {
-        visitor.visit(new Entry(new RelationFile(in.readUTF()), bitmap(in), bitmap(in)));
+        visitor.visit(new Entry(new CachedFile(in.readUTF()), bitmap(in), bitmap(in)));
       }
     } catch (IllegalArgumentException e) {
       throw new IOException("the primary's hot set is damaged", e);

@@ -32,7 +32,7 @@ final class Mincore implements PageCache {
 
   /** Holds the file's name, and then one byte for each of its pages. */
   private final ByteBuffer buffer =
-      ByteBuffer.allocateDirect(RelationFile.MAX_BLOCKS * (RelationFile.BLOCK / MIN_PAGE));
+      ByteBuffer.allocateDirect(CachedFile.MAX_BLOCKS * (CachedFile.BLOCK / MIN_PAGE));
 
   private final long address = addressOf(buffer);
 
@@ -54,7 +54,7 @@ final class Mincore implements PageCache {
       }
       throw failure("open", file);
     }
-    long length = (long) Math.min(blocks, RelationFile.MAX_BLOCKS) * RelationFile.BLOCK;
+    long length = (long) Math.min(blocks, CachedFile.MAX_BLOCKS) * CachedFile.BLOCK;
     long mapping = call(mmap, 0, length, PROT_READ, MAP_SHARED, descriptor, 0);
     call(close, descriptor);
     if (mapping == -1) {
@@ -65,9 +65,9 @@ final class Mincore implements PageCache {
     if (result != 0) {
       throw failure("mincore", file);
     }
-    for (long at = 0; at < length; at += RelationFile.BLOCK) {
-      if (isResident(at) && isResident(at + RelationFile.BLOCK - 1)) {
-        cached.set((int) (at / RelationFile.BLOCK));
+    for (long at = 0; at < length; at += CachedFile.BLOCK) {
+      if (isResident(at) && isResident(at + CachedFile.BLOCK - 1)) {
+        cached.set((int) (at / CachedFile.BLOCK));
       }
     }
     return cached;

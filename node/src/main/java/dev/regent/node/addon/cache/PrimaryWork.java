@@ -47,23 +47,23 @@ final class PrimaryWork implements Work {
   public Duration run(PageCache pageCache) throws IOException, SQLException, InterruptedException {
     long activity = activity();
     // A change of less than 0.5 % of the hot set is not worth a scan.
-    long hotBlocks = status.map(CacheStatus::hotBytes).orElse(0L) / RelationFile.BLOCK;
+    long hotBlocks = status.map(CacheStatus::hotBytes).orElse(0L) / CachedFile.BLOCK;
     long threshold = Math.max(MIN_CHANGED_BLOCKS, hotBlocks / 200);
     if (publishedAt.isPresent() && Math.abs(activity - publishedAt.getAsLong()) < threshold) {
       return INTERVAL;
     }
     long start = System.nanoTime();
-    if (RelationFile.list(data).limit(MAX_FILES + 1).count() > MAX_FILES) {
+    if (CachedFile.list(data).limit(MAX_FILES + 1).count() > MAX_FILES) {
       warnOnce(
           "cache warming is off, because the databases have more than %d files"
               .formatted(MAX_FILES));
       status = Optional.empty();
       return Duration.ofHours(1);
     }
-    if (Publisher.isWorthwhile(data, RelationFile.list(data))) {
+    if (Publisher.isWorthwhile(data, CachedFile.list(data))) {
       status =
           Optional.of(
-              Publisher.publish(data, RelationFile.list(data), tryToReadBuffers(), pageCache));
+              Publisher.publish(data, CachedFile.list(data), tryToReadBuffers(), pageCache));
     } else {
       status = Optional.empty();
     }

@@ -18,7 +18,7 @@ import java.util.zip.CheckedOutputStream;
 /** Writes the primary's hot set to the file that the standbys fetch. */
 final class Publisher {
   /** A smaller cluster fills its cache within seconds, even at 3,000 reads per second. */
-  private static final long MIN_BLOCKS = (64 << 20) / RelationFile.BLOCK;
+  private static final long MIN_BLOCKS = (64 << 20) / CachedFile.BLOCK;
 
   /** Leaves space for the data that the compressor has not written yet. */
   private static final long MAX_WRITTEN = HotSet.MAX_BYTES - (1 << 20);
@@ -26,14 +26,14 @@ final class Publisher {
   private Publisher() {}
 
   /** Whether the databases are large enough for warming to help. */
-  static boolean isWorthwhile(Path data, Stream<RelationFile> files) {
+  static boolean isWorthwhile(Path data, Stream<CachedFile> files) {
     AtomicLong blocks = new AtomicLong();
     return files.anyMatch(file -> blocks.addAndGet(file.blocks(data)) >= MIN_BLOCKS);
   }
 
   /** Replaces the file atomically. The version changes only if the hot set does. */
   static CacheStatus publish(
-      Path data, Stream<RelationFile> files, SharedBuffers buffers, PageCache pageCache)
+      Path data, Stream<CachedFile> files, SharedBuffers buffers, PageCache pageCache)
       throws IOException {
     Path draft = data.resolve(HotSet.FILE + ".new");
     Files.deleteIfExists(draft);
@@ -54,7 +54,7 @@ final class Publisher {
   /** Writes the hot blocks of one file, and returns their size in bytes. */
   private static long add(
       Path data,
-      RelationFile file,
+      CachedFile file,
       SharedBuffers buffers,
       PageCache pageCache,
       FileChannel channel,
@@ -68,7 +68,7 @@ final class Publisher {
         return 0;
       }
       writer.add(entry);
-      return (long) entry.blocks() * RelationFile.BLOCK;
+      return (long) entry.blocks() * CachedFile.BLOCK;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -88,12 +88,12 @@ final class SharedBuffers {
     }
   }
 
-  BitSet of(RelationFile file) {
+  BitSet of(CachedFile file) {
     byte[] pairs = files.get(file.inDatabase());
     if (pairs == null) {
       return new BitSet();
     }
-    long[] words = new long[RelationFile.MAX_BLOCKS / Long.SIZE];
+    long[] words = new long[CachedFile.MAX_BLOCKS / Long.SIZE];
     for (ByteBuffer rest = ByteBuffer.wrap(pairs); rest.hasRemaining(); ) {
       words[rest.getShort()] = rest.getLong();
     }

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.cache;
 
-import static dev.regent.node.addon.cache.RelationFile.BLOCK;
+import static dev.regent.node.addon.cache.CachedFile.BLOCK;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -73,7 +73,7 @@ final class WarmingPlan {
     return continues[0];
   }
 
-  private boolean read(RelationFile file, BitSet blocks, ByteBuffer buffer, Pace pace)
+  private boolean read(CachedFile file, BitSet blocks, ByteBuffer buffer, Pace pace)
       throws IOException, InterruptedException {
     for (int from = blocks.nextSetBit(0); from >= 0; ) {
       int to = Math.min(blocks.nextClearBit(from), from + MAX_RUN);

@@ -33,7 +33,7 @@ public final class ExplainCommand implements Callable<Integer> {
   private static final int MAX_TYPOS = 3;
   private static final int MAX_CODE_LENGTH = 60;
 
-  private final Supplier<List<Section>> sections;
+  private final Supplier<List<ManualSection>> sections;
 
   @SuppressWarnings("NullAway.Init") // Set by picocli.
   @Spec
@@ -49,23 +49,23 @@ public final class ExplainCommand implements Callable<Integer> {
   private boolean json;
 
   public ExplainCommand() {
-    this(Section::packaged);
+    this(ManualSection::packaged);
   }
 
-  ExplainCommand(Supplier<List<Section>> sections) {
+  ExplainCommand(Supplier<List<ManualSection>> sections) {
     this.sections = sections;
   }
 
   @Override
   public Integer call() {
-    List<Section> all = sections.get();
+    List<ManualSection> all = sections.get();
     if (code == null) {
       return print(json ? jsonList(all) : list(all));
     }
     // Accept a code as it was pasted from a message, with brackets, and in lower case.
     String wanted =
         code.toUpperCase(Locale.ROOT).replaceAll("[\\[\\]]", "").strip().replaceAll("[- ]", "_");
-    Optional<Section> found = all.stream().filter(it -> it.code().equals(wanted)).findFirst();
+    Optional<ManualSection> found = all.stream().filter(it -> it.code().equals(wanted)).findFirst();
     if (found.isEmpty()) {
       return unknown(PlainText.of(wanted, MAX_CODE_LENGTH), all);
     }
@@ -77,27 +77,27 @@ public final class ExplainCommand implements Callable<Integer> {
     return ExitStatus.OK;
   }
 
-  private static String text(Section section) {
+  private static String text(ManualSection section) {
     return "%s%n%n%s%n%nSource: %s".formatted(section.code(), section.text(), section.page());
   }
 
-  private static String list(List<Section> all) {
+  private static String list(List<ManualSection> all) {
     return String.join(
         "\n", Table.lines(all.stream().map(it -> List.of(it.code(), it.summary())).toList()));
   }
 
-  private static Output output(Section section) {
+  private static Output output(ManualSection section) {
     return new Output(section.code(), section.summary(), section.text(), section.page());
   }
 
-  private static String jsonList(List<Section> all) {
+  private static String jsonList(List<ManualSection> all) {
     return Json.pretty(all.stream().map(ExplainCommand::output).toList());
   }
 
-  private int unknown(String wanted, List<Section> all) {
+  private int unknown(String wanted, List<ManualSection> all) {
     List<String> similar =
         all.stream()
-            .map(Section::code)
+            .map(ManualSection::code)
             .filter(
                 it ->
                     (!wanted.isEmpty() && it.contains(wanted))

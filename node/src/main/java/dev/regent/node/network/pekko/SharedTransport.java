@@ -62,7 +62,7 @@ public final class SharedTransport extends RemoteTransport {
   private final Set<Address> addresses;
   private final Codec codec;
   private final NettyLoop network;
-  private final Connections connections;
+  private final OutgoingConnections connections;
   private final MessageDispatcher dispatcher;
   private final Map<String, ActorRef> actors = new ConcurrentHashMap<>();
   private final Map<Address, Long> systems = new ConcurrentHashMap<>();
@@ -97,7 +97,8 @@ public final class SharedTransport extends RemoteTransport {
             // bookkeeping.
             system.dispatchers().prerequisites().defaultExecutionContext().get()::execute);
     connections =
-        new Connections(network, header(), to -> codec.write(new HandshakeReq(me, to), "", ""));
+        new OutgoingConnections(
+            network, header(), to -> codec.write(new HandshakeReq(me, to), "", ""));
     dispatcher = new MessageDispatcher(system, provider);
   }
 

@@ -9,7 +9,7 @@ import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.server.Checkpointer;
-import dev.regent.node.postgres.server.Progress;
+import dev.regent.node.postgres.server.ProcessProgress;
 import dev.regent.node.postgres.server.Reload;
 import dev.regent.node.postgres.server.ServerWatch;
 import dev.regent.node.postgres.server.Walsenders;
@@ -148,7 +148,7 @@ public final class SynchronousStandbys {
    * full speed, it reloads only when the checkpoint ends.
    */
   private void awaitFlag(long current) throws Exception {
-    Progress progress = new Progress("checkpoint", checkpointer.process(), IDLE);
+    ProcessProgress progress = new ProcessProgress("checkpoint", checkpointer.process(), IDLE);
     while (!isFlagged() && !checkpointer.hasReadConfiguration()) {
       progress.require();
       Deadline.pause(POLL_INTERVAL);

@@ -112,7 +112,7 @@ public record Promotion(
 
   /** Waits for the promotion. PostgreSQL first replays all received WAL. */
   private void await(Deadline.Condition<Exception> promoted) throws Exception {
-    Progress progress = new Progress("promotion", server.replay(), IDLE);
+    ProcessProgress progress = new ProcessProgress("promotion", server.replay(), IDLE);
     while (!promoted.holds()) {
       if (!postmaster.runs()) {
         throw new PostgresException(

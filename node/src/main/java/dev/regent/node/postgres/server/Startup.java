@@ -182,7 +182,7 @@ public record Startup(
    * which also works if no login is possible.
    */
   private Position recover() throws Exception {
-    Progress progress = new Progress("WAL replay", server.replay(), TIMEOUT);
+    ProcessProgress progress = new ProcessProgress("WAL replay", server.replay(), TIMEOUT);
     CompletableFuture<Boolean> told = CompletableFuture.completedFuture(false);
     Deadline retry = Deadline.after(RETRY_INTERVAL);
     while (!server.waitsForWal()) {
@@ -211,7 +211,7 @@ public record Startup(
     return orders.isTrue(WAITS_FOR_WAL);
   }
 
-  private void await(Progress progress) throws InterruptedException {
+  private void await(ProcessProgress progress) throws InterruptedException {
     if (!postmaster.runs()) {
       throw new ExitedException(postmaster.lastLog());
     }

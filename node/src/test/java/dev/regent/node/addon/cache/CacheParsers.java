@@ -16,8 +16,8 @@ public final class CacheParsers {
     ByteArrayOutputStream sample = new ByteArrayOutputStream();
     try (HotSet.Writer writer = new HotSet.Writer(sample)) {
       BitSet blocks = BitSet.valueOf(new long[] {-1, 5});
-      writer.add(new HotSet.Entry(new RelationFile("base/5/16384.1"), blocks, new BitSet()));
-      writer.add(new HotSet.Entry(new RelationFile("pg_tblspc/7/PG_17/5/9_vm"), blocks, blocks));
+      writer.add(new HotSet.Entry(new CachedFile("base/5/16384.1"), blocks, new BitSet()));
+      writer.add(new HotSet.Entry(new CachedFile("pg_tblspc/7/PG_17/5/9_vm"), blocks, blocks));
     }
     return Parser.of(
             "hot set",

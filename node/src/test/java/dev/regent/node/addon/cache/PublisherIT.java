@@ -48,8 +48,7 @@ class PublisherIT {
       session.run(
           "create table public.hot with (autovacuum_enabled = off) as"
               + " select generate_series(1, 50000) id");
-      RelationFile table =
-          new RelationFile(session.text("select pg_relation_filepath('public.hot')"));
+      CachedFile table = new CachedFile(session.text("select pg_relation_filepath('public.hot')"));
       for (int read = 0; read < 3; read++) {
         session.run("select from public.hot where ctid in ('(0,1)', '(63,1)', '(200,1)')");
       }

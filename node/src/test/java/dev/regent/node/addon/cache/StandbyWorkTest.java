@@ -1,6 +1,6 @@
 package dev.regent.node.addon.cache;
 
-import static dev.regent.node.addon.cache.RelationFile.BLOCK;
+import static dev.regent.node.addon.cache.CachedFile.BLOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A standby with one table of 1,000 blocks, and a page cache that the test controls. */
 class StandbyWorkTest implements StandbyWork.Source {
-  private static final RelationFile TABLE = new RelationFile("base/5/16384");
+  private static final CachedFile TABLE = new CachedFile("base/5/16384");
 
   @TempDir Path data;
 
@@ -81,7 +81,7 @@ class StandbyWorkTest implements StandbyWork.Source {
     published =
         file(
             new HotSet.Entry(TABLE, new BitSet(), blocks(990, 2000)),
-            new HotSet.Entry(new RelationFile("base/5/99"), blocks(0, 50), new BitSet()));
+            new HotSet.Entry(new CachedFile("base/5/99"), blocks(0, 50), new BitSet()));
     cached.set(990, 1000);
     run();
     assertThat(work.status()).contains(status(CacheStatus.WARM, 10, 10, 10));
@@ -165,7 +165,7 @@ class StandbyWorkTest implements StandbyWork.Source {
   @Test
   void aHotSetOf256GigabytesIsSmall() throws IOException {
     HotSet.Entry[] whole = new HotSet.Entry[256];
-    Arrays.fill(whole, new HotSet.Entry(TABLE, blocks(0, RelationFile.MAX_BLOCKS), new BitSet()));
+    Arrays.fill(whole, new HotSet.Entry(TABLE, blocks(0, CachedFile.MAX_BLOCKS), new BitSet()));
     assertThat(file(whole).length).isLessThan(20_000);
 
     Random random = new Random(1);
@@ -175,7 +175,7 @@ class StandbyWorkTest implements StandbyWork.Source {
         i ->
             new HotSet.Entry(
                 TABLE,
-                BitSet.valueOf(random.longs(RelationFile.MAX_BLOCKS / 64).toArray()),
+                BitSet.valueOf(random.longs(CachedFile.MAX_BLOCKS / 64).toArray()),
                 new BitSet()));
     assertThat(file(halfOfEachSegment).length).isLessThan(9_000_000);
   }

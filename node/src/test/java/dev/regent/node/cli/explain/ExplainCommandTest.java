@@ -30,16 +30,16 @@ class ExplainCommandTest {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
-  static List<Section> manual() throws IOException {
-    List<Section> sections = new ArrayList<>();
-    for (String name : Section.PAGES) {
-      sections.addAll(Section.parse(name, Files.readString(PAGES.resolve(name))));
+  static List<ManualSection> manual() throws IOException {
+    List<ManualSection> sections = new ArrayList<>();
+    for (String name : ManualSection.PAGES) {
+      sections.addAll(ManualSection.parse(name, Files.readString(PAGES.resolve(name))));
     }
     return sections;
   }
 
   private int explain(String... words) throws IOException {
-    List<Section> sections = manual();
+    List<ManualSection> sections = manual();
     return new CommandLine(new ExplainCommand(() -> sections))
         .setOut(new PrintWriter(out))
         .setErr(new PrintWriter(err))
@@ -48,16 +48,16 @@ class ExplainCommandTest {
 
   @Test
   void everyCodeHasOneSectionAndEverySectionHasACode() throws IOException {
-    assertThat(manual()).extracting(Section::code).containsExactlyInAnyOrderElementsOf(CODES);
+    assertThat(manual()).extracting(ManualSection::code).containsExactlyInAnyOrderElementsOf(CODES);
     try (Stream<Path> files = Files.list(PAGES)) {
       assertThat(files.map(file -> file.getFileName().toString()))
-          .containsExactlyInAnyOrderElementsOf(Section.PAGES);
+          .containsExactlyInAnyOrderElementsOf(ManualSection.PAGES);
     }
   }
 
   @Test
   void everySectionHasMessageMeaningCheckAndFix() throws IOException {
-    for (Section section : manual()) {
+    for (ManualSection section : manual()) {
       assertThat(section.markdown())
           .as(section.code())
           .containsSubsequence(".\n\n```text\n", "**Meaning:**", "**Check:**", "**Fix:**");

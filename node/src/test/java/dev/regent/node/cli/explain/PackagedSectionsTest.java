@@ -8,6 +8,6 @@ import org.junit.jupiter.api.Test;
 class PackagedSectionsTest {
   @Test
   void theBuildCopiesTheManualsPagesToTheClassPath() throws IOException {
-    assertThat(Section.packaged()).isEqualTo(ExplainCommandTest.manual());
+    assertThat(ManualSection.packaged()).isEqualTo(ExplainCommandTest.manual());
   }
 }

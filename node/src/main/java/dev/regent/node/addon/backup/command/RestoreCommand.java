@@ -6,8 +6,8 @@ import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.restore.Dump;
-import dev.regent.node.addon.backup.restore.KeptCopies;
 import dev.regent.node.addon.backup.restore.Restored;
+import dev.regent.node.addon.backup.restore.RunningRestores;
 import dev.regent.node.cli.command.ExitStatus;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -176,10 +176,10 @@ public final class RestoreCommand extends RepositoryCommand {
 
   private int keep(Optional<Instant> wanted) throws Exception {
     Repository repository = repository();
-    KeptCopies copies = new KeptCopies(repository.settings());
+    RunningRestores copies = new RunningRestores(repository.settings());
     RestorePlan ofLatest = wanted.isPresent() ? null : plan(repository, wanted);
     Instant target = ofLatest == null ? wanted.orElseThrow() : ofLatest.time();
-    KeptCopies.Connection copy =
+    RunningRestores.Connection copy =
         copies.keep(
             repository,
             target,
@@ -206,7 +206,7 @@ public final class RestoreCommand extends RepositoryCommand {
   }
 
   private int remove() throws Exception {
-    KeptCopies copies = new KeptCopies(backupSettings());
+    RunningRestores copies = new RunningRestores(backupSettings());
     List<Path> chosen = new ArrayList<>(copies.all());
     target().ifPresent(it -> chosen.retainAll(List.of(copies.directory(it))));
 

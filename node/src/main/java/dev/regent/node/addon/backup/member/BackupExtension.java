@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.member.BackupProblems.Activity;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
@@ -59,7 +59,7 @@ public final class BackupExtension implements MemberExtension {
   private static final int DOTTED_BUCKETS_SINCE = 58;
 
   private final MemberContext member;
-  private final Problems problems = new Problems();
+  private final BackupProblems problems = new BackupProblems();
   private final PgBackRestServer server = new PgBackRestServer(problems);
   private final RepositoryWatch watch;
   private final ScheduledWork work;

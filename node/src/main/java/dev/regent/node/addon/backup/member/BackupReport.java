@@ -26,7 +26,7 @@ import java.util.function.Function;
  * Adds the repository's state, as {@link RepositoryWatch} last read it, to the member's status and
  * metrics. No method blocks.
  */
-record BackupReport(RepositoryWatch watch, Problems problems) {
+record BackupReport(RepositoryWatch watch, BackupProblems problems) {
   /** The most time that the schedule gets for the first backup of a new database system. */
   private static final Duration FIRST_BACKUP_GRACE = Duration.ofHours(1);
 

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.member.BackupProblems.Activity;
 import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.BackupSettings.Location;
@@ -34,7 +34,7 @@ final class PgBackRestServer implements AutoCloseable {
   /** A server that is still running after this time is assumed to have opened its port. */
   private static final Duration STARTUP = Duration.ofMillis(500);
 
-  private final Problems problems;
+  private final BackupProblems problems;
   private final Backoff backoff = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
   private @Nullable RunningProgram process;
 
@@ -47,7 +47,7 @@ final class PgBackRestServer implements AutoCloseable {
   private volatile int port;
   private volatile String lastOutput = "";
 
-  PgBackRestServer(Problems problems) {
+  PgBackRestServer(BackupProblems problems) {
     this.problems = problems;
   }
 

@@ -5,7 +5,7 @@ import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
-import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.member.BackupProblems.Activity;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.api.ServerContext;
@@ -41,7 +41,7 @@ final class RepositoryWatch {
    */
   private static final Duration ARCHIVE_INTERVAL = Duration.ofMinutes(5);
 
-  private final Problems problems;
+  private final BackupProblems problems;
   private final StanzaKeeper keeper;
   private final LiveFiles live;
 
@@ -90,7 +90,7 @@ final class RepositoryWatch {
   record Waiting(String segment, Instant since) {}
 
   /** Creates the watch. The server is needed only to read, which an arbiter never does. */
-  RepositoryWatch(Problems problems, Path data, Supplier<Optional<ServerContext>> server) {
+  RepositoryWatch(BackupProblems problems, Path data, Supplier<Optional<ServerContext>> server) {
     this.problems = problems;
     this.keeper =
         new StanzaKeeper(problems, new RepositoryRecord(() -> server.get().orElseThrow()));

@@ -5,7 +5,7 @@ import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.Formats;
-import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.member.BackupProblems.Activity;
 import dev.regent.node.addon.backup.member.RepositoryWatch.View;
 import dev.regent.node.addon.backup.member.Schedule.DueBackup;
 import dev.regent.node.addon.backup.repository.BackupSettings;
@@ -47,7 +47,7 @@ final class ScheduledWork {
 
   private final MemberContext member;
   private final RepositoryWatch watch;
-  private final Problems problems;
+  private final BackupProblems problems;
   private final Backoff backups = new Backoff(Duration.ofSeconds(10), Duration.ofHours(1));
   private final Backoff verifications = new Backoff(Duration.ofMinutes(10), Duration.ofHours(12));
 
@@ -72,7 +72,7 @@ final class ScheduledWork {
 
   private Optional<Instant> dueSince = Optional.empty();
 
-  ScheduledWork(MemberContext member, RepositoryWatch watch, Problems problems) {
+  ScheduledWork(MemberContext member, RepositoryWatch watch, BackupProblems problems) {
     this.member = member;
     this.watch = watch;
     this.problems = problems;

@@ -4,7 +4,7 @@ import dev.regent.core.report.Remedies;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
-import dev.regent.node.addon.backup.member.Problems.Activity;
+import dev.regent.node.addon.backup.member.BackupProblems.Activity;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.database.config.ArchiveCommand;
@@ -47,12 +47,12 @@ final class StanzaKeeper {
    */
   private static final String STOPPED_BY_REGENT = "regent\n";
 
-  private final Problems problems;
+  private final BackupProblems problems;
   private final RepositoryRecord record;
   private final Deadline absenceGrace = Deadline.after(GRACE);
   private final Deadline changeGrace = Deadline.expired(GRACE);
 
-  StanzaKeeper(Problems problems, RepositoryRecord record) {
+  StanzaKeeper(BackupProblems problems, RepositoryRecord record) {
     this.problems = problems;
     this.record = record;
   }

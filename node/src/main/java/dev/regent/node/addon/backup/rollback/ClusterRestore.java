@@ -101,7 +101,7 @@ public final class ClusterRestore {
   }
 
   private void requireNoObstacle(ClusterStatus status) throws BackupException {
-    Optional<String> obstacle = Obstacles.find(status, cluster.me());
+    Optional<String> obstacle = RestoreObstacles.find(status, cluster.me());
     if (obstacle.isPresent()) {
       throw new BackupException("the cluster was not changed: " + obstacle.get());
     }

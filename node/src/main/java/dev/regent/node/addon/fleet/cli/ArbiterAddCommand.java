@@ -2,7 +2,7 @@ package dev.regent.node.addon.fleet.cli;
 
 import dev.regent.node.addon.fleet.clusters.Bundle;
 import dev.regent.node.addon.fleet.clusters.ClusterFile;
-import dev.regent.node.addon.fleet.clusters.ClusterFolder;
+import dev.regent.node.addon.fleet.clusters.ClusterFiles;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
@@ -60,7 +60,7 @@ final class ArbiterAddCommand implements Callable<Integer> {
   public Integer call() {
     try (InputStream in = bundle.equals("-") ? System.in : Files.newInputStream(Path.of(bundle))) {
       ClusterFile added =
-          Bundle.read(new BufferedInputStream(in)).unpack(new ClusterFolder(folder), name);
+          Bundle.read(new BufferedInputStream(in)).unpack(new ClusterFiles(folder), name);
       CommandOutput.line(
           spec,
           json

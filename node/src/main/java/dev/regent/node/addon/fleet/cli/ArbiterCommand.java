@@ -1,6 +1,6 @@
 package dev.regent.node.addon.fleet.cli;
 
-import dev.regent.node.addon.fleet.clusters.ClusterFolder;
+import dev.regent.node.addon.fleet.clusters.ClusterFiles;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.disk.Ownership;
@@ -48,8 +48,7 @@ public final class ArbiterCommand implements Callable<Integer> {
   /** Runs the arbiter until it stops, and returns the exit status. */
   @FunctionalInterface
   public interface Runner {
-    int run(ClusterFolder clusters, InetSocketAddress page)
-        throws IOException, InterruptedException;
+    int run(ClusterFiles clusters, InetSocketAddress page) throws IOException, InterruptedException;
   }
 
   private final Runner runner;
@@ -98,7 +97,7 @@ public final class ArbiterCommand implements Callable<Integer> {
               .formatted(folder, Files.getOwner(folder).getName()));
     }
     try {
-      return runner.run(new ClusterFolder(folder.toAbsolutePath()), address);
+      return runner.run(new ClusterFiles(folder.toAbsolutePath()), address);
     } catch (BindException e) {
       return ExitStatus.notDone(spec, "--page %s: %s".formatted(page, e.getMessage()));
     } catch (IOException e) {

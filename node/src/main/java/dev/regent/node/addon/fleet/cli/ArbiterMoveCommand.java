@@ -1,6 +1,6 @@
 package dev.regent.node.addon.fleet.cli;
 
-import dev.regent.node.addon.fleet.clusters.ClusterFolder;
+import dev.regent.node.addon.fleet.clusters.ClusterFiles;
 import dev.regent.node.addon.fleet.clusters.Destination;
 import dev.regent.node.addon.fleet.clusters.MoveReceiver;
 import dev.regent.node.addon.fleet.clusters.MoveSender;
@@ -107,10 +107,10 @@ final class ArbiterMoveCommand implements Callable<Integer> {
     if (all != clusters.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "specify either cluster names or --all");
     }
-    ClusterFolder here = new ClusterFolder(folder.toAbsolutePath().normalize());
+    ClusterFiles here = new ClusterFiles(folder.toAbsolutePath().normalize());
     try {
       if (to.startsWith("/")) {
-        ClusterFolder there = new ClusterFolder(Path.of(to).normalize());
+        ClusterFiles there = new ClusterFiles(Path.of(to).normalize());
         if (!Files.isDirectory(there.path()) || Files.isSameFile(here.path(), there.path())) {
           return ExitStatus.notDone(
               spec, "--to %s: not the directory of another arbiter".formatted(to));
@@ -138,7 +138,7 @@ final class ArbiterMoveCommand implements Callable<Integer> {
     }
   }
 
-  private int move(ClusterFolder here, Destination destination, Optional<String> address)
+  private int move(ClusterFiles here, Destination destination, Optional<String> address)
       throws IOException, InterruptedException {
     SortedSet<String> known = new TreeSet<>(here.versions().keySet());
     known.addAll(here.moving().keySet());

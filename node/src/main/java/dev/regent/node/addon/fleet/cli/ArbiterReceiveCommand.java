@@ -1,6 +1,6 @@
 package dev.regent.node.addon.fleet.cli;
 
-import dev.regent.node.addon.fleet.clusters.ClusterFolder;
+import dev.regent.node.addon.fleet.clusters.ClusterFiles;
 import dev.regent.node.addon.fleet.clusters.MoveReceiver;
 import dev.regent.node.addon.fleet.clusters.RemoteDestination;
 import dev.regent.node.cli.command.ExitStatus;
@@ -32,7 +32,7 @@ final class ArbiterReceiveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    ClusterFolder clusters = new ClusterFolder(folder.toAbsolutePath());
+    ClusterFiles clusters = new ClusterFiles(folder.toAbsolutePath());
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     Writer out = new OutputStreamWriter(System.out, StandardCharsets.UTF_8);

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.fleet.cli;
 
-import dev.regent.node.addon.fleet.clusters.ClusterFolder;
+import dev.regent.node.addon.fleet.clusters.ClusterFiles;
 import dev.regent.node.cli.command.CommandOutput;
 import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.Json;
@@ -44,7 +44,7 @@ final class ArbiterRemoveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    ClusterFolder clusters = new ClusterFolder(folder);
+    ClusterFiles clusters = new ClusterFiles(folder);
     try {
       if (!clusters.versions().containsKey(name)) {
         return ExitStatus.notDone(

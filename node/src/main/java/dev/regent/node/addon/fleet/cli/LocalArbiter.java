@@ -1,7 +1,7 @@
 package dev.regent.node.addon.fleet.cli;
 
 import dev.regent.node.addon.fleet.clusters.ClusterFile;
-import dev.regent.node.addon.fleet.clusters.ClusterFolder;
+import dev.regent.node.addon.fleet.clusters.ClusterFiles;
 import dev.regent.node.addon.fleet.clusters.MoveReceiver;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.protocol.status.ClusterStatus;
@@ -20,7 +20,7 @@ import java.util.Optional;
  *     move between two arbiters on one host, because the source arbiter still listens on those
  *     ports
  */
-record LocalArbiter(ClusterFolder folder, boolean portsAreFree) implements MoveReceiver.Arbiter {
+record LocalArbiter(ClusterFiles folder, boolean portsAreFree) implements MoveReceiver.Arbiter {
   private static final Duration REACHABLE_TIMEOUT = Duration.ofSeconds(30);
 
   @Override

@@ -100,10 +100,10 @@ public record Bundle(Map<String, byte[]> files) {
    * @param name the name to use in that directory, or null to use the cluster's own name
    * @throws SettingsException if the bundle is not for an arbiter or conflicts with another cluster
    */
-  public ClusterFile unpack(ClusterFolder folder, @Nullable String name) throws IOException {
+  public ClusterFile unpack(ClusterFiles folder, @Nullable String name) throws IOException {
     Config config = configuration();
     String called = name == null ? config.getString("regent.cluster") : name;
-    if (!ClusterFolder.isName(called)) {
+    if (!ClusterFiles.isName(called)) {
       throw new SettingsException(
           "--name %s: use only A-Z, a-z, 0-9, '.', '_' and '-'".formatted(called));
     }

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * The receiving side of {@code regent arbiter move}. A cluster's files are collected in a staging
  * directory and then renamed, so an interrupted move delivers either all of them or none.
  */
-public record MoveReceiver(ClusterFolder folder, Arbiter arbiter) implements Destination {
+public record MoveReceiver(ClusterFiles folder, Arbiter arbiter) implements Destination {
   /**
    * The directory with one subdirectory per unfinished move. A subdirectory is named {@code ID.new}
    * while files are being written, and is renamed to the move's ID when it is complete.
@@ -160,7 +160,7 @@ public record MoveReceiver(ClusterFolder folder, Arbiter arbiter) implements Des
 
   /** Validates a move, because it comes from another host and its fields are used in paths. */
   private static Move checked(Move move) {
-    if (!ID.matcher(move.id()).matches() || !ClusterFolder.isName(move.cluster())) {
+    if (!ID.matcher(move.id()).matches() || !ClusterFiles.isName(move.cluster())) {
       throw new SettingsException("invalid move ID or cluster name: " + move.cluster());
     }
     return move;

@@ -32,7 +32,7 @@ import java.util.UUID;
  *     address
  */
 public record MoveSender(
-    ClusterFolder folder,
+    ClusterFiles folder,
     Destination destination,
     String where,
     Optional<String> host,

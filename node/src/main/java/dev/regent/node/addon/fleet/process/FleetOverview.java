@@ -1,7 +1,7 @@
 package dev.regent.node.addon.fleet.process;
 
 import dev.regent.core.decision.state.Durations;
-import dev.regent.node.addon.fleet.clusters.ClusterFolder;
+import dev.regent.node.addon.fleet.clusters.ClusterFiles;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
@@ -42,7 +42,7 @@ final class FleetOverview {
 
   private static final long STATUS_TIMEOUT_SECONDS = 3;
 
-  private final ClusterFolder folder;
+  private final ClusterFiles folder;
   private final ResourceMonitor load;
   private final Supplier<List<ClusterSupervisor>> supervisors;
   private final Supplier<Map<String, String>> refused;
@@ -57,7 +57,7 @@ final class FleetOverview {
    *     cluster name to the reason
    */
   FleetOverview(
-      ClusterFolder folder,
+      ClusterFiles folder,
       ResourceMonitor load,
       Supplier<List<ClusterSupervisor>> supervisors,
       Supplier<Map<String, String>> refused) {

@@ -1,7 +1,7 @@
 package dev.regent.node.addon.fleet.process;
 
 import dev.regent.node.addon.fleet.clusters.ClusterFile;
-import dev.regent.node.addon.fleet.clusters.ClusterFolder;
+import dev.regent.node.addon.fleet.clusters.ClusterFiles;
 import dev.regent.node.addon.fleet.clusters.RecordLock;
 import dev.regent.node.addon.fleet.journal.ElectionWarmUp;
 import dev.regent.node.addon.fleet.journal.Journal;
@@ -67,7 +67,7 @@ public final class SharedArbiter {
   private static final int WARMUP_ELECTIONS_PER_CLUSTER = 15;
 
   private static final int STOP_TIMEOUT_SECONDS = 10;
-  private final ClusterFolder folder;
+  private final ClusterFiles folder;
 
   private final Journal journal;
   private final List<AddOn> addOns;
@@ -81,7 +81,7 @@ public final class SharedArbiter {
   private Map<String, Map<String, Object>> seen = new HashMap<>();
   private boolean closed;
 
-  private SharedArbiter(ClusterFolder folder, List<AddOn> addOns) {
+  private SharedArbiter(ClusterFiles folder, List<AddOn> addOns) {
     this.addOns = addOns;
     this.folder = folder;
     this.journal = Journal.in(folder.journal());
@@ -94,7 +94,7 @@ public final class SharedArbiter {
    * @param page the listen address of the web UI
    * @return the exit status
    */
-  public static int run(ClusterFolder folder, InetSocketAddress page, List<AddOn> addOns)
+  public static int run(ClusterFiles folder, InetSocketAddress page, List<AddOn> addOns)
       throws IOException, InterruptedException {
     WithoutManifests.install();
     Threads.platform("last crash", LastCrash::report);

@@ -17,7 +17,7 @@ public record LargePackets(Supplier<List<Member>> others) implements Check {
   @Override
   public List<Finding> findings() {
     return others.get().stream()
-        .filter(Ports::hasAddress)
+        .filter(PortReachability::hasAddress)
         .map(
             it ->
                 CompletableFuture.supplyAsync(() -> finding(it), Threads.virtualPerTask("doctor")))

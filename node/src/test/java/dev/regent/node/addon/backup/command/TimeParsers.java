@@ -7,7 +7,7 @@ import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.cli.command.StartTime;
 import dev.regent.node.database.programs.LogLine;
 import dev.regent.node.postgres.log.LogRecords;
-import dev.regent.node.settings.syntax.Units;
+import dev.regent.node.settings.syntax.Quantities;
 import dev.regent.testing.fuzz.Parser;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public final class TimeParsers {
     return Parser.ofText(
             "duration",
             List.of("300ms", "1.5 MIN", "8 days", "100"),
-            text -> Units.duration(setting(text), "key").toMillis() > 0)
+            text -> Quantities.duration(setting(text), "key").toMillis() > 0)
         .rejectingWith(ConfigException.BadValue.class);
   }
 
@@ -65,7 +65,7 @@ public final class TimeParsers {
     return Parser.ofText(
             "size",
             List.of("500kB", "1.5 gib", "100"),
-            text -> Units.bytes(setting(text), "key") > 0)
+            text -> Quantities.bytes(setting(text), "key") > 0)
         .rejectingWith(ConfigException.BadValue.class)
         .withInvalid("1e99999999MB");
   }

@@ -63,7 +63,7 @@ class RemoteRepositoryIT {
     BackupSettings arbiter =
         BackupSection.read(
             BackedUp.configuration("third", folder, 5432, lines + "member = arbiter"));
-    Problems problems = new Problems();
+    BackupProblems problems = new BackupProblems();
     try (BackedUp one = new BackedUp("one", folder, lines)) {
       try (PgBackRestServer server = new PgBackRestServer(problems)) {
         server.update(arbiter, List.of("one"));

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /** The repository watch of a member without a node. */
 final class Watched {
-  final Problems problems = new Problems();
+  final BackupProblems problems = new BackupProblems();
   final RepositoryWatch watch;
   private final BackedUp on;
 

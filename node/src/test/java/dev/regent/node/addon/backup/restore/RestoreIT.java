@@ -115,11 +115,11 @@ class RestoreIT {
       one.backUp();
       Instant time = one.commit("create table sale as select 7 as id");
       one.archiveNow();
-      KeptCopies copies = new KeptCopies(one.repository.settings());
+      RunningRestores copies = new RunningRestores(one.repository.settings());
       try {
         copies.keep(one.repository, time, () -> one.repository.catalog().plan(time), line -> {});
         Processes.end(Destination.in(copies.directory(time)).directory());
-        KeptCopies.Connection copy =
+        RunningRestores.Connection copy =
             copies.keep(
                 one.repository, time, () -> fail("a complete copy needs no plan"), line -> {});
         SideClient client =

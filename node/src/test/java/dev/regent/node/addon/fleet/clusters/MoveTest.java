@@ -26,16 +26,16 @@ class MoveTest {
   private static final String RECORD = "acme/witness/record.json";
 
   @TempDir Path path;
-  private ClusterFolder here;
-  private ClusterFolder there;
+  private ClusterFiles here;
+  private ClusterFiles there;
   private Optional<String> objection = Optional.empty();
   private Optional<String> needed = Optional.empty();
   private final List<String> asked = new ArrayList<>();
 
   @BeforeEach
   void prepare() throws IOException {
-    here = new ClusterFolder(Files.createDirectories(path.resolve("here")));
-    there = new ClusterFolder(Files.createDirectories(path.resolve("there")));
+    here = new ClusterFiles(Files.createDirectories(path.resolve("here")));
+    there = new ClusterFiles(Files.createDirectories(path.resolve("there")));
     put("acme", 8000);
   }
 
@@ -58,7 +58,7 @@ class MoveTest {
     RecordFiles.keep(here.home(cluster).resolve("witness"));
   }
 
-  private MoveReceiver arrivals(ClusterFolder folder) {
+  private MoveReceiver arrivals(ClusterFiles folder) {
     return new MoveReceiver(
         folder,
         new MoveReceiver.Arbiter() {
@@ -196,7 +196,7 @@ class MoveTest {
         assertThat(arbiters()).isLessThanOrEqualTo(1);
         if (here.moving().containsKey("acme")) {
           // This applies only if the cluster may have arrived already.
-          ClusterFolder third = new ClusterFolder(Files.createDirectories(path.resolve("third")));
+          ClusterFiles third = new ClusterFiles(Files.createDirectories(path.resolve("third")));
           assertThatThrownBy(() -> move(arrivals(third)))
               .isInstanceOf(SettingsException.class)
               .hasMessage(

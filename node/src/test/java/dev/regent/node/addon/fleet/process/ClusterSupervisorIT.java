@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.addon.fleet.clusters.ClusterFile;
-import dev.regent.node.addon.fleet.clusters.ClusterFolder;
+import dev.regent.node.addon.fleet.clusters.ClusterFiles;
 import dev.regent.node.addon.fleet.journal.Journal;
 import dev.regent.node.addon.fleet.journal.Journals;
 import dev.regent.node.core.witness.RecordFiles;
@@ -68,7 +68,7 @@ class ClusterSupervisorIT {
 
   @BeforeEach
   void begin() throws IOException {
-    journal = Journal.in(new ClusterFolder(path).journal()).begin();
+    journal = Journal.in(new ClusterFiles(path).journal()).begin();
   }
 
   @AfterEach
@@ -82,7 +82,7 @@ class ClusterSupervisorIT {
 
   private ClusterFile open(String cluster, boolean tls) throws IOException {
     List<Integer> ports = FreePorts.choose(11);
-    ClusterFolder folder = new ClusterFolder(path);
+    ClusterFiles folder = new ClusterFiles(path);
     Files.writeString(
         folder.file(cluster),
         """
@@ -231,7 +231,7 @@ class ClusterSupervisorIT {
   @Test
   void s2ClosingAClusterCompletesItsRecordFromTheJournal() throws Exception {
     Path witness = path.resolve("regent/witness");
-    Journals.keepInJournal(witness, new ClusterFolder(path).journal());
+    Journals.keepInJournal(witness, new ClusterFiles(path).journal());
     open("regent", false);
     await(() -> trouble("regent").isEmpty());
     assertThat(witness.resolve("record.json")).content().contains("\"bookmark\"");

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * @param page the path of the page in the repository
  * @param markdown the text below the heading, which begins with a one-sentence summary
  */
-record Section(String code, String page, String markdown) {
+record ManualSection(String code, String page, String markdown) {
   /** The pages in the order in which their codes are listed. */
   static final List<String> PAGES =
       List.of(
@@ -35,12 +35,12 @@ record Section(String code, String page, String markdown) {
   private static final Pattern LINK = Pattern.compile("\\[([^]]+)]\\(([^)#]*)(#[^)]*)?\\)");
 
   /** Reads the sections of all pages from the jar. */
-  static List<Section> packaged() {
+  static List<ManualSection> packaged() {
     return PAGES.stream().flatMap(name -> parse(name, resource(name)).stream()).toList();
   }
 
   private static String resource(String name) {
-    try (InputStream page = Section.class.getResourceAsStream("/troubleshooting/" + name)) {
+    try (InputStream page = ManualSection.class.getResourceAsStream("/troubleshooting/" + name)) {
       if (page == null) {
         throw new IllegalStateException("this build lacks docs/troubleshooting/" + name);
       }
@@ -51,13 +51,14 @@ record Section(String code, String page, String markdown) {
   }
 
   /** Splits a page at its second-level headings. */
-  static List<Section> parse(String name, String page) {
+  static List<ManualSection> parse(String name, String page) {
     return Arrays.stream(page.split("(?m)^## "))
         .skip(1)
         .map(section -> section.split("\n", 2))
         .map(
             parts ->
-                new Section(parts[0].strip(), "docs/troubleshooting/" + name, parts[1].strip()))
+                new ManualSection(
+                    parts[0].strip(), "docs/troubleshooting/" + name, parts[1].strip()))
         .toList();
   }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Large databases take long, so only an operation without progress is abandoned. */
-class ProgressTest {
+class ProcessProgressTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final List<Process> processes = new ArrayList<>();
@@ -26,7 +26,7 @@ class ProgressTest {
 
   @Test
   void aBusyProcessNeverTimesOut() throws Exception {
-    Progress progress = watched("bash -c 'while :; do :; done'");
+    ProcessProgress progress = watched("bash -c 'while :; do :; done'");
     long end = System.nanoTime() + 2 * TIMEOUT.toNanos();
     while (System.nanoTime() - end < 0) {
       progress.require();
@@ -36,7 +36,7 @@ class ProgressTest {
 
   @Test
   void aProcessWithoutProgressTimesOut() throws Exception {
-    Progress progress = watched("sleep 600");
+    ProcessProgress progress = watched("sleep 600");
     assertThatThrownBy(
             () -> {
               while (true) {
@@ -49,11 +49,11 @@ class ProgressTest {
   }
 
   /** Watches a script that looks like a PostgreSQL process. */
-  private Progress watched(String program) throws IOException {
+  private ProcessProgress watched(String program) throws IOException {
     Process process =
         new ProcessBuilder("bash", "-c", "exec -a 'postgres: startup' " + program).start();
     processes.add(process);
     ProcessWatch watch = new ProcessWatch(() -> Stream.of(process.toHandle()), "startup");
-    return new Progress("promotion", watch, TIMEOUT);
+    return new ProcessProgress("promotion", watch, TIMEOUT);
   }
 }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  *
  * @param replicationPort returns the port that replication uses to reach a given PostgreSQL port
  */
-public record Ports(
+public record PortReachability(
     Supplier<Observation> member, CurrentMembers members, IntUnaryOperator replicationPort)
     implements Check {
   /** A connection attempt to one port of another member. */
@@ -47,12 +47,14 @@ public record Ports(
 
   @Override
   public List<Finding> findings() {
-    return closed(members.others().stream().filter(Ports::hasAddress).flatMap(this::attempts));
+    return closed(
+        members.others().stream().filter(PortReachability::hasAddress).flatMap(this::attempts));
   }
 
   /** Checks a port on which these members need not be listening at the moment. */
   public static List<Finding> blocked(List<Member> others, int port) {
-    return closed(others.stream().filter(Ports::hasAddress).map(it -> Attempt.to(it, port, true)));
+    return closed(
+        others.stream().filter(PortReachability::hasAddress).map(it -> Attempt.to(it, port, true)));
   }
 
   /** {@link HostNames} reports a member without an address. */

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * beside the cluster. In this class, a copy is such a database. It is unrelated to the diverged
  * data that a member keeps.
  */
-public final class KeptCopies {
+public final class RunningRestores {
   private static final String PREFIX = "kept-";
   private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
@@ -46,7 +46,7 @@ public final class KeptCopies {
    */
   public record Connection(Path binaries, Path socketDirectory, String user) {}
 
-  public KeptCopies(BackupSettings settings) {
+  public RunningRestores(BackupSettings settings) {
     this.folder = settings.folder();
   }
 

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  *
  * @param path the location of the directory
  */
-public record ClusterFolder(Path path) {
+public record ClusterFiles(Path path) {
   private static final String SUFFIX = ".conf";
   private static final String MOVING = ".moving";
 

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Watches the progress of a server process and logs it regularly. It is used instead of a fixed
  * timeout for work whose duration depends on the size of the database.
  */
-public final class Progress {
+public final class ProcessProgress {
   private static final Logger LOG = LoggerFactory.getLogger("postgresql");
   private static final Duration REPORT = Duration.ofSeconds(30);
 
@@ -27,7 +27,7 @@ public final class Progress {
    * @param what the name of the work, for the log
    * @param timeout how long the process may use neither CPU nor disk
    */
-  public Progress(String what, ProcessWatch process, Duration timeout) {
+  public ProcessProgress(String what, ProcessWatch process, Duration timeout) {
     this.what = what;
     this.process = process;
     this.timeout = timeout;

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  *
  * @param path the path within the data directory, which is the same on all members
  */
-record RelationFile(String path) {
+record CachedFile(String path) {
   static final int BLOCK = 8192;
 
   /** The size of a full segment of 1 GB. */
@@ -22,21 +22,21 @@ record RelationFile(String path) {
       Pattern.compile("(base|pg_tblspc/\\d+/PG_\\w+)/\\d+/\\d+(_fsm|_vm)?(\\.\\d+)?");
 
   /** Rejects any other path, so that a hot set cannot make a standby open arbitrary files. */
-  RelationFile {
+  CachedFile {
     if (!PATH.matcher(path).matches()) {
       throw new IllegalArgumentException("not the file of a relation: " + path);
     }
   }
 
   /** Lists the files of all databases and tablespaces, without holding their names in memory. */
-  static Stream<RelationFile> list(Path data) {
+  static Stream<CachedFile> list(Path data) {
     List<String> spaces =
         entries(data, "pg_tblspc").flatMap(tablespace -> entries(data, tablespace)).toList();
     return Stream.concat(Stream.of("base"), spaces.stream())
         .flatMap(space -> entries(data, space))
         .flatMap(database -> entries(data, database))
         .filter(PATH.asMatchPredicate())
-        .map(RelationFile::new);
+        .map(CachedFile::new);
   }
 
   private static Stream<String> entries(Path data, String folder) {

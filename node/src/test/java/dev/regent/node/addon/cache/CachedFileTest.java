@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RelationFileTest {
+class CachedFileTest {
   @Test
   void listsPermanentRelationsInAllTablespaces(@TempDir Path data) throws IOException {
     for (String name :
@@ -28,14 +28,14 @@ class RelationFileTest {
       Files.createDirectories(data.resolve(name).getParent());
       Files.createFile(data.resolve(name));
     }
-    assertThat(RelationFile.list(data))
-        .extracting(RelationFile::inDatabase)
+    assertThat(CachedFile.list(data))
+        .extracting(CachedFile::inDatabase)
         .containsExactlyInAnyOrder("5/7", "5/7.1", "5/7_vm", "5/10");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"/base/5/7", "base/5/../../../7", "pg_hba.conf", "base/5/7\n"})
   void rejectsOtherPaths(String path) {
-    assertThatIllegalArgumentException().isThrownBy(() -> new RelationFile(path));
+    assertThatIllegalArgumentException().isThrownBy(() -> new CachedFile(path));
   }
 }

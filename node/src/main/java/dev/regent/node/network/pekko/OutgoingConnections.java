@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * An actor system's outgoing connections, one per remote address, opened on demand. A message that
  * cannot be sent promptly is dropped. Only the network thread accesses the state.
  */
-final class Connections {
+final class OutgoingConnections {
   private static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
@@ -68,7 +68,7 @@ final class Connections {
    * @param handshake creates the handshake request for a remote address, which is sent after the
    *     header
    */
-  Connections(NettyLoop network, byte[] header, Function<Address, byte[]> handshake) {
+  OutgoingConnections(NettyLoop network, byte[] header, Function<Address, byte[]> handshake) {
     this.network = network;
     this.header = header;
     this.handshake = handshake;

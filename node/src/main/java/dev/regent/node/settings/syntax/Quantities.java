@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses durations and sizes. Accepts HOCON's units and other unambiguous spellings of them. */
-public final class Units {
+public final class Quantities {
   private static final Pattern QUANTITY = Pattern.compile("([\\d.]+)\\h*([a-zA-Z]{2,}|[SHD])");
   private static final String KEY = "value";
 
@@ -36,7 +36,7 @@ public final class Units {
           Map.entry("gib", "GiB"),
           Map.entry("tib", "TiB"));
 
-  private Units() {}
+  private Quantities() {}
 
   /** Throws a {@code ConfigException} if the value is not a duration. */
   public static Duration duration(Config config, String key) {

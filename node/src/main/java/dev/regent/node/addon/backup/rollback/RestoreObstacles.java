@@ -8,8 +8,8 @@ import java.util.Optional;
  * Finds the reasons why a running cluster cannot switch to a database that this member restores.
  * They are checked before the restore, which may take hours, and again before the switch.
  */
-final class Obstacles {
-  private Obstacles() {}
+final class RestoreObstacles {
+  private RestoreObstacles() {}
 
   static Optional<String> find(ClusterStatus status, String me) {
     Optional<MemberRow> primary = status.servingPrimary();

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** The current problem of each backup activity on this member. Thread-safe. */
-final class Problems {
+final class BackupProblems {
   enum Activity {
     SERVER,
     READING,

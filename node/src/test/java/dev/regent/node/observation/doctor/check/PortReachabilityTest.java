@@ -18,7 +18,7 @@ import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** The cluster has the primary P, the standby S and an arbiter. */
-class PortsTest {
+class PortReachabilityTest {
   private static final int NOBODYS = 1;
 
   private final Member primary = Statuses.settings(7626).member(Statuses.P);
@@ -93,6 +93,6 @@ class PortsTest {
   private static List<Finding> findings(Member me, Member other, IntUnaryOperator replicationPort) {
     Observation now = Observations.primary(true);
     CurrentMembers members = new CurrentMembers(me, new MemberList(List.of(me, other)));
-    return new Ports(() -> now, members, replicationPort).findings();
+    return new PortReachability(() -> now, members, replicationPort).findings();
   }
 }

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a shared arbiter. */
-class ClusterFolderTest {
+class ClusterFilesTest {
   @TempDir Path path;
-  private ClusterFolder folder;
+  private ClusterFiles folder;
 
   @BeforeEach
   void open() {
-    folder = new ClusterFolder(path);
+    folder = new ClusterFiles(path);
   }
 
   /** Returns the file that the cluster's data members use, which does not name its own member. */
