@@ -92,7 +92,11 @@ final class AutobaseMigrationIT {
   /** Returns the names of the parameters that differ from those before the migration. */
   private static List<String> changedParameters() {
     return DATA.stream()
-        .flatMap(each -> sql(each, SETTINGS).lines().filter(it -> !ORIGINAL.get(each).contains(it)))
+        .flatMap(
+            each ->
+                sql(each, SETTINGS)
+                    .lines()
+                    .filter(it -> !ORIGINAL.getOrDefault(each, List.of()).contains(it)))
         .map(it -> it.split("=", 2)[0])
         .distinct()
         .toList();

@@ -16,15 +16,6 @@ import org.junit.jupiter.api.Test;
 final class StallIT {
   private static final int COUNT = Integer.getInteger("stalls.count", 1);
 
-  /** Stops the node in the middle of a transaction, which must commit afterwards. */
-  private static final String STALL =
-      """
-      PGPASSWORD=$(cat /run/regent/secrets/app) psql -h %s -U app -Xq -v ON_ERROR_STOP=1 <<'END'
-      begin; create temporary table stalled ();
-      \\! kill -STOP $(pidof java); sleep %d; kill -CONT $(pidof java)
-      commit;
-      END""";
-
   private static final String TEN_DOCTORS =
       "for i in $(seq 10); do REGENT_JAVA_OPTIONS=-Xmx64m regent doctor & done; wait";
 
@@ -66,9 +57,9 @@ final class StallIT {
   @Test
   void onlyTheNodeHasPriority(Cluster cluster) {
     cluster.redundant(REMOTE_APPLY);
-    String nice = "for p in $(pidof %s); do cut -d ' ' -f 19 /proc/$p/stat; done | sort -u";
+    String nice = "for p in $(pidof $0); do cut -d ' ' -f 19 /proc/$p/stat; done | sort -u";
     assertThat(List.of("java", "postgres"))
-        .map(name -> cluster.exec(cluster.primary(), "sh", "-c", nice.formatted(name)).output())
+        .map(name -> cluster.exec(cluster.primary(), "sh", "-c", nice, name).output())
         .map(String::strip)
         .containsExactly("-15", "0");
   }
@@ -80,12 +71,23 @@ final class StallIT {
       Status status = cluster.awaitRedundant();
       Member primary = status.primary().orElseThrow();
 
-      cluster.exec(primary, "sh", "-c", STALL.formatted(primary.address(), seconds));
+      cluster.exec(primary, "sh", "-c", stall(primary, seconds));
 
       assertThat(cluster.awaitRedundant().epoch())
           .as("after %d s", seconds)
           .isEqualTo(status.epoch());
     }
+  }
+
+  /** Stops the node in the middle of a transaction, which must commit afterwards. */
+  private static String stall(Member primary, int seconds) {
+    return """
+      PGPASSWORD=$(cat /run/regent/secrets/app) psql -h %s -U app -Xq -v ON_ERROR_STOP=1 <<'END'
+      begin; create temporary table stalled ();
+      \\! kill -STOP $(pidof java); sleep %d; kill -CONT $(pidof java)
+      commit;
+      END"""
+        .formatted(primary.address(), seconds);
   }
 
   private static void restart(Cluster cluster, Member member) {

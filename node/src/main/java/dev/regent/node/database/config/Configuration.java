@@ -239,7 +239,7 @@ public final class Configuration {
     if (!Files.exists(directory.resolve(FormerConfiguration.MAIN))) {
       return false;
     }
-    synchronized (MainFile.class) {
+    synchronized (MainFile.LOCK) {
       keepAutoSettings(directory);
       return new MainFile(directory).restorePrecedence();
     }

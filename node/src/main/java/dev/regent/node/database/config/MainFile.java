@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
  * settings. PostgreSQL uses the last value that it reads, so Regent's files must be read last.
  */
 public final class MainFile {
+  /** Guards the changes of the configuration files that an operator may also edit. */
+  static final Object LOCK = new Object();
+
   static final String STATIC = "regent.conf";
   static final String RUNTIME = "regent.runtime.conf";
   static final String INCLUDES = "include '%s'\ninclude '%s'\n".formatted(STATIC, RUNTIME);
@@ -47,7 +50,7 @@ public final class MainFile {
    */
   public boolean restorePrecedence() throws IOException {
     // A start, a reload and the periodic check may run at the same time.
-    synchronized (MainFile.class) {
+    synchronized (LOCK) {
       boolean hasAutoSettings =
           hasAutoSettings() || FormerConfiguration.readIfPresent(auto).contains(ZERO);
       if (hasAutoSettings) {
@@ -76,7 +79,7 @@ public final class MainFile {
    * Replaces {@code postgresql.auto.conf}. Its settings stay only if it has {@link #OWN_SETTINGS}.
    */
   public void writeAuto(String text) throws IOException {
-    synchronized (MainFile.class) {
+    synchronized (LOCK) {
       Durable.write(auto, text);
     }
   }

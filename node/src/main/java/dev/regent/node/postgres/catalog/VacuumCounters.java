@@ -31,28 +31,19 @@ public record VacuumCounters(Sessions sessions, BooleanSupplier isPrimary) {
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
   private static final long DONE = -1;
 
-  /** Selects the users' tables and {@code pg_largeobject}, unless they were analyzed meanwhile. */
-  private static final String NEXT_TABLES =
-      """
-      select oid, oid::regclass as name from pg_class
-       where relkind in ('r', 'm') and relpersistence = 'p' and oid > %d and (oid >= 16384 or oid = 2613)
-         and current_setting('autovacuum')::bool
-         and greatest(pg_stat_get_last_analyze_time(oid), pg_stat_get_last_autoanalyze_time(oid), '-infinity')
-             < now() - interval '%d ms'
-       order by oid limit 500""";
-
   /** Blocks until all databases are done, or the server is no longer the primary. */
   public void restore() throws InterruptedException {
     long promotedAt = System.nanoTime();
-    Deadline.pause(DELAY);
     Optional<List<String>> databases = Optional.empty();
-    while (isPrimary.getAsBoolean() && (databases = databases()).isEmpty()) {
+    while (databases.isEmpty() && isPrimary.getAsBoolean()) {
       Deadline.pause(DELAY);
+      databases = isPrimary.getAsBoolean() ? databases() : databases;
     }
     for (String database : databases.orElse(List.of())) {
       long last = 0;
-      while (isPrimary.getAsBoolean() && (last = analyzePart(database, last, promotedAt)) != DONE) {
-        Deadline.pause(PART);
+      while (last != DONE && isPrimary.getAsBoolean()) {
+        last = analyzePart(database, last, promotedAt);
+        Deadline.pause(last == DONE ? Duration.ZERO : PART);
       }
     }
   }
@@ -73,8 +64,7 @@ public record VacuumCounters(Sessions sessions, BooleanSupplier isPrimary) {
       session.run("set vacuum_cost_delay = '2ms'; set lock_timeout = '100ms'");
       while (!end.hasPassed()) {
         long millis = Duration.ofNanos(System.nanoTime() - promotedAt).toMillis();
-        Iterator<List<String>> tables =
-            session.rows(NEXT_TABLES.formatted(last, millis)).iterator();
+        Iterator<List<String>> tables = session.rows(nextTables(last, millis)).iterator();
         if (!tables.hasNext()) {
           return DONE;
         }
@@ -94,6 +84,18 @@ public record VacuumCounters(Sessions sessions, BooleanSupplier isPrimary) {
       }
       return DONE;
     }
+  }
+
+  /** Selects the users' tables and {@code pg_largeobject}, unless they were analyzed meanwhile. */
+  private static String nextTables(long after, long millisSincePromotion) {
+    return """
+      select oid, oid::regclass as name from pg_class
+       where relkind in ('r', 'm') and relpersistence = 'p' and oid > %d and (oid >= 16384 or oid = 2613)
+         and current_setting('autovacuum')::bool
+         and greatest(pg_stat_get_last_analyze_time(oid), pg_stat_get_last_autoanalyze_time(oid), '-infinity')
+             < now() - interval '%d ms'
+       order by oid limit 500"""
+        .formatted(after, millisSincePromotion);
   }
 
   private static void analyze(Session session, long oid, String table) throws SQLException {

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -114,7 +115,7 @@ public final class LoginProbe {
   }
 
   private boolean isDue(Health probed) {
-    return switch (state.get()) {
+    return switch (current()) {
       case Searching searching -> true;
       case Faulted faulted -> nextUrgentCheck.hasPassed();
       case Watching watching ->
@@ -129,7 +130,7 @@ public final class LoginProbe {
         && state.compareAndSet(watching, new Searching(Logins.USUAL))) {
       beginSearch();
     }
-    String database = state.get().database();
+    String database = current().database();
     try (Session session = logins.open(database)) {
       String next = logins.next(session, database);
       new CommitLog(folder.data).check(session);
@@ -293,5 +294,9 @@ public final class LoginProbe {
     return new Inspection(folder)
         .damage()
         .map(it -> new Health.Faulty(it.reason(), Health.Extent.FILE, true));
+  }
+
+  private State current() {
+    return Objects.requireNonNull(state.get());
   }
 }
