@@ -36,7 +36,7 @@ public record MemberSlots(Host host, Path data) {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
-    if (isServerRunning()) {
+    if (new PostgresUser(host).runsServer(data)) {
       if (Files.exists(data.resolve("regent.conf"))) {
         host.say(
             "PostgreSQL is still running in %s, so the members' replication slots remain: drop the"
@@ -64,17 +64,5 @@ public record MemberSlots(Host host, Path data) {
       host.say("Dropped the members' replication slots: %s.", String.join(", ", dropped));
     }
     return dropped;
-  }
-
-  /** After a power loss, the process ID in the lock file may belong to another program. */
-  private boolean isServerRunning() throws IOException {
-    PostgresUser postgres = new PostgresUser(host);
-    String pid =
-        postgres.read(data.resolve("postmaster.pid")).orElse("").lines().findFirst().orElse("");
-    return pid.matches("-?\\d{1,9}")
-        && postgres
-            .read(Path.of("/proc", pid.replace("-", ""), "comm"))
-            .filter(program -> program.matches("(postgres|postmaster)\n"))
-            .isPresent();
   }
 }

@@ -68,4 +68,16 @@ public record PostgresUser(Host host) {
                 .orFail()
                 .bytes());
   }
+
+  /**
+   * Whether a server uses this directory. After a power loss, the process ID in the lock file may
+   * belong to another program, which {@code pg_ctl} would take for the server.
+   */
+  public boolean runsServer(Path data) throws IOException {
+    String pid = read(data.resolve("postmaster.pid")).orElse("").lines().findFirst().orElse("");
+    return pid.matches("-?\\d{1,9}")
+        && read(Path.of("/proc", pid.replace("-", ""), "comm"))
+            .filter(program -> program.matches("(postgres|postmaster)\n"))
+            .isPresent();
+  }
 }

@@ -105,7 +105,12 @@ public record Takeover(Host host, PatroniServer server, int port) {
     if (!Files.exists(server.data().resolve("postmaster.pid"))) {
       return;
     }
-    if (!control("status").succeeded()) {
+    PostgresUser postgres = new PostgresUser(host);
+    if (!postgres.runsServer(server.data())) {
+      if (control("status").succeeded()) {
+        // Another program has the process ID now, so PostgreSQL would not remove the lock file.
+        postgres.run("rm", server.data().resolve("postmaster.pid")).orFail();
+      }
       // The machine has crashed, and only a cleanly stopped database can be adopted.
       control("start", "--log=/dev/null", "--options=-c " + NO_CLIENTS).orFail();
     }
@@ -122,7 +127,8 @@ public record Takeover(Host host, PatroniServer server, int port) {
   public void stopRecovery() throws IOException {
     String options =
         new PostgresUser(host).read(server.data().resolve("postmaster.opts")).orElse("");
-    if (options.contains('"' + NO_CLIENTS + '"') && control("status").succeeded()) {
+    if (options.contains('"' + NO_CLIENTS + '"')
+        && new PostgresUser(host).runsServer(server.data())) {
       control("stop", "--mode=fast").orFail();
     }
   }
