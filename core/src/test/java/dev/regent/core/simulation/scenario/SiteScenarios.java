@@ -120,8 +120,20 @@ final class SiteScenarios {
       then.run();
     } else if (attempts > 0) {
       cluster.switchOver(to);
-      cluster.after(cluster.millis(300, 900), () -> handOver(cluster, to, attempts - 1, then));
+      long generation = generation(cluster);
+      cluster.after(
+          cluster.millis(300, 900),
+          () -> {
+            // The next scenario may have forced a promotion, which this request would revert.
+            if (generation(cluster) == generation) {
+              handOver(cluster, to, attempts - 1, then);
+            }
+          });
     }
+  }
+
+  private static long generation(ScenarioCluster cluster) {
+    return cluster.inForce().map(it -> it.epoch().generation()).orElse(0L);
   }
 
   private static Member remote(Roles roles) {
