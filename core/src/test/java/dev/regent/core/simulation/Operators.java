@@ -197,8 +197,8 @@ final class Operators {
         && !world.setting().forgetsPromotions()) {
       throw new Violation("KeptWithoutCause", "%s: %s".formatted(member.me(), kept.get()));
     }
-    // A history of one promotion lacks the timeline of a primary that is being promoted.
-    if ((world.laws().isBeyondGuarantees() || world.setting().promotions() == 1)
+    // A short history can lack the timeline of a primary that is being promoted.
+    if ((world.laws().isBeyondGuarantees() || world.setting().forgetsPromotions())
         && attempts.kept().isPresent()
         && attempts.ofPrimary()
         && keeping.add(member.me())) {
