@@ -300,8 +300,7 @@ final class FaultInjection implements ScenarioCluster {
   @Override
   public boolean restore(Member victim, DataDirectory backup) {
     // A database cannot be backed up before its first promotion, because it admits no client.
-    boolean hasServed = backup.written().timeline().parent() != null;
-    boolean may = hasServed && isRedundant() && victim.server().hasDirectory();
+    boolean may = backup.hasServed() && isRedundant() && victim.server().hasDirectory();
     if (may) {
       down(victim);
       if (isRedundant()) { // A pending write of its record may have changed the cluster state.

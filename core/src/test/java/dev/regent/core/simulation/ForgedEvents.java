@@ -6,6 +6,7 @@ import dev.regent.core.decision.state.Event.Answered;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.Transition;
+import dev.regent.core.values.PortState;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Epoch;
@@ -91,7 +92,8 @@ final class ForgedEvents {
   /** S3: a standby suspects a primary that gossip still reaches. */
   static List<Event> everybodyIsLost(Rules rules, Transition decided, Event event) {
     return event instanceof Event.Ticked && decided.next().phase() instanceof Phase.Standby
-        ? List.of(new Event.GossipObserved(rules.others()))
+        ? List.of(
+            new Event.GossipObserved(rules.others()), new Event.PrimaryProbed(PortState.CLOSED))
         : List.of();
   }
 

@@ -24,6 +24,7 @@ public final class DataDirectory {
   private Copy copy;
   private boolean primarys;
   private Optional<BegunPromotion> promotion = Optional.empty();
+  private Timeline upgradedOn = Timeline.first();
   private Point written;
   private Point flushed;
 
@@ -108,7 +109,13 @@ public final class DataDirectory {
   public DataDirectory upgradedAs(Copy another, String system) {
     DataDirectory upgraded = new DataDirectory(another, system, version + 1, flushed);
     upgraded.list = list;
+    upgraded.upgradedOn = flushed.timeline();
     return upgraded;
+  }
+
+  /** Whether this database has been promoted since it was created, restored or upgraded. */
+  public boolean hasServed() {
+    return written().timeline().parent() != null && !written().timeline().equals(upgradedOn);
   }
 
   /** What {@code regent restore} makes of a backup. */
@@ -161,6 +168,7 @@ public final class DataDirectory {
     saved.asynchronous = asynchronous;
     saved.damaged = damaged;
     saved.promotion = promotion;
+    saved.upgradedOn = upgradedOn;
     return saved;
   }
 
