@@ -34,7 +34,7 @@ areas_named() { # areas_named NAME
     servers | servers-3) echo random-machines ;;
     operations-2 | operations-3) echo random-operations ;;
     damage | exact-restores) echo random-faults ;;
-    patroni) echo migration ;;
+    patroni) echo migration patroni-layouts ;;
     patroni-faults) echo migration interruptions ;;
     *) area_names | grep -xF -- "$1" ;;
   esac

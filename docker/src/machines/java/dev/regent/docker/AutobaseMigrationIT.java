@@ -1,39 +1,25 @@
 package dev.regent.docker;
 
-import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.TIMEOUT;
 import static dev.regent.docker.MachineCluster.sql;
-import static dev.regent.docker.PatroniMachines.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * Migrates a Patroni that has Autobase's layout, and compares what clients, scripts and backups see
- * with the dry run. It has its own unit, pgBackRest, the log collector, and a data directory that
- * must move.
+ * Autobase's layout has its own unit beside Debian's, the log collector, a {@code restore_command},
+ * and a data directory that is a mount point.
  */
 @Area("migration")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-final class AutobaseMigrationIT {
+final class AutobaseMigrationIT extends LayoutCases {
   private static final String PATRONI =
       """
-      install -d -m 700 -o postgres -g postgres /pgdata /backup
-      printf '[global]\\nrepo1-path=/backup\\nstart-fast=y\\n[shop]\\npg1-path=/pgdata\\n' >/etc/pgbackrest.conf
+      install -d -m 700 -o postgres -g postgres /disk
       sed 's|/[a-z]*.yml|/patroni.yml|' /usr/lib/systemd/system/patroni.service >/etc/systemd/system/patroni.service
       cat >/etc/patroni/patroni.yml <<END
       scope: shop
@@ -50,7 +36,7 @@ final class AutobaseMigrationIT {
       postgresql:
         listen: 0.0.0.0:5432
         connect_address: ADDRESS:5432
-        data_dir: /pgdata
+        data_dir: /disk
         bin_dir: /usr/lib/postgresql/17/bin
         use_unix_socket: true
         basebackup: {checkpoint: fast}
@@ -63,82 +49,22 @@ final class AutobaseMigrationIT {
       systemctl daemon-reload
       systemctl enable --now patroni""";
 
-  private static final String SETUP = "regent setup --from-patroni --arbiter arbiter=10.0.7.3";
-  private static final String BACKREST = "runuser -u postgres -- pgbackrest --stanza=shop ";
-  private static final String SETTINGS =
-      "select name || '=' || coalesce(reset_val, '') from pg_settings where context <> 'internal'";
-  private static final String SLOTS =
-      "select string_agg(slot_name, ' ' order by slot_name) from pg_replication_slots";
-
-  private static final MachineCluster CLUSTER = new MachineCluster();
-  private static final Map<Machine, List<String>> ORIGINAL = new HashMap<>();
-  private static RemoteWriter everywhere;
-
-  @BeforeAll
-  static void begin() throws IOException {
+  @Override
+  void startPatroni() throws IOException {
     PatroniMachines.beginWith(
         each -> PATRONI.replace("NAME", each.name()).replace("ADDRESS", each.address()));
-    FIRST.type(BACKREST + "stanza-create");
-    PatroniMachines.keepPassword();
-    DATA.forEach(each -> ORIGINAL.put(each, sql(each, SETTINGS).lines().toList()));
-    everywhere = PatroniMachines.onEveryServer();
-  }
-
-  @AfterAll
-  static void end() {
-    Machine.removeAll();
-  }
-
-  /** Returns the names of the parameters that differ from those before the migration. */
-  private static List<String> changedParameters() {
-    return DATA.stream()
-        .flatMap(
-            each ->
-                sql(each, SETTINGS)
-                    .lines()
-                    .filter(it -> !ORIGINAL.getOrDefault(each, List.of()).contains(it)))
-        .map(it -> it.split("=", 2)[0])
-        .distinct()
-        .toList();
-  }
-
-  /** Follows the advice about the path. A backup succeeds only if its WAL is archived. */
-  private static void backUpAt(String path) {
-    FIRST.type("sed -i 's|^pg1-path=.*|pg1-path=%s|' /etc/pgbackrest.conf".formatted(path));
-    String size = "cat %s/log/* | wc --bytes".formatted(path);
-    long before = Long.parseLong(FIRST.type(size).strip());
-    FIRST.type(BACKREST + "--archive-timeout=120 backup");
-    assertThat(Long.parseLong(FIRST.type(size).strip())).as("the log").isGreaterThan(before);
   }
 
   @Test
   @Order(1)
-  void theMigrationChangesOnlyWhatTheDryRunHasNamed() {
+  void theMoveOfTheDataDirectoryMustBeAccepted() {
     assertThat(FIRST.tryToType(SETUP + " --dry-run 2>&1").output())
-        .contains("from /pgdata to /pgdata/pgdata", "have not been accepted")
+        .contains("from /disk to /disk/pgdata", "have not been accepted")
         .doesNotContain("outside maintenance mode");
-    String dryRun = FIRST.type(SETUP + " --dry-run --accept-changes");
-
-    String steps = FIRST.type(SETUP + " --accept-changes");
-    FIRST.type("scp regent/pg-2.bundle pg-2:; scp regent/arbiter.bundle arbiter:");
-    Matcher step = Pattern.compile("(?m)^  (?:here|on (\\S+),).*?: (.*)").matcher(steps);
-    while (step.find()) {
-      (step.group(1) == null ? FIRST : step.group(1).equals("pg-2") ? SECOND : ARBITER)
-          .type(step.group(2));
-    }
-
-    CLUSTER.awaitRedundant(FIRST, SECOND);
-    assertThat(changedParameters())
-        .doesNotContain("logging_collector", "max_standby_streaming_delay", "synchronous_commit")
-        .filteredOn(name -> !dryRun.matches("(?s).*\\b%s\\b.*".formatted(name)))
-        .as("the changes that the dry run did not name")
-        .isEmpty();
-    backUpAt("/pgdata/pgdata");
-    assertThat(FIRST.tryToType("regent doctor").output()).doesNotContain("ARCHIV");
   }
 
   @Test
-  @Order(2)
+  @Order(21)
   void anUpdateOfThePackageObeysPolicyRcD() {
     String process = "systemctl show --property=MainPID regent";
     String before = FIRST.type(process);
@@ -151,13 +77,13 @@ final class AutobaseMigrationIT {
     assertThat(FIRST.type(process)).isEqualTo(before);
   }
 
+  /** The return must remove that copy, because Patroni could not drop it. */
   @Test
-  @Order(3)
-  void theReturnKeepsTheSlotsAndLeavesNothingOfRegent() {
+  @Order(22)
+  void aFailoverSlotIsCopiedToTheStandby() {
     sql(FIRST, "select pg_create_logical_replication_slot('cdc', 'pgoutput', false, false, true)");
-    sql(FIRST, "select pg_create_physical_replication_slot('walbox', true)");
     String isCopied = "select count(*) from pg_replication_slots where synced and not temporary";
-    CLUSTER.await.until(
+    cluster.await.until(
         "the standby has a copy of the slot",
         TIMEOUT,
         () -> {
@@ -166,21 +92,5 @@ final class AutobaseMigrationIT {
               "select pg_log_standby_snapshot(), pg_replication_slot_advance('cdc', pg_current_wal_lsn())");
           return sql(SECOND, isCopied).equals("1");
         });
-    ARBITER.type("regent setup --to-patroni");
-
-    String rejection = FIRST.tryToType("regent setup --to-patroni 2>&1").output();
-    assertThat(rejection).contains("from /pgdata/pgdata to /pgdata", "would drop the slots");
-    FIRST.type(rejection.replaceFirst("(?s).*keep them with ([^\n]*).*", "$1"));
-    PatroniMachines.returnAcceptingChanges(FIRST, SECOND);
-
-    PatroniMachines.awaitReplica(FIRST, SECOND);
-    backUpAt("/pgdata");
-    assertThat(sql(FIRST, SLOTS)).isEqualTo("cdc pg_2 walbox");
-    assertThat(sql(SECOND, SLOTS)).doesNotContain("cdc");
-    // The replica follows the leader's former limits until its next restart.
-    assertThat(changedParameters()).isSubsetOf("max_wal_senders", "max_replication_slots");
-    DATA.forEach(
-        each -> assertThat(each.type("ls /pgdata")).doesNotContain("regent", "passfile", "socket"));
-    everywhere.finish().assertNothingLost();
   }
 }

@@ -21,6 +21,9 @@ public record Machine(String name, int number) {
   private static final String OTHER_NETWORK = NETWORK + "-other";
   private static final String OTHER_SUBNET = "10.0.8.";
 
+  /** Every machine mounts this at {@code /shared}, and a disk of its own at {@code /disk}. */
+  private static final String SHARED_VOLUME = NETWORK + "-shared";
+
   /** This is enough to install a package and its dependencies on a busy host. */
   private static final Duration DEADLINE = Duration.ofMinutes(10);
 
@@ -52,6 +55,7 @@ public record Machine(String name, int number) {
     String all = Program.docker("ps", "--all", "--quiet", "--filter=network=" + NETWORK);
     all.lines().forEach(each -> Program.docker("rm", "--force", "--volumes", each));
     Program.docker(DEADLINE, "", "network", "rm", NETWORK, OTHER_NETWORK);
+    Program.docker(DEADLINE, "", "volume", "rm", SHARED_VOLUME);
   }
 
   public String address() {
@@ -93,6 +97,8 @@ public record Machine(String name, int number) {
                     // These units would replace the host's binfmt handlers and kernel parameters.
                     "--env=SYSTEMD_PROC_CMDLINE=systemd.mask=systemd-binfmt.service"
                         + " systemd.mask=systemd-sysctl.service",
+                    "--volume=/disk",
+                    "--volume=" + SHARED_VOLUME + ":/shared",
                     "--tmpfs=/run",
                     "--tmpfs=/run/lock"),
                 options,

@@ -100,10 +100,11 @@ public final class PatroniMachines {
 
   /** Returns the HTTP status of a health check at Patroni's port. */
   static String health(Machine machine, String path) {
-    return WEB.tryToType(
-            "curl -sm 2 -o /dev/null -w '%%{http_code}' http://%s:8008%s"
-                .formatted(machine.address(), path))
-        .output();
+    String curl = "curl -ksm 2 -o /dev/null -w '%%{http_code}' %s://%s:8008%s";
+    String plain = WEB.tryToType(curl.formatted("http", machine.address(), path)).output();
+    return plain.equals("000")
+        ? WEB.tryToType(curl.formatted("https", machine.address(), path)).output()
+        : plain;
   }
 
   static Machine awaitLeader() {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * Follows the manual from Patroni to Regent and back, under load and behind an unchanged HAProxy.
  * Patroni has Debian's layout, synchronous mode, permanent slots and an API with a password.
  */
-@Area("migration")
+@Area("patroni-layouts")
 @Timed
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PatroniMigrationIT {

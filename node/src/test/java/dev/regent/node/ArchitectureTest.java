@@ -354,6 +354,9 @@ class ArchitectureTest {
           .and()
           .doNotHaveFullyQualifiedName(
               "dev.regent.node.http.ConfigRoutes") // The later of two concurrent changes wins.
+          .and()
+          .doNotHaveFullyQualifiedName(
+              "dev.regent.node.database.directory.SwitchoverMark") // Its hour spans reboots.
           .should()
           .callMethod(System.class, "currentTimeMillis")
           .orShould()

@@ -202,8 +202,6 @@ final class DamageTrial implements AutoCloseable {
             && ((health != Health.ROWS_MISSING
                     && cleanUp(damage, targets.group(file), cloned, victim))
                 || replace(victim))
-            // Nodes forget the last switchover when they restart, so the next repair is not
-            // delayed.
             && (!primary || error.isEmpty() || cluster.status().epoch() == epoch || restartBoth());
     return new Result(outcome, description.replace(cluster.folder() + "/", ""), isReusable);
   }
@@ -287,9 +285,13 @@ final class DamageTrial implements AutoCloseable {
     return !codes.isEmpty();
   }
 
-  private boolean restartBoth() {
+  /** Makes the nodes forget their last switchover, which would delay the next repair. */
+  private boolean restartBoth() throws IOException {
     List<Member> both = List.of(trial.standby(), trial.primary());
-    both.forEach(Member::stop);
+    for (Member member : both) {
+      member.stop();
+      Files.deleteIfExists(trial.file(member, "data/regent.switched-over"));
+    }
     cluster.start();
     return awaitIntact() == Health.INTACT;
   }

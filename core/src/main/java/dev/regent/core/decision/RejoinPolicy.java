@@ -129,11 +129,14 @@ final class RejoinPolicy {
               .to(new Rejoining(RejoinStep.ROLLING_BACK, context.now()));
       case Event.DirectoryMade e -> {
         context.facts().clusterState().ifPresent(known -> dropUnlistedFormer(known, context));
-        String made = phase.step() == RejoinStep.REWINDING ? "rewind" : "clone";
+        String made =
+            phase.step() == RejoinStep.REWINDING
+                ? "rewind complete"
+                : "the data directory is ready";
         context.log(
             phase.step() == RejoinStep.ROLLING_BACK
                 ? "starting PostgreSQL with the data from before the upgrade or restore"
-                : made + " complete, starting PostgreSQL");
+                : made + ", starting PostgreSQL");
         context.emit(new Effect.Start());
         yield Standby.begin(ServerState.STARTING, context.now(), context.now());
       }
@@ -215,7 +218,11 @@ final class RejoinPolicy {
       MemberId primary, Optional<MemberId> standby, Retention retention, DecisionContext context) {
     MemberId source = standby.orElse(primary);
     String why = standby.isPresent() ? ", a standby, to reduce the load on " + primary : "";
-    context.log("cloning the data of %s%s", source, why);
+    if (context.facts().data().isToBeAdopted()) {
+      context.log("comparing the existing database with %s, to adopt it without a clone", source);
+    } else {
+      context.log("cloning the data of %s%s", source, why);
+    }
     context.recordRejoinAttempts(it -> it.cloning(standby.isEmpty()));
     context.emit(new Effect.BlockUpstream(Optional.empty()), new Effect.Clone(source, retention));
     return new Rejoining(RejoinStep.CLONING, context.now());
@@ -228,10 +235,11 @@ final class RejoinPolicy {
    */
   private static Optional<MemberId> standbyToClone(MemberId primary, DecisionContext context) {
     Facts facts = context.facts();
-    boolean adopting = facts.data().directory().flatMap(Directory::toAdopt).isPresent();
     // Only the primary is known to have an intact copy of a damaged file.
     boolean repairs = facts.health().fault().found().isPresent();
-    if (adopting || repairs || !facts.data().rejoinAttempts().mayCloneStandby()) {
+    if (facts.data().isToBeAdopted()
+        || repairs
+        || !facts.data().rejoinAttempts().mayCloneStandby()) {
       return Optional.empty();
     }
     return facts.clusterState().map(ClusterState::inSync).orElse(InSyncSet.EMPTY).members().stream()

@@ -49,6 +49,9 @@ final class ServerFaultPolicy {
         || (event instanceof Event.Stopped && fault.step() == Step.SWITCHING_OVER)) {
       context.recordFault(
           fault.withSwitchedOverAt(Optional.of(context.now())).withStep(Step.OBSERVING));
+      if (phase instanceof Standby || event instanceof Event.Stopped) {
+        context.emit(new Effect.RecordDamageSwitchover());
+      }
     } else if (fault.found().isEmpty()) {
       return;
     } else if (event

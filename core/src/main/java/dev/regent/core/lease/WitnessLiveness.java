@@ -54,6 +54,10 @@ public record WitnessLiveness(Map<MemberId, Long> heard, Duration lease, Duratio
     return new WitnessLiveness(adjusted, next, gone, now);
   }
 
+  public WitnessLiveness withGone(Duration next) {
+    return new WitnessLiveness(heard, lease, next, now);
+  }
+
   public WitnessLiveness at(long later) {
     return WitnessLivenessBuilder.from(this).now(later).build();
   }

@@ -72,6 +72,9 @@ public final class ChangeRecorder {
   /** Whether the last rejoin was a rollback to the data from before an upgrade or a restore. */
   private boolean back;
 
+  /** Whether the current rejoin began with a database that is to be adopted. */
+  private boolean adopts;
+
   public ChangeRecorder(Rules rules) {
     this.rules = rules;
     this.outage = new Outage(rules);
@@ -299,10 +302,17 @@ public final class ChangeRecorder {
     }
     if (after.phase() instanceof Rejoining rejoining
         && !(before instanceof Rejoining old && old.step() == rejoining.step())) {
+      adopts = after.facts().data().isToBeAdopted();
       back = rejoining.step() == RejoinStep.ROLLING_BACK;
       switch (rejoining.step()) {
         case REWINDING -> rejoin("rewinding the data to the primary's timeline", "rewind", after);
-        case CLONING -> rejoin("cloning the primary's data", "clone", after);
+        case CLONING ->
+            rejoin(
+                adopts
+                    ? "comparing the existing database with the primary's"
+                    : "cloning the primary's data",
+                "clone",
+                after);
         case ROLLING_BACK ->
             rejoin("using the data from before the upgrade or restore again", "back", after);
         case STOPPING_TO_REWIND,
@@ -314,7 +324,11 @@ public final class ChangeRecorder {
     if (before instanceof Rejoining && after.phase() instanceof Standby) {
       String failure = after.facts().data().rejoinAttempts().failure().orElse("");
       if (failure.isEmpty()) {
-        rejoin("the standby has new data" + takeDiscardedWalNote(after), "done", after);
+        rejoin(
+            (adopts ? "the standby's data is ready" : "the standby has new data")
+                + takeDiscardedWalNote(after),
+            "done",
+            after);
       } else if (!failure.equals(rejoinFailure)) {
         rejoin("the rewind or clone failed: " + failure, "failed", after);
       }

@@ -1,5 +1,7 @@
 package dev.regent.core.report;
 
+import dev.regent.core.values.KernelError;
+import dev.regent.core.values.ProcessFailure;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -19,20 +21,22 @@ public final class Remedies {
   private static final List<Row> MACHINE =
       List.of(
           row(
-              "No space left on device|quota exceeded",
+              KernelError.DISK_FULL.regex(),
               "the disk is full: enlarge it, or delete files that do not belong to PostgreSQL"),
           row(
-              "Input/output error",
+              KernelError.DISK_FAILING.regex(),
               "the disk or file system is failing: read the kernel's log with dmesg, and repair or replace the disk"),
           row(
-              "Read-only file system",
+              KernelError.READ_ONLY.regex(),
               "the file system is read-only: look for a disk error with dmesg, and mount it for writing"),
           row(
-              "Cannot allocate memory|out of memory|signal 9",
+              KernelError.NO_MEMORY.regex() + "|signal 9",
               "the machine or container lacks memory: add memory, or lower shared_buffers"),
-          row("Too many open files", "the limit on open files is too low: raise it for the node"),
           row(
-              "Permission denied|wrong ownership|Operation not permitted|is not accessible to",
+              KernelError.NO_FILE_HANDLES.regex(),
+              "the limit on open files is too low: raise it for the node"),
+          row(
+              KernelError.DENIED.regex() + "|wrong ownership|is not accessible to",
               "the node's user may not use that path: correct its owner and mode"));
 
   private static final List<Row> CONNECTION =
@@ -86,7 +90,7 @@ public final class Remedies {
   private static final List<Row> STREAM =
       List.of(
           row(
-              "has already been removed",
+              ProcessFailure.WAL_REMOVED,
               "the primary no longer has the WAL that this standby needs, so Regent restores it from the archive or clones the standby"),
           row(
               "incorrect resource manager data checksum|incorrect prev-link|invalid magic number",
@@ -156,7 +160,7 @@ public final class Remedies {
               "was not archived before",
               "the primary does not archive its WAL in time: read the errors of archive_command in its log"),
           row(
-              "No space left on device|quota exceeded",
+              KernelError.DISK_FULL.regex(),
               "the disk with that path is full: enlarge it. Never delete files from the repository by hand"));
 
   private Remedies() {}

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 @RecordBuilder
 public record ProcessFailure(String sentence, boolean ofData, boolean restartMayHelp)
     implements ProcessFailureBuilder.With {
-  private static final String WAL_REMOVED = "has already been removed";
+  public static final String WAL_REMOVED = "has already been removed";
 
   /**
    * Messages of PostgreSQL 15 to 19 that blame the data directory. {@code ServerSettings} makes the
@@ -61,7 +61,12 @@ public record ProcessFailure(String sentence, boolean ofData, boolean restartMay
   /** Matches the operating system's errors for a lack of resources. */
   private static final Pattern SHORTAGE =
       Pattern.compile(
-          "No space left|quota exceeded|Too many open files|Cannot allocate memory|out of (shared )?memory|Read-only file system");
+          KernelError.anyOf(
+                  KernelError.DISK_FULL,
+                  KernelError.NO_FILE_HANDLES,
+                  KernelError.NO_MEMORY,
+                  KernelError.READ_ONLY)
+              + "|out of shared memory");
 
   /**
    * The failure of a connection quotes the primary, whose files say nothing about this member's.

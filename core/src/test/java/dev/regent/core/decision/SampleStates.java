@@ -496,6 +496,7 @@ final class SampleStates {
     all.put("started", new Event.Started(END));
     all.put("WAL fetched", new Event.WalFetched(END));
     all.put("WAL found", new Event.WalFound(END));
+    all.put("damage switchover found", new Event.DamageSwitchoverFound(Duration.ofMinutes(10)));
     all.put("PostgreSQL has ended by itself", EXITED);
     all.put("follows pg-master", new Event.Followed(MASTER));
     all.put("detached", new Event.Detached(epoch(2), END, true));

@@ -221,8 +221,19 @@ class ServerFaultPolicyTest {
   }
 
   @Test
+  void theLimitOfSwitchoversAppliesAfterARestartOfTheNode() {
+    TestNode recent =
+        primaryWithADamagedFile(new Event.DamageSwitchoverFound(Duration.ofMinutes(50)));
+    TestNode old = primaryWithADamagedFile(new Event.DamageSwitchoverFound(Duration.ofMinutes(61)));
+
+    assertThat(step(recent.answered(SLAVE, reported(standby())))).isEqualTo(Step.RATE_LIMITED);
+    assertThat(step(old.answered(SLAVE, reported(standby())))).isEqualTo(Step.SWITCHING_OVER);
+  }
+
+  @Test
   void damageCausesAtMostOneSwitchoverPerHour() {
     TestNode successor = standby().on(new Event.ExaminationRequested(MASTER));
+    assertThat(successor.effects()).contains(new Effect.RecordDamageSwitchover());
     ServerFault noted = successor.state().facts().health().fault();
     assertThat(noted.switchedOverAt()).contains(successor.now());
 

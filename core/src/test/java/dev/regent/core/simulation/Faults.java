@@ -79,6 +79,7 @@ final class Faults {
         || instruction instanceof Effect.DrainConsumers
         || instruction instanceof Effect.DropFormer
         || instruction instanceof Effect.RecordConfirmed
+        || instruction instanceof Effect.RecordDamageSwitchover
         || instruction instanceof Effect.Follow);
   }
 

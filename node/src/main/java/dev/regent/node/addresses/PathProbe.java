@@ -8,6 +8,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,7 +19,7 @@ public final class PathProbe {
       "the MTU of the path is probably smaller than that of the network interfaces: lower the MTU"
           + " on both machines, or let the routers and firewalls between them pass ICMP";
 
-  private static final int CONNECT_MILLIS = 1500;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1500);
   private static final int SMALL_MILLIS = 700;
   private static final int LARGE_MILLIS = 1800;
 
@@ -50,8 +51,12 @@ public final class PathProbe {
   }
 
   public static Port connect(String host, int port) {
+    return connect(host, port, CONNECT_TIMEOUT);
+  }
+
+  public static Port connect(String host, int port, Duration timeout) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
+      socket.connect(new InetSocketAddress(host, port), (int) timeout.toMillis());
       return Port.OPEN;
     } catch (ConnectException e) {
       return Port.REFUSED;

@@ -3,6 +3,7 @@ package dev.regent.node.api;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.jobs.Job;
+import dev.regent.node.jobs.LongJob;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,6 +17,11 @@ public interface ServerExtension {
    * interrupted after a few seconds.
    */
   default List<Job> maintenanceJobs() {
+    return List.of();
+  }
+
+  /** Returns the work that a maintenance job requests, because it takes too long for one. */
+  default List<LongJob> longJobs() {
     return List.of();
   }
 

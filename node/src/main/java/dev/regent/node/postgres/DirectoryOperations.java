@@ -78,7 +78,7 @@ final class DirectoryOperations implements Directory {
         new NewStandby(
             folder,
             new StandbyAdoption(me, folder, inherited, replay, preparation, sessions),
-            cloning(sql, preparation));
+            cloning(sql, preparation, replay));
     rewinding =
         new Rewinding(
             me, folder, preparation, files.versions().commands(), sql.conninfo(), sessions);
@@ -88,7 +88,7 @@ final class DirectoryOperations implements Directory {
     replacements = new Replacements(files.extensions());
   }
 
-  private Cloning cloning(Connections sql, CopyPreparation preparation) {
+  private Cloning cloning(Connections sql, CopyPreparation preparation, Replay replay) {
     Sessions sessions = sql.sessions();
     int limit = files.settings().cloneLimit();
     SqlBaseBackup bySql = new SqlBaseBackup(sessions, slots.physical()::recreateForCloneOn, limit);
@@ -101,7 +101,7 @@ final class DirectoryOperations implements Directory {
                 slots.physical()::recreateForCloneOn,
                 limit)
             : bySql;
-    return new Cloning(files.me(), files.folder(), preparation, backup, bySql, sessions);
+    return new Cloning(files.me(), files.folder(), preparation, replay, backup, bySql, sessions);
   }
 
   /** Kills all programs that work on the data directory. */

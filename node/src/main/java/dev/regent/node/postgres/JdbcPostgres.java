@@ -4,6 +4,8 @@ import dev.regent.node.api.ServerContext;
 import dev.regent.node.api.ServerExtension;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.jobs.JobHealth;
+import dev.regent.node.jobs.LongJob;
+import dev.regent.node.jobs.PeriodicJob;
 import dev.regent.node.postgres.api.Diagnostics;
 import dev.regent.node.postgres.api.Directory;
 import dev.regent.node.postgres.api.Postgres;
@@ -15,6 +17,7 @@ import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.MemberId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Runs PostgreSQL as a child process, and connects to it by JDBC over a private Unix socket. Each
@@ -74,6 +77,15 @@ public final class JdbcPostgres implements Postgres {
   public void extend(ServerExtension extension) {
     files.extensions().add(extension);
     maintenance = jobs.create();
+  }
+
+  /** Returns the work that needs an actor of its own, including that of the extensions. */
+  public List<PeriodicJob.Plan> backgroundJobs() {
+    return Stream.concat(
+            Stream.of(jobs.textIndexes.job(), jobs.deletion, server.analysis),
+            files.extensions().stream().flatMap(it -> it.longJobs().stream()))
+        .map(LongJob::plan)
+        .toList();
   }
 
   @Override

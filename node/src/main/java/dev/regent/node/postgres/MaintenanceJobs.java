@@ -1,19 +1,18 @@
 package dev.regent.node.postgres;
 
 import dev.regent.node.database.config.FormerConfiguration;
-import dev.regent.node.database.directory.SideFolder;
 import dev.regent.node.database.roles.SupervisorRole;
 import dev.regent.node.database.sorting.TextIndexes;
 import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.JobHealth;
+import dev.regent.node.jobs.LongJob;
 import dev.regent.node.postgres.Maintenance.Step;
 import dev.regent.node.postgres.replication.AbandonedSlots;
 import dev.regent.node.postgres.replication.LastBackup;
 import dev.regent.node.postgres.roles.MemberRoles;
 import dev.regent.node.postgres.roles.PoolerRole;
 import dev.regent.node.postgres.wal.RecoveryWal;
-import dev.regent.node.runtime.Failures;
-import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +26,8 @@ final class MaintenanceJobs {
   private static final Duration JOB_DEADLINE = Duration.ofSeconds(10);
 
   final TextIndexes textIndexes;
+  final LongJob deletion =
+      new LongJob("replaced-data", new Job("deleting replaced data", this::deleteReplaced));
   private final Installation files;
   private final Connections sql;
   private final ServerProcess process;
@@ -110,11 +111,7 @@ final class MaintenanceJobs {
         .flatMap(extension -> extension.maintenanceJobs().stream())
         .forEach(job -> steps.add(new Step(job, List.of(session))));
     // The old data is deleted only after the server has proved that the new data works.
-    steps.add(
-        Step.of(
-            "deleting replaced data",
-            () -> deleteReplacedInBackground(files.folder().side),
-            session));
+    steps.add(Step.of("looking for replaced data", deletion::request, session));
     return new Maintenance(steps, JOB_DEADLINE, process::isRunning, LOG::warn, health);
   }
 
@@ -141,18 +138,9 @@ final class MaintenanceJobs {
     }
   }
 
-  private static void deleteReplacedInBackground(SideFolder side) {
-    Threads.virtual(
-        "postgres: deleting replaced data",
-        () -> {
-          try {
-            side.deleteReplaced();
-          } catch (IOException e) {
-            LOG.warn(
-                "cannot delete replaced data, so it still uses disk space"
-                    + " until a later attempt succeeds: {}",
-                Failures.describe(e));
-          }
-        });
+  private void deleteReplaced() throws IOException {
+    if (process.isRunning()) {
+      files.folder().side.deleteReplaced();
+    }
   }
 }

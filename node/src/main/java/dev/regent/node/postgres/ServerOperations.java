@@ -4,11 +4,14 @@ import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.api.ServerExtension;
 import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.directory.LossMark;
+import dev.regent.node.database.directory.SwitchoverMark;
 import dev.regent.node.database.sql.Checkpoints;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.MissingWalException;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
+import dev.regent.node.jobs.Job;
+import dev.regent.node.jobs.LongJob;
 import dev.regent.node.postgres.api.Running;
 import dev.regent.node.postgres.api.Server;
 import dev.regent.node.postgres.catalog.VacuumCounters;
@@ -24,7 +27,6 @@ import dev.regent.node.postgres.server.Shutdown;
 import dev.regent.node.postgres.server.Startup;
 import dev.regent.node.postgres.server.TriggerFile;
 import dev.regent.node.postgres.wal.WalBeginning;
-import dev.regent.node.runtime.Threads;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
@@ -70,6 +72,9 @@ final class ServerOperations implements Server {
 
   /** Whether the server was promoted, and has not been told to stop since. */
   private volatile BooleanSupplier promoted = () -> false;
+
+  final LongJob analysis =
+      new LongJob("analysis", new Job("analyzing the tables after a promotion", this::analyze));
 
   private volatile Running running = new Running("", 0);
   private volatile Position confirmed = Position.NONE;
@@ -198,19 +203,15 @@ final class ServerOperations implements Server {
           replication.walReceiver.catchUp(false);
           promoted = isCurrent;
           suspendInside(WORKER_SUSPENSION_DELAY);
-          Threads.virtual("after the promotion", () -> afterPromotion(isCurrent));
+          files.foreignFiles().moveUnreadable(); // The old primary is about to rewind.
+          analysis.request();
           return record;
         });
   }
 
-  /** Prepares a new primary for the rewind of the old one, and for autovacuum. Blocks. */
-  private void afterPromotion(BooleanSupplier isCurrent) {
-    files.foreignFiles().moveUnreadable();
-    try {
-      new VacuumCounters(sessions, () -> isCurrent.getAsBoolean() && process.isRunning()).restore();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  private void analyze() throws InterruptedException {
+    BooleanSupplier isCurrent = promoted;
+    new VacuumCounters(sessions, () -> isCurrent.getAsBoolean() && process.isRunning()).restore();
   }
 
   @Override
@@ -269,7 +270,7 @@ final class ServerOperations implements Server {
 
   @Override
   public CompletionStage<Optional<Position>> stop() {
-    return stop(() -> {}, () -> shutdown.stop(files.settings().stopDeadline()));
+    return stop(() -> shutdown.stop(files.settings().stopDeadline()));
   }
 
   /**
@@ -283,13 +284,11 @@ final class ServerOperations implements Server {
     boolean mayLose = PostgresSettings.isAsynchronous(files.configuration().synchronousCommit());
     Duration usual = DEMOTE_STAGE_DEADLINE.plus(files.folder().segmentPaddingTime());
     Duration timeout = mayLose || whole.compareTo(usual) < 0 ? whole : usual;
-    return stop(
-        transactions::report,
-        () -> shutdown.demote(successor, new Shutdown.Limits(timeout, whole), onShutDown));
+    transactions.report();
+    return stop(() -> shutdown.demote(successor, new Shutdown.Limits(timeout, whole), onShutDown));
   }
 
-  private CompletionStage<Optional<Position>> stop(
-      Runnable first, Callable<Optional<Position>> way) {
+  private CompletionStage<Optional<Position>> stop(Callable<Optional<Position>> way) {
     internalWriters.discardHeldRequests();
     process.runs().next();
     internalWriters.resume();
@@ -297,7 +296,6 @@ final class ServerOperations implements Server {
         "stopping PostgreSQL",
         files.settings().stopDeadline().plusSeconds(30),
         () -> {
-          first.run();
           directory.cancel();
           process.admission().blockBeforeStop();
           return way.call();
@@ -338,13 +336,25 @@ final class ServerOperations implements Server {
 
   @Override
   public void recordConfirmed(Position position) {
-    Threads.virtual("confirmed-wal", () -> confirmedWal.write(position));
+    var unused =
+        Calls.run("recording the confirmed WAL", Timeouts.LONG, () -> confirmedWal.write(position));
+  }
+
+  @Override
+  public CompletionStage<Void> recordDamageSwitchover() {
+    return Calls.run(
+        "recording a switchover", Timeouts.SHORT, new SwitchoverMark(files.data())::setNow);
+  }
+
+  @Override
+  public Optional<Duration> sinceDamageSwitchover() {
+    return new SwitchoverMark(files.data()).age();
   }
 
   @Override
   public CompletionStage<Void> acceptLoss() {
     return Calls.run(
-        "accepting the loss of files", Timeouts.SHORT, LossMark.in(files.data())::clear);
+        "accepting the loss of files", Timeouts.SHORT, LossMark.in(files.data())::remove);
   }
 
   @Override

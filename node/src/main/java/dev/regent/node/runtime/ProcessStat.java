@@ -50,6 +50,11 @@ public final class ProcessStat {
     return isAlive() ? Integer.parseInt(fields[16]) : 0;
   }
 
+  /** Returns the CPU time so far, or 0 unless the process is alive. */
+  public long cpuTicks() {
+    return isAlive() ? Long.parseLong(fields[11]) + Long.parseLong(fields[12]) : 0;
+  }
+
   public boolean isChildOf(long parent) {
     return isAlive() && Long.parseLong(fields[1]) == parent;
   }

@@ -167,6 +167,7 @@ public record NodeSettings(
                 .lease(next.timing.lease())
                 .adapts(next.timing.adapts())
                 .hold(next.timing.hold())
+                .witnessGone(next.timing.witnessGone())
                 .build())
         .withReplication(
             ReplicationBuilder.from(replication).dropAfter(next.replication.dropAfter()).build());

@@ -43,6 +43,7 @@ public record Setting(String key, Change change, Scope scope, SameOn sameOn) {
           new Setting("timing.lease", RELOAD, CLUSTER, ALL),
           new Setting("timing.hold", RELOAD, CLUSTER, ALL),
           new Setting("timing.heartbeat-interval", RELOAD, CLUSTER, ALL),
+          new Setting("timing.witness-gone-after", RELOAD, CLUSTER, ALL),
           new Setting("timing.", RESTART, CLUSTER, ALL),
           new Setting("cache.", RELOAD, CLUSTER, NONE),
           new Setting("postgres.settings.", RELOAD, CLUSTER, DATA),

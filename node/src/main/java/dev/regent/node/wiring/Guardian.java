@@ -199,12 +199,7 @@ final class Guardian {
         context.spawn(RetryingRequest.create(peers, events), "retrying-request");
     ActorRef<Heartbeat.Command> heartbeat =
         context.spawn(
-            Heartbeat.create(
-                peers,
-                heartbeats(timing),
-                lease -> longerLease = lease,
-                timing.witnessGone(),
-                events),
+            Heartbeat.create(peers, heartbeats(timing), lease -> longerLease = lease, events),
             "heartbeat");
     data.ifPresent(
         side ->
@@ -259,6 +254,7 @@ final class Guardian {
       context.spawn(restarting(http.findingsWatch()), "findings");
     }
     List<PeriodicJob.Plan> plans = new ArrayList<>(addOns.collect(MemberExtension::backgroundJobs));
+    data.ifPresent(it -> plans.addAll(it.postgres().backgroundJobs()));
     node.credentials().map(Guardian::certificateReload).ifPresent(plans::add);
     for (PeriodicJob.Plan plan : plans) {
       context.spawn(restarting(PeriodicJob.create(plan, node.jobs())), plan.actor());
@@ -373,7 +369,8 @@ final class Guardian {
   }
 
   private static Heartbeat.SetTiming heartbeats(Timing timing) {
-    return new Heartbeat.SetTiming(timing.heartbeatInterval(), timing.lease(), timing.adapts());
+    return new Heartbeat.SetTiming(
+        timing.heartbeatInterval(), timing.lease(), timing.adapts(), timing.witnessGone());
   }
 
   /** Waiting for a stalled primary helps only if its kernel holds the sessions meanwhile. */

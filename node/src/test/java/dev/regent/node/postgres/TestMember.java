@@ -16,8 +16,10 @@ import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.jobs.JobHealth;
+import dev.regent.node.jobs.PeriodicJob.Plan;
 import dev.regent.node.network.tls.TestCertificates;
 import dev.regent.node.postgres.process.Polling;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.Tls;
@@ -38,6 +40,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +62,7 @@ public final class TestMember implements AutoCloseable {
   public final MemberId me;
   public final PostgresSettings settings;
   public JdbcPostgres postgres;
+  private final List<Thread> jobs = new ArrayList<>();
 
   private TestMember(
       String name, Path folder, Path binaries, boolean startsOpen, Map<String, String> own)
@@ -269,7 +273,28 @@ public final class TestMember implements AutoCloseable {
   private JdbcPostgres create(PostgresSettings with, List<Upstream> peers) {
     JdbcPostgres created = new JdbcPostgres(me, with, peers, new JobHealth());
     created.extend(new UpgradeSteps(me, with, created.context(), Optional::empty));
+    jobs.add(Thread.ofVirtual().start(() -> runBackgroundJobs(created)));
     return created;
+  }
+
+  /** Stands in for the actors of the jobs. The analysis would change the tables of every test. */
+  private static void runBackgroundJobs(JdbcPostgres server) {
+    List<Plan> plans =
+        server.backgroundJobs().stream().filter(it -> !it.actor().equals("analysis")).toList();
+    try {
+      while (true) {
+        for (Plan plan : plans) {
+          if (plan.isNeeded().getAsBoolean()) {
+            plan.job().action().run();
+          }
+        }
+        Deadline.pause(Duration.ofMillis(20));
+      }
+    } catch (InterruptedException e) {
+      // The member is closed.
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /** Simulates a restarted node with other binaries. */
@@ -421,6 +446,7 @@ public final class TestMember implements AutoCloseable {
 
   @Override
   public void close() {
+    jobs.forEach(Thread::interrupt);
     ask("kill", postgres.server().kill());
     postgres
         .server()

@@ -140,6 +140,9 @@ public sealed interface Effect {
   /** Forgets the lost files of the data directory, because an operator has accepted their loss. */
   record AcceptLoss() implements ToWal {}
 
+  /** Stores the current time as that of the last switchover that damage has caused (S20). */
+  record RecordDamageSwitchover() implements ToWal {}
+
   /** Sets {@code synchronous_standby_names} (S7). */
   record SetSyncStandbys(InSyncSet list) implements ToReplication {}
 

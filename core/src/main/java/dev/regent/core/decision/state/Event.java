@@ -152,6 +152,9 @@ public sealed interface Event {
   /** The files show that the WAL reaches this position, which PostgreSQL has not replayed yet. */
   record WalFound(Position end) implements FromDatabase {}
 
+  /** The data directory has the time of an {@link Effect.RecordDamageSwitchover}. */
+  record DamageSwitchoverFound(Duration age) implements FromDatabase {}
+
   /** The postmaster has exited. */
   record Exited() implements FromDatabase {}
 

@@ -112,6 +112,10 @@ public record Facts(
       Optional<Backlog> backlog,
       Optional<Position> onDisk)
       implements DataBuilder.With {
+    /** Whether {@code regent adopt} has marked an existing database on this member. */
+    public boolean isToBeAdopted() {
+      return directory.flatMap(Event.Directory::toAdopt).isPresent();
+    }
 
     public Data of(Directory found) {
       return DataBuilder.from(this)
@@ -288,6 +292,10 @@ public record Facts(
       case Event.RenewalOverdue e -> this;
       case Event.PoolerSeen e -> withPoolers(poolers.seen(e.pooler(), e.paused(), now));
       case Event.WalFetched e -> withData(data.at(e.result().end(), false));
+      case Event.DamageSwitchoverFound e ->
+          withHealth(
+              health.withFault(
+                  health.fault().withSwitchedOverAt(Optional.of(now.plus(e.age().negated())))));
       case Event.WalFound e -> withData(data.withOnDisk(Optional.of(e.end())));
       case Event.Followed e -> this;
       case Event.Checkpointed e -> this;

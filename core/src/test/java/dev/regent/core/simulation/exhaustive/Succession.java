@@ -127,6 +127,7 @@ final class Succession {
       case Effect.Log said -> {}
 
       case Effect.RecordConfirmed confirmed -> {}
+      case Effect.RecordDamageSwitchover switchover -> {}
       case Effect.ToServer instruction -> databases.order(who, instruction);
       case Effect.SetMembers change -> throw new IllegalStateException("nobody joins here");
       case Effect.ReadSettings instruction ->

@@ -30,6 +30,8 @@ final class WalKeeping {
         }
       }
 
+      // Without the record, a restarted member repairs more often, which must be safe too.
+      case Effect.RecordDamageSwitchover switchover -> {}
       case Effect.AcceptLoss accept -> {
         if (server.hasDirectory()) {
           server.directory().files().acceptLoss();

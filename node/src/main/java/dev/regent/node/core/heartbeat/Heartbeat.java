@@ -40,7 +40,8 @@ public final class Heartbeat {
   public record End() implements Command {}
 
   /** Uses this interval and lease from the next heartbeat on. */
-  public record SetTiming(Duration interval, Duration lease, boolean adapts) implements Command {}
+  public record SetTiming(Duration interval, Duration lease, boolean adapts, Duration witnessGone)
+      implements Command {}
 
   /**
    * Makes each heartbeat say whether {@code remote_apply} is suspended. The test must not block.
@@ -59,7 +60,6 @@ public final class Heartbeat {
   }
 
   private final Peers peers;
-  private final Duration witnessGone;
   private final ActorRef<Event> coordinator;
   private final ActorRef<Reply> replyTo;
   private final TimerScheduler<Command> timers;
@@ -67,13 +67,13 @@ public final class Heartbeat {
   private final AdaptiveLease lease = new AdaptiveLease();
   private BooleanSupplier skipsReplay = () -> false;
   private Duration interval;
+  private Duration witnessGone;
   private Optional<LongerLease> reported = Optional.empty();
 
   private Heartbeat(
       Peers peers,
       SetTiming timing,
       Consumer<Optional<LongerLease>> status,
-      Duration witnessGone,
       ActorRef<Event> coordinator,
       ActorRef<Reply> replyTo,
       TimerScheduler<Command> timers) {
@@ -81,7 +81,7 @@ public final class Heartbeat {
     this.interval = timing.interval();
     this.status = status;
     lease.configure(timing.lease(), timing.adapts());
-    this.witnessGone = witnessGone;
+    this.witnessGone = timing.witnessGone();
     this.coordinator = coordinator;
     this.replyTo = replyTo;
     this.timers = timers;
@@ -91,13 +91,11 @@ public final class Heartbeat {
    * Creates the actor, which sends nothing before {@link Begin}.
    *
    * @param status receives the lease whenever it differs from the configured one, and empty after
-   * @param witnessGone how long a witness may be silent before it is reported
    */
   public static Behavior<Command> create(
       Peers peers,
       SetTiming timing,
       Consumer<Optional<LongerLease>> status,
-      Duration witnessGone,
       ActorRef<Event> coordinator) {
     return Behaviors.setup(
         context ->
@@ -107,7 +105,6 @@ public final class Heartbeat {
                             peers,
                             timing,
                             status,
-                            witnessGone,
                             coordinator,
                             context.messageAdapter(Reply.class, Replied::new),
                             timers)
@@ -134,6 +131,7 @@ public final class Heartbeat {
 
   private void use(SetTiming timing) {
     interval = timing.interval();
+    witnessGone = timing.witnessGone();
     lease.configure(timing.lease(), timing.adapts());
   }
 
@@ -170,7 +168,11 @@ public final class Heartbeat {
                     sendNext(effect, pending),
                     reportChanges(
                         liveness,
-                        liveness.at(now).withLease(lease.at(now)).among(peers.members())));
+                        liveness
+                            .at(now)
+                            .withLease(lease.at(now))
+                            .withGone(witnessGone)
+                            .among(peers.members())));
               }
               case SetTiming timing -> {
                 use(timing);

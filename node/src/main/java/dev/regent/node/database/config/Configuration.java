@@ -11,7 +11,6 @@ import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.node.settings.syntax.ParameterValues;
 import dev.regent.protocol.KnownVersions;
 import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -221,13 +220,7 @@ public final class Configuration {
   /** Reports the generated files that were edited, and have not been replaced yet. */
   public List<Finding> edits(Path directory) {
     return written.edited(directory).stream()
-        .map(
-            file ->
-                Finding.warning(
-                    ProblemCode.POSTGRESQL_CONF_EDITED,
-                    "%s was edited. The edit applies to this member only, until Regent generates the file again"
-                        .formatted(file),
-                    "make the change with %s instead".formatted(WrittenFiles.settingFor(file))))
+        .map(file -> KeptFiles.edited(file, WrittenFiles.settingFor(file)))
         .toList();
   }
 
@@ -334,7 +327,7 @@ public final class Configuration {
     PostgresSettings now =
         PostgresSettingsBuilder.from(settings).synchronousCommit(synchronousCommit()).build();
     if (PostgresSettings.isAsynchronous(now.synchronousCommit())) {
-      new AsynchronousMark(directory).set();
+      new AsynchronousMark(directory).set("");
     }
     written.write(
         directory.resolve(MainFile.STATIC),

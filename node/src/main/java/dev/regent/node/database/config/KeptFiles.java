@@ -3,6 +3,8 @@ package dev.regent.node.database.config;
 import dev.regent.core.report.Change;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -29,6 +31,15 @@ public final class KeptFiles {
   /** Sets the listener for the history entry about each file. */
   public void onChange(Consumer<Change> listener) {
     history = listener;
+  }
+
+  /** Returns the finding about an edit that has not been replaced yet. */
+  public static Finding edited(Path file, String setting) {
+    return Finding.warning(
+        ProblemCode.POSTGRESQL_CONF_EDITED,
+        "%s was edited. The edit applies to this member only, until Regent generates the file again"
+            .formatted(file),
+        "make the change with %s instead".formatted(setting));
   }
 
   /**

@@ -1,6 +1,6 @@
 package dev.regent.node.database.directory;
 
-import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Mark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import java.util.List;
  * can depend on the directory: when the first promotion begins, or when a standby first follows a
  * primary.
  */
-public final class AdoptionMark {
+public final class AdoptionMark extends Mark {
   public static final String NAME = "regent.adopt";
 
   public static final String TEXT =
@@ -23,31 +23,21 @@ public final class AdoptionMark {
       # Until then `regent adopt --undo` restores the directory's original state.
       """;
 
-  private final Path file;
-
   public AdoptionMark(Path directory) {
-    this.file = directory.resolve(NAME);
-  }
-
-  public boolean isSet() {
-    return Files.isRegularFile(file);
+    super(directory, NAME);
   }
 
   public void set() throws IOException {
-    Durable.write(file, TEXT);
+    set(TEXT);
   }
 
   /** Records the SQL statements that undo the coming changes to roles and databases. */
   public void undoBy(List<String> statements) throws IOException {
-    Durable.write(file, TEXT + String.join("\n", statements) + "\n");
+    set(TEXT + String.join("\n", statements));
   }
 
   /** Returns the recorded undo statements; empty if no role has been changed. */
   public List<String> undo() throws IOException {
-    return Files.readAllLines(file).stream().filter(line -> !line.startsWith("#")).toList();
-  }
-
-  public void remove() throws IOException {
-    Durable.delete(file);
+    return Files.readAllLines(file()).stream().filter(line -> !line.startsWith("#")).toList();
   }
 }

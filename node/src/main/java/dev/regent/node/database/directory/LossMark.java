@@ -1,9 +1,7 @@
 package dev.regent.node.database.directory;
 
-import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Mark;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,24 +11,22 @@ import java.util.stream.Stream;
  * recreates such a file with only the pages that the WAL changes, and PostgreSQL then omits rows
  * without an error. A clone and a rewind copy the loss, so both keep this file.
  */
-public final class LossMark {
+public final class LossMark extends Mark {
   public static final String NAME = "regent.missing";
   public static final String UNVERIFIED_NAME = "regent.lost";
 
-  private final Path file;
-
-  private LossMark(Path file) {
-    this.file = file;
+  private LossMark(Path directory, String name) {
+    super(directory, name);
   }
 
   /** The files that a node has found missing itself. */
   public static LossMark in(Path directory) {
-    return new LossMark(directory.resolve(NAME));
+    return new LossMark(directory, NAME);
   }
 
   /** The list of Regent 0.5.0, to which a client could add intact files. */
   public static LossMark unverifiedIn(Path directory) {
-    return new LossMark(directory.resolve(UNVERIFIED_NAME));
+    return new LossMark(directory, UNVERIFIED_NAME);
   }
 
   /** Returns the entries of both lists, which are enough to forbid a rewind or a deletion. */
@@ -41,7 +37,7 @@ public final class LossMark {
 
   /** Returns the paths, relative to the data directory. */
   public List<String> files() throws IOException {
-    return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
+    return text().orElse("").lines().toList();
   }
 
   public void add(String path) throws IOException {
@@ -56,18 +52,11 @@ public final class LossMark {
     }
   }
 
-  public void clear() throws IOException {
-    Durable.delete(file);
-  }
-
   private void write(List<String> paths) throws IOException {
-    if (paths.equals(files())) {
-      return;
-    }
     if (paths.isEmpty()) {
-      clear();
+      remove();
     } else {
-      Durable.write(file, String.join("\n", paths));
+      set(String.join("\n", paths));
     }
   }
 }

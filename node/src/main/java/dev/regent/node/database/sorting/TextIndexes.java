@@ -5,14 +5,14 @@ import dev.regent.node.database.sql.AllDatabases;
 import dev.regent.node.database.sql.PersistentSession;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.jobs.Job;
+import dev.regent.node.jobs.LongJob;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
-import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +51,8 @@ public final class TextIndexes {
   private final Sessions sessions;
   private final PersistentSession maintenanceSession;
   private final BooleanSupplier adopted;
-  private final AtomicBoolean working = new AtomicBoolean();
+  private final LongJob job =
+      new LongJob("text-indexes", new Job("checking the text indexes", this::rebuild));
   private volatile @Nullable Session open;
   private final Deadline retry = Deadline.expired(RETRY_DELAY);
 
@@ -68,15 +69,19 @@ public final class TextIndexes {
     this.adopted = adopted;
   }
 
-  /** Starts the rebuild in the background if this is the primary and a check is pending. */
+  /** Requests the rebuild if this is the primary and a check is pending. */
   public void keep() throws SQLException, IOException, InterruptedException {
-    if (adopted.getAsBoolean()
-        && retry.hasPassed()
-        && !working.get()
-        && maintenanceSession.isTrue(REQUESTED)
-        && working.compareAndSet(false, true)) {
-      Threads.virtual("text indexes", this::work);
+    if (isDue()) {
+      job.request();
     }
+  }
+
+  public LongJob job() {
+    return job;
+  }
+
+  private boolean isDue() throws SQLException, IOException, InterruptedException {
+    return adopted.getAsBoolean() && retry.hasPassed() && maintenanceSession.isTrue(REQUESTED);
   }
 
   /** Interrupts the rebuild before a shutdown. May be called from any thread. */
@@ -88,8 +93,11 @@ public final class TextIndexes {
     }
   }
 
-  private void work() {
+  private void rebuild() throws InterruptedException {
     try {
+      if (!isDue()) {
+        return;
+      }
       for (String database : maintenanceSession.use(AllDatabases::namesIn)) {
         try (Session session = sessions.open(database, TIMEOUT)) {
           open = session;
@@ -106,10 +114,6 @@ public final class TextIndexes {
               + " rows; retrying in {} s: {}",
           RETRY_DELAY.toSeconds(),
           Failures.describe(e));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      working.set(false);
     }
   }
 }

@@ -28,6 +28,10 @@ public final class Timelines {
     this(data, "pg_wal");
   }
 
+  static Timelines inWalFolder(Path wal) {
+    return new Timelines(wal, "");
+  }
+
   /** Uses the history files in another subdirectory than {@code pg_wal}. */
   Timelines(Path parent, String name) {
     this.wal = parent.resolve(name);

@@ -1,5 +1,6 @@
 package dev.regent.node.database.wal;
 
+import dev.regent.protocol.values.Lsn;
 import java.nio.ByteBuffer;
 import java.util.Set;
 
@@ -17,6 +18,7 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   /** How many bytes of the data are kept. They cover the first block reference. */
   static final int BEGINNING = 64;
 
+  private static final int XLOG = 0;
   private static final int TRANSACTION = 1;
   private static final int STORAGE = 2;
   private static final int TABLESPACE = 5;
@@ -44,6 +46,8 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   private static final byte ORIGIN = (byte) 253;
   private static final byte SHORT_DATA = (byte) 255;
   private static final Set<Integer> COMMITS = Set.of(0x00, 0x10, 0x30);
+  private static final int SHUTDOWN_CHECKPOINT = 0x00;
+  private static final int ONLINE_CHECKPOINT = 0x10;
   private static final int TRUNCATE = 0x20;
   private static final int TRUNCATE_MULTIXACTS = 0x30;
   private static final int IN_PLACE = 0x70;
@@ -91,6 +95,18 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   /** Whether the record commits or prepares a transaction. */
   public boolean isCommit() {
     return manager == TRANSACTION && COMMITS.contains(operation & WITHOUT_FLAG);
+  }
+
+  public boolean isShutdownCheckpoint() {
+    return manager == XLOG && operation == SHUTDOWN_CHECKPOINT;
+  }
+
+  /** Whether the record is a checkpoint from which recovery begins at this LSN. */
+  public boolean isCheckpointFrom(Lsn redo) {
+    return manager == XLOG
+        && operation <= ONLINE_CHECKPOINT
+        && data.limit() == BEGINNING
+        && data.getLong(mainData()) == redo.value();
   }
 
   /** The relation file number in the record's first block reference; 0 if it has none. */

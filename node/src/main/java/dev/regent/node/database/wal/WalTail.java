@@ -94,8 +94,13 @@ public final class WalTail {
     this.segmentSize = segmentSize;
     this.reached = reached;
     this.checkpoint = checkpoint.value();
-    timelines = new Timelines(wal, "");
+    timelines = Timelines.inWalFolder(wal);
     page = ByteBuffer.allocate(blockSize).order(ByteOrder.nativeOrder());
+  }
+
+  /** Creates a reader for the WAL of a base backup that begins at this position. */
+  public static WalTail ofBackup(Path wal, ControlFile control, Position start) {
+    return new WalTail(wal, control.blockSize(), control.segmentSize(), start, start.lsn());
   }
 
   /**
@@ -175,15 +180,7 @@ public final class WalTail {
       last = 0;
       end = next;
       while (advance(header)) {
-        ByteBuffer fields = ByteBuffer.wrap(header).order(ByteOrder.nativeOrder());
-        if (!passes.test(
-            new WalRecord(
-                header[KIND + 1],
-                header[KIND] & OPERATION_MASK,
-                fields.getInt(TRANSACTION),
-                ByteBuffer.wrap(
-                        beginning, 0, Math.min(fields.getInt(0) - RECORD_HEADER, beginning.length))
-                    .order(ByteOrder.nativeOrder())))) {
+        if (!passes.test(lastRecord(header))) {
           return Optional.empty();
         }
       }
@@ -191,6 +188,32 @@ public final class WalTail {
     } finally {
       close();
     }
+  }
+
+  /** Returns the end of the record that begins here, if it is valid and passes the predicate. */
+  public Optional<Lsn> endOf(Lsn start, Predicate<WalRecord> passes) throws IOException {
+    began = timelines.newest(reached);
+    byte[] header = new byte[RECORD_HEADER];
+    try {
+      next = start.value();
+      last = 0;
+      end = next;
+      return advance(header) && last != 0 && passes.test(lastRecord(header))
+          ? Optional.of(new Lsn(end))
+          : Optional.empty();
+    } finally {
+      close();
+    }
+  }
+
+  private WalRecord lastRecord(byte[] header) {
+    ByteBuffer fields = ByteBuffer.wrap(header).order(ByteOrder.nativeOrder());
+    int kept = Math.min(fields.getInt(0) - RECORD_HEADER, beginning.length);
+    return new WalRecord(
+        header[KIND + 1],
+        header[KIND] & OPERATION_MASK,
+        fields.getInt(TRANSACTION),
+        ByteBuffer.wrap(beginning, 0, kept).order(ByteOrder.nativeOrder()));
   }
 
   /**

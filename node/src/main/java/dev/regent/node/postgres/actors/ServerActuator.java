@@ -253,6 +253,11 @@ public final class ServerActuator {
   /** Reports a loss first, because the member may become a candidate as soon as it runs (S20). */
   private Event started(Position end) {
     postgres.diagnostics().loss().map(Event.Probed::new).ifPresent(coordinator::tell);
+    postgres
+        .server()
+        .sinceDamageSwitchover()
+        .map(Event.DamageSwitchoverFound::new)
+        .ifPresent(coordinator::tell);
     return new Event.Started(end, postgres.server().confirmed());
   }
 
@@ -293,6 +298,7 @@ public final class ServerActuator {
               postgres.replication().fetchWal(members.stream().map(upstreams).toList()),
               Event.WalFetched::new);
       case Effect.RecordConfirmed(Position position) -> postgres.server().recordConfirmed(position);
+      case Effect.RecordDamageSwitchover switchover -> postgres.server().recordDamageSwitchover();
       // If this fails, the next probe reports the loss again.
       case Effect.AcceptLoss accept -> postgres.server().acceptLoss();
     }

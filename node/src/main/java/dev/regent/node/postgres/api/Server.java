@@ -20,6 +20,12 @@ public interface Server {
    */
   void recordConfirmed(Position confirmed);
 
+  /** Stores the current time as that of the last switchover that damage has caused (S20). */
+  CompletionStage<Void> recordDamageSwitchover();
+
+  /** Returns the time since {@link #recordDamageSwitchover}. Reads a file. */
+  Optional<Duration> sinceDamageSwitchover();
+
   /** Forgets the lost files of the data directory, because an operator has accepted their loss. */
   CompletionStage<Void> acceptLoss();
 

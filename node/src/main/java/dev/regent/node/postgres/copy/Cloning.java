@@ -8,6 +8,7 @@ import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.directory.KeptCopies;
 import dev.regent.node.database.directory.Placement;
 import dev.regent.node.database.directory.Tablespaces;
+import dev.regent.node.database.programs.ProgramFailedException;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.DataDirectory;
@@ -15,6 +16,7 @@ import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.inspection.Inspection;
+import dev.regent.node.postgres.wal.Replay;
 import dev.regent.node.postgres.wal.WalBeginning;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
@@ -57,6 +59,7 @@ public final class Cloning {
   private final MemberId me;
   private final DataFolder folder;
   private final CopyPreparation adaptation;
+  private final Replay replay;
   private final BaseBackup backup;
   private final BaseBackup completion;
   private final Sessions sessions;
@@ -72,12 +75,14 @@ public final class Cloning {
       MemberId me,
       DataFolder folder,
       CopyPreparation adaptation,
+      Replay replay,
       BaseBackup backup,
       BaseBackup completion,
       Sessions sessions) {
     this.me = me;
     this.folder = folder;
     this.adaptation = adaptation;
+    this.replay = replay;
     this.backup = backup;
     this.completion = completion;
     this.sessions = sessions;
@@ -152,13 +157,26 @@ public final class Cloning {
     }
     Optional<String> missing = WalBeginning.missing(side);
     if (missing.isPresent()) {
-      throw new PostgresException(
-          "the clone of %s cannot start: %s".formatted(source.member(), missing.get()));
+      throw cannotStart(source, missing.get());
     }
     adaptation.adapt(side, copy);
     // S16: only the finished clone shows which of the source's files are damaged.
-    folder.side.adoptClone(new SourceDamage(folder, sessions).afterClone(aside, source, side));
+    Optional<KeptCopies.Reason> reason =
+        new SourceDamage(folder, sessions).afterClone(aside, source, side);
+    if (reason.isPresent()) {
+      try {
+        replay.untilConsistent(side); // S20: a clone that cannot start replaces nothing.
+      } catch (ProgramFailedException e) {
+        throw cannotStart(source, String.valueOf(e.getMessage()));
+      }
+    }
+    folder.side.adoptClone(reason);
     return new Inspection(folder).present();
+  }
+
+  private static PostgresException cannotStart(Upstream source, String reason) {
+    return new PostgresException(
+        "the clone of %s cannot start: %s".formatted(source.member(), reason));
   }
 
   /**

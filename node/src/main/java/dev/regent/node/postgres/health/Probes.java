@@ -1,13 +1,13 @@
 package dev.regent.node.postgres.health;
 
 import dev.regent.core.values.Health;
-import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.ConnectionCheck;
 import dev.regent.node.postgres.process.ConnectionCheck.Outcome;
 import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.process.ProcessTitles;
 import dev.regent.node.runtime.Deadline;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,15 +32,6 @@ public final class Probes {
   private static final Duration SESSION_INTERVAL = Duration.ofMillis(900);
 
   private static final Duration CONNECTION_INTERVAL = Duration.ofSeconds(10);
-
-  /**
-   * Matches the process title of a session of this node that is waiting for a lock, possibly during
-   * login.
-   */
-  private static final Pattern WAITS =
-      Pattern.compile(
-          "postgres: (.*: )?(%s) .* \\[local] .* waiting"
-              .formatted(String.join("|", HostAuthentication.SUPERVISORS)));
 
   private static final Logger LOG = LoggerFactory.getLogger(Probes.class);
 
@@ -177,7 +167,7 @@ public final class Probes {
    * the standby may have replayed a lock from a primary that failed before releasing it.
    */
   private boolean waitsForLock() {
-    return postmaster.hasChildTitled(WAITS);
+    return postmaster.hasChildTitled(ProcessTitles.WAITING_NODE_SESSION);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.process;
 
+import dev.regent.node.database.config.HostAuthentication;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,42 @@ public final class ProcessTitles {
               + "|logger|logical replication launcher|slotsync worker|startup|walreceiver"
               + "|walsummarizer|walwriter)( .*)?");
 
+  /** Matches every WAL sender. */
+  public static final Pattern ANY_WAL_SENDER = title("walsender .*");
+
+  /**
+   * Matches the WAL senders of clients that decode or archive WAL over the network. A shutdown
+   * waits for them, and they cannot confirm WAL while the fence blocks them.
+   */
+  public static final Pattern REMOTE_CONSUMER =
+      title(
+          "walsender (?!(%s) )(?!.*\\[local]).*"
+              .formatted(String.join("|", HostAuthentication.MEMBERS)));
+
+  public static final Pattern SLOT_SYNCHRONIZER = title("slotsync worker( .*)?");
+
+  /**
+   * Matches this node's sessions, except the one whose transaction pauses the creation of slots.
+   */
+  public static final Pattern NODE_SESSION =
+      title(
+          "%s \\S+ \\[local\\](?! idle in transaction).*".formatted(HostAuthentication.SUPERVISOR));
+
+  /** Matches a session of this node that waits for a lock, possibly during login. */
+  public static final Pattern WAITING_NODE_SESSION =
+      title(
+          "(%s) .* \\[local] .* waiting"
+              .formatted(String.join("|", HostAuthentication.SUPERVISORS)));
+
+  /** Matches the login with which the node tests client access, while it waits for a lock. */
+  public static final Pattern WAITING_ACCESS_TEST =
+      title(HostAuthentication.ANY_CLIENT + " .* waiting");
+
+  /** Matches the processes for which commits and the health check wait. */
+  static final Pattern ON_COMMIT_PATH =
+      title(
+          "(walsender replicator|walreceiver|startup( recovering| waiting|$)|regent \\S+ \\[local]).*");
+
   private final Optional<String> prefix;
 
   /** What a process is. */
@@ -73,6 +110,22 @@ public final class ProcessTitles {
             .filter(title -> title.startsWith(START) && title.endsWith(": " + REFERENCE))
             .min(Comparator.comparingInt(String::length))
             .map(title -> title.substring(0, title.length() - REFERENCE.length()));
+  }
+
+  private static Pattern title(String afterClusterName) {
+    return Pattern.compile(START + "(.*: )?" + afterClusterName);
+  }
+
+  /**
+   * Matches a background process, and captures its activity. Titles with a client address are
+   * excluded, because a role may have the name of a process type. The titles of autovacuum workers
+   * and base backups end with a text that a client has chosen.
+   */
+  static Pattern ofType(String type) {
+    return Pattern.compile(
+        START
+            + "(?!.*(?:autovacuum worker|sending backup) )(?:.*: )?%s(?: (?!.*(?:\\(\\d+\\)|\\[local]|: ))(.*))?"
+                .formatted(type));
   }
 
   /** Whether a process still shows the postmaster's command line. */

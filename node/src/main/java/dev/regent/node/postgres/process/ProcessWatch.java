@@ -2,6 +2,7 @@ package dev.regent.node.postgres.process;
 
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.ProcessStat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,13 +42,7 @@ public final class ProcessWatch {
    */
   public ProcessWatch(Supplier<Stream<ProcessHandle>> children, String type) {
     this.children = children;
-    // Titles with a client address are excluded. They belong to sessions, whose role may have the
-    // same name as the process type. The titles of autovacuum workers and base backups end with a
-    // text that a client has chosen.
-    this.title =
-        Pattern.compile(
-            "postgres: (?!.*(?:autovacuum worker|sending backup) )(?:.*: )?%s(?: (?!.*(?:\\(\\d+\\)|\\[local]|: ))(.*))?"
-                .formatted(type));
+    this.title = ProcessTitles.ofType(type);
   }
 
   /**
@@ -138,15 +133,14 @@ public final class ProcessWatch {
       return null;
     }
     try {
-      String stat = Files.readString(directory.resolve("stat"));
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+      ProcessStat stat = ProcessStat.of(Long.parseLong(directory.toFile().getName()));
       String at = matcher.group(1);
       String switches =
           Files.readString(directory.resolve("status"))
               .lines()
               .filter(line -> line.contains("ctxt_switches"))
               .reduce("", String::concat);
-      return new Seen(fields[0], at == null ? "" : at, fields[11] + fields[12] + switches);
+      return new Seen(stat.state(), at == null ? "" : at, stat.cpuTicks() + switches);
     } catch (IOException e) {
       return null; // The process has exited.
     }

@@ -13,17 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Keeps PostgreSQL's processes off one CPU, and can bind the node to it. Not thread-safe. */
 final class ReservedCpu implements AutoCloseable {
   private static final int MASK_BYTES = 1024;
-
-  /** Commits and the health check wait for these processes, so they stay with the node. */
-  private static final Pattern WITH_NODE =
-      Pattern.compile(
-          "postgres: (.*: )?(walsender replicator|walreceiver|startup( recovering| waiting|$)|regent \\S+ \\[local]).*");
 
   private enum Place {
     /** The title is read in the next update, by which a member has logged in. */
@@ -78,7 +72,8 @@ final class ReservedCpu implements AutoCloseable {
     apply(others, children.stream().filter(pid -> places.putIfAbsent(pid, Place.NEW) == null));
     bindNode(bindsNode ? reserved : all);
     for (String pid : unread) {
-      boolean isWithNode = Processes.title(pid).filter(WITH_NODE.asMatchPredicate()).isPresent();
+      boolean isWithNode =
+          Processes.title(pid).filter(ProcessTitles.ON_COMMIT_PATH.asMatchPredicate()).isPresent();
       places.put(pid, isWithNode ? Place.WITH_NODE : Place.EXCLUDED);
       apply(isWithNode ? ofNode : others, Stream.of(pid));
     }

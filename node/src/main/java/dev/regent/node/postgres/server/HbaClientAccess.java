@@ -1,7 +1,6 @@
 package dev.regent.node.postgres.server;
 
 import dev.regent.node.database.config.Configuration;
-import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.config.RuntimeSettings;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.programs.Processes;
@@ -19,7 +18,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +31,6 @@ public final class HbaClientAccess {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
-
-  private static final Pattern WAITS_FOR_LOCK =
-      Pattern.compile("postgres: (.*: )?%s .* waiting".formatted(HostAuthentication.ANY_CLIENT));
 
   private final DataFolder folder;
   private final Configuration configuration;
@@ -279,7 +274,7 @@ public final class HbaClientAccess {
             POLL_INTERVAL,
             () ->
                 sessions.refuseClients(ANSWER_TIMEOUT)
-                    || postmaster.hasChildTitled(WAITS_FOR_LOCK)
+                    || postmaster.hasChildTitled(ProcessTitles.WAITING_ACCESS_TEST)
                     || !Processes.any(folder.data))) {
       throw new PostgresException(
           "clients are still admitted: PostgreSQL did not load the new pg_hba.conf, and"

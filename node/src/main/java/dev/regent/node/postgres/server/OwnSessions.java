@@ -1,12 +1,11 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.process.ProcessTitles;
 import dev.regent.node.runtime.Deadline;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * Closes this node's own sessions before a shutdown. That shortens the shutdown, during which
@@ -21,12 +20,6 @@ public record OwnSessions(Sessions sessions, Postmaster postmaster, List<Runnabl
   private static final Duration LIMIT = LOGIN_PAUSE.dividedBy(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-  /** Matches this node's sessions, except the one that pauses the creation of slots. */
-  private static final Pattern TITLE =
-      Pattern.compile(
-          "postgres: (.*: )?%s \\S+ \\[local\\](?! idle in transaction).*"
-              .formatted(HostAuthentication.SUPERVISOR));
-
   /** Closes idle sessions and waits briefly for their backends to exit. */
   public void end() throws Exception {
     sessions.pauseLogins(LOGIN_PAUSE);
@@ -35,7 +28,7 @@ public record OwnSessions(Sessions sessions, Postmaster postmaster, List<Runnabl
             POLL_INTERVAL,
             () -> {
               endings.forEach(Runnable::run);
-              return !postmaster.hasChildTitled(TITLE);
+              return !postmaster.hasChildTitled(ProcessTitles.NODE_SESSION);
             });
   }
 }

@@ -9,6 +9,7 @@ import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.process.ProcessTitles;
 import dev.regent.node.postgres.process.ProcessWatch;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
@@ -25,9 +26,6 @@ import java.util.regex.Pattern;
 public final class ServerWatch {
   private static final Pattern SEGMENT = Pattern.compile("recovering ([0-9A-F]{24})");
   private static final Pattern STREAMING = Pattern.compile("streaming ([0-9A-F]+/[0-9A-F]+)");
-
-  private static final Pattern SLOT_COPYING =
-      Pattern.compile("postgres: (.*: )?slotsync worker( .*)?");
 
   private final DataFolder folder;
   private final Postmaster postmaster;
@@ -132,7 +130,7 @@ public final class ServerWatch {
   public void endSlotCopying() {
     postmaster
         .backgroundProcesses()
-        .filter(child -> Processes.hasTitle(child, SLOT_COPYING))
+        .filter(child -> Processes.hasTitle(child, ProcessTitles.SLOT_SYNCHRONIZER))
         .forEach(ProcessHandle::destroy);
   }
 

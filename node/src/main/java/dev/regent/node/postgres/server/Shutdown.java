@@ -4,8 +4,10 @@ import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.wal.WalRecord;
+import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.postgres.process.Postmaster;
-import dev.regent.node.postgres.wal.WalEnd;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Position;
@@ -91,13 +93,22 @@ public record Shutdown(
     return folder.isAbsent() ? Optional.empty() : end(ControlFile.of(folder.data));
   }
 
+  /** A standby reports exactly this position once it has received all WAL. */
+  private Position afterCheckpoint(ControlFile control) throws IOException {
+    Position checkpoint = control.checkpoint();
+    return new WalTail(folder.data, control)
+        .endOf(checkpoint.lsn(), WalRecord::isShutdownCheckpoint)
+        .map(end -> new Position(checkpoint.timeline(), end))
+        .orElseThrow(() -> new PostgresException("no shutdown checkpoint at " + checkpoint));
+  }
+
   /**
    * Returns the end of the WAL if {@code pg_control} shows a clean shutdown; empty otherwise. The
    * position is final, because any processes that are still running write no more WAL.
    */
   private Optional<Position> end(ControlFile control) throws IOException {
     return switch (control.state()) {
-      case SHUT_DOWN -> Optional.of(WalEnd.afterShutdown(folder.data, control));
+      case SHUT_DOWN -> Optional.of(afterCheckpoint(control));
       case SHUT_DOWN_IN_RECOVERY -> Optional.of(control.minimumRecoveryEnd());
       case STARTING_UP, SHUTTING_DOWN, IN_CRASH_RECOVERY, IN_ARCHIVE_RECOVERY, IN_PRODUCTION ->
           Optional.empty();

@@ -1,16 +1,15 @@
 package dev.regent.node.postgres.server;
 
-import dev.regent.node.database.config.HostAuthentication;
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.Postmaster;
+import dev.regent.node.postgres.process.ProcessTitles;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /**
  * Finds and terminates WAL senders, which can delay a shutdown. They are identified by process
@@ -21,17 +20,6 @@ import java.util.regex.Pattern;
  */
 public record Walsenders(
     Postmaster postmaster, Function<String, Optional<ProcessHandle>> lastSeen) {
-  private static final Pattern ANY = Pattern.compile("postgres: (.*: )?walsender .*");
-
-  /**
-   * Matches the WAL senders of clients that decode or archive WAL over the network. A shutdown
-   * waits until these clients have confirmed all WAL, which they cannot do while the fence blocks
-   * them.
-   */
-  private static final Pattern OF_A_CLIENT =
-      Pattern.compile(
-          "postgres: (.*: )?walsender (?!(%s) )(?!.*\\[local]).*"
-              .formatted(String.join("|", HostAuthentication.MEMBERS)));
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -40,12 +28,12 @@ public record Walsenders(
   Optional<ProcessHandle> of(Copy standby) {
     return lastSeen
         .apply(standby.applicationName())
-        .filter(child -> Processes.hasTitle(child, ANY));
+        .filter(child -> Processes.hasTitle(child, ProcessTitles.ANY_WAL_SENDER));
   }
 
   /** Ends the WAL senders of clients, because the shutdown would wait for them. */
   void endClients() {
-    postmaster.childrenTitled(OF_A_CLIENT).forEach(ProcessHandle::destroy);
+    postmaster.childrenTitled(ProcessTitles.REMOTE_CONSUMER).forEach(ProcessHandle::destroy);
   }
 
   /**
@@ -53,7 +41,7 @@ public record Walsenders(
    * is left.
    */
   public void replace() throws Exception {
-    List<ProcessHandle> old = postmaster.childrenTitled(ANY).toList();
+    List<ProcessHandle> old = postmaster.childrenTitled(ProcessTitles.ANY_WAL_SENDER).toList();
     old.forEach(ProcessHandle::destroy);
     if (!Deadline.after(TIMEOUT)
         .await(POLL_INTERVAL, () -> old.stream().noneMatch(ProcessHandle::isAlive))) {

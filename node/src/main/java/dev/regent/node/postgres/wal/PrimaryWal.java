@@ -5,16 +5,12 @@ import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.sql.RemoteFiles;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 
@@ -28,16 +24,6 @@ import java.sql.SQLException;
 public record PrimaryWal(
     Session session, PrimaryTimelines primaryTimelines, Path wal, ControlFile control) {
   private static final int TIMELINE_DIGITS = 8;
-
-  /** This and the next two constants are offsets in a checkpoint record. */
-  private static final int INFO = 16;
-
-  private static final int MANAGER = 17;
-  private static final int REDO = 26;
-
-  private static final int OPERATION_MASK = 0xF0;
-  private static final int ONLINE_CHECKPOINT = 0x10;
-  private static final int WAL_MANAGER = 0;
 
   /**
    * Fetches the WAL from the start of the segment that contains {@code from} up to {@code to}.
@@ -76,36 +62,8 @@ public record PrimaryWal(
 
   /** Whether the fetched WAL has the checkpoint with which the backup began. */
   public boolean holds(BackupLabel label) throws IOException {
-    return holds(wal, control, label);
-  }
-
-  static boolean holds(Path wal, ControlFile control, BackupLabel label) throws IOException {
-    ByteBuffer record = ByteBuffer.allocate(REDO + Long.BYTES).order(ByteOrder.nativeOrder());
-    while (record.hasRemaining()) {
-      Lsn place =
-          WalEnd.behind(
-              label.checkpoint(), record.position(), control.blockSize(), control.segmentSize());
-      record.put(byteAt(place, wal, control.segmentSize()));
-    }
-    int kind = record.get(INFO) & OPERATION_MASK;
-    return kind <= ONLINE_CHECKPOINT
-        && record.get(MANAGER) == WAL_MANAGER
-        && record.getLong(REDO) == label.start().lsn().value();
-  }
-
-  /** Reads the byte at this LSN from the segment file that contains it, on any timeline. */
-  private static byte byteAt(Lsn place, Path wal, int segmentSize) throws IOException {
-    WalSegment segment = WalSegment.at(0, place, segmentSize);
-    ByteBuffer one = ByteBuffer.allocate(1);
-    try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(wal, "????????" + numberOf(segment.name()))) {
-      for (Path file : files) {
-        try (FileChannel channel = FileChannel.open(file)) {
-          channel.read(one, segment.offsetOf(place));
-        }
-        break;
-      }
-    }
-    return one.get(0);
+    return WalTail.ofBackup(wal, control, label.start())
+        .endOf(label.checkpoint(), record -> record.isCheckpointFrom(label.start().lsn()))
+        .isPresent();
   }
 }

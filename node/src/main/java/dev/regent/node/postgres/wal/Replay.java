@@ -60,20 +60,31 @@ public record Replay(DataFolder folder, Configuration configuration, Commands co
     Durable.delete(folder.data.resolve("recovery.signal"));
     // The lock file is stale: no server runs, but a thread of this process may have its process id.
     Durable.delete(folder.data.resolve("postmaster.pid"));
-    Path own = folder.data.resolve(FILE);
-    // Uses a separate file, because command-line options would conflict with other recovery targets
-    // in the existing files.
-    Durable.write(own, CONFIGURATION + RuntimeSettings.line("recovery_target_lsn", end.toString()));
     try {
-      commands.run(
-          TIMEOUT, List.of("postgres", "-D", folder.data.toString(), "-c", "config_file=" + own));
+      run(folder.data, RuntimeSettings.line("recovery_target_lsn", end.toString()));
     } catch (PostgresException e) {
       if (ProgramFailedException.outputOf(e).contains(INCONSISTENT)) {
         return Optional.of("the end of its backup is not in the primary's WAL");
       }
       throw e;
     }
-    Durable.delete(own);
     return Optional.empty();
+  }
+
+  /** Recovers a prepared clone to the end of its backup, and throws if PostgreSQL cannot. */
+  public void untilConsistent(Path clone) throws IOException, InterruptedException {
+    // A standby would wait for missing WAL, whereas an archive recovery fails.
+    Durable.rename(clone.resolve("standby.signal"), clone.resolve("recovery.signal"));
+    run(clone, "recovery_target = immediate\nrestore_command = 'false'\nlogging_collector = off\n");
+    Durable.rename(clone.resolve("recovery.signal"), clone.resolve("standby.signal"));
+  }
+
+  private void run(Path directory, String target) throws IOException, InterruptedException {
+    // Command-line options would conflict with other recovery targets in the existing files.
+    Path own = directory.resolve(FILE);
+    Durable.write(own, CONFIGURATION + target);
+    commands.run(
+        TIMEOUT, List.of("postgres", "-D", directory.toString(), "-c", "config_file=" + own));
+    Durable.delete(own);
   }
 }

@@ -33,9 +33,8 @@ class HeartbeatTest {
       stage.spawn(
           Heartbeat.create(
               stage.peers(),
-              new Heartbeat.SetTiming(INTERVAL, LEASE, true),
+              new Heartbeat.SetTiming(INTERVAL, LEASE, true, GONE),
               lease -> {},
-              GONE,
               stage.without(Event.WitnessesHeard.class, coordinator.getRef())));
 
   @AfterEach
@@ -74,7 +73,7 @@ class HeartbeatTest {
   void s10AnAcknowledgementGrantsTheLeaseThatItsHeartbeatAskedFor() {
     Duration longer = Duration.ofHours(1);
     Envelope first = begin(1);
-    heartbeat.tell(new Heartbeat.SetTiming(INTERVAL, longer, false));
+    heartbeat.tell(new Heartbeat.SetTiming(INTERVAL, longer, false, GONE));
     acknowledgeAll(first, MessagingFixture.MASTER, MessagingFixture.ARBITER);
 
     Event.LeaseExtended lease = coordinator.expectMessageClass(Event.LeaseExtended.class);

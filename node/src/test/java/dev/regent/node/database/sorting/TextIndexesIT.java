@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.database.sql.PersistentSession;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
@@ -67,7 +66,9 @@ class TextIndexesIT {
   private static void work(TextIndexes indexes, Session session) throws Exception {
     session.run(TextIndexes.REQUEST);
     indexes.keep();
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> session.text(REQUESTED).equals("0"))).isTrue();
+    assertThat(indexes.job().plan().isNeeded().getAsBoolean()).isTrue();
+    indexes.job().plan().job().action().run();
+    assertThat(session.text(REQUESTED)).isEqualTo("0");
   }
 
   private static Session words(TestMember member) throws Exception {

@@ -19,6 +19,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads synthetic WAL, whose records lie exactly where a test needs them. */
@@ -26,6 +27,7 @@ class WalTailTest {
   private static final int PAGE = 8192;
   private static final int SEGMENT = 1 << 20;
   private static final int FIRST_RECORD = SEGMENT + 40;
+  private static final int SHUTDOWN = 0x00;
   private static final int NOOP = 0x20;
   private static final int SWITCH = 0x40;
 
@@ -50,6 +52,42 @@ class WalTailTest {
           .as("known up to %s", new Lsn(known))
           .isEqualTo(new Position(1, new Lsn(wal.position())));
     }
+  }
+
+  /** The record is padded to 120 bytes. */
+  @ParameterizedTest(name = "{0} bytes before {1} => {2} bytes after it")
+  @CsvSource({"200, 8192, -80", "120, 8192, 0", "64, 8192, 80", "8, 8192, 136", "64, 1048576, 96"})
+  void aCheckpointEndsAfterTheHeaderOfAPageOrASegment(int before, int boundary, int after)
+      throws IOException {
+    int start = SEGMENT + boundary - before;
+    while (wal.position() / PAGE < start / PAGE) {
+      append(NOOP, PAGE - (wal.position() == SEGMENT ? 40 : 24));
+    }
+    append(NOOP, start - wal.position() - (wal.position() == SEGMENT ? 40 : 24));
+    append(SHUTDOWN, 114);
+
+    assertThat(write().endOf(new Lsn(start), WalRecord::isShutdownCheckpoint))
+        .contains(new Lsn(SEGMENT + boundary + after));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0x00, 0, true, true",
+    "0x10, 0, false, true",
+    "0x10, 8, false, false",
+    "0x20, 0, false, false"
+  })
+  void aCheckpointIsRecognizedByItsKindAndItsRedoLsn(
+      String operation, long redo, boolean isShutdown, boolean hasRedo) throws IOException {
+    append(Integer.decode(operation), 114);
+    WalTail tail = write();
+    Lsn start = new Lsn(FIRST_RECORD);
+
+    assertThat(tail.endOf(start, WalRecord::isShutdownCheckpoint).isPresent())
+        .isEqualTo(isShutdown);
+    assertThat(tail.endOf(start, it -> it.isCheckpointFrom(new Lsn(redo))).isPresent())
+        .isEqualTo(hasRedo);
+    assertThat(tail.endOf(new Lsn(FIRST_RECORD + 120), it -> true)).isEmpty();
   }
 
   @Test

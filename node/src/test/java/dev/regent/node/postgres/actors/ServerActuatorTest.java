@@ -69,6 +69,9 @@ class ServerActuatorTest {
               if (method.getName().equals("loss")) {
                 return loss;
               }
+              if (method.getName().equals("sinceDamageSwitchover")) {
+                return Optional.empty();
+              }
               if (method.getName().equals("onWalFound")) {
                 return null;
               }

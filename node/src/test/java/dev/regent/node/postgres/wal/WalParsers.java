@@ -129,10 +129,8 @@ public final class WalParsers {
     tail.read(
         control.checkpoint().lsn(),
         record -> records.add(record.isMaintenance() ^ record.isDecodedIn(5)));
-    Position checkpoint = control.checkpoint();
-    PrimaryWal.holds(
-        data.resolve("pg_wal"), control, new BackupLabel(checkpoint, checkpoint.lsn(), false));
-    WalEnd.afterShutdown(data, control);
+    Lsn checkpoint = control.checkpoint().lsn();
+    tail.endOf(checkpoint, record -> record.isCheckpointFrom(checkpoint));
     return records.size();
   }
 

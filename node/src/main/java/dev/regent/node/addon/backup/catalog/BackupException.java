@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.catalog;
 
+import dev.regent.core.values.KernelError;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -29,8 +30,9 @@ public final class BackupException extends IOException {
      * The failure comes from this member or from the network, and says nothing about the backup.
      */
     ENVIRONMENT(
-        "No space left on device|Disk quota exceeded|Too many open files",
-        "Cannot allocate memory|out of memory|terminated (by|on) signal (9|\\[SIG)|exit status 137",
+        KernelError.anyOf(
+            KernelError.DISK_FULL, KernelError.NO_FILE_HANDLES, KernelError.NO_MEMORY),
+        "terminated (by|on) signal (9|\\[SIG)|exit status 137",
         "is not installed|could not (access file|load library)|Permission denied",
         "Connection (refused|reset|timed out)|Stale file handle|timeout after \\d+ms",
         // These are pgBackRest's codes for a protocol, connection, lock and service error.

@@ -157,6 +157,7 @@ public final class BackupExtension implements MemberExtension {
   public List<Check> checks() {
     return List.of(
         new IgnoredOptions(() -> repository),
+        new EditedConfiguration(settings.configurationFile()),
         new BackupPort(member, this::servers, () -> settings.port()));
   }
 
@@ -199,6 +200,10 @@ public final class BackupExtension implements MemberExtension {
       openRepository();
     } else if (repository.isEmpty() || !connectionInputs().equals(openedFor)) {
       openRepository();
+    }
+    if (repository.isPresent()) {
+      new EditedConfiguration(settings.configurationFile())
+          .moveReplacedTo(member.server().orElseThrow().keptFiles());
     }
     List<MemberId> clients = member.memberList().names(Member.Role.DATA);
     server.update(settings, clients.stream().map(MemberId::name).toList());

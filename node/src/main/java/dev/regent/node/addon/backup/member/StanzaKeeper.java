@@ -193,7 +193,7 @@ final class StanzaKeeper {
       Repository repository, DatabaseSystem own, MemberStatus status) throws IOException {
     return new Succession(
         own,
-        new TakeoverMark(data(repository)).read(),
+        new TakeoverMark(data(repository)).text(),
         system -> status.clusterState().filter(state -> state.hasHad(system)).isPresent(),
         status.clusterState().flatMap(ClusterState::formerSystem).map(it -> it.id()));
   }

@@ -25,13 +25,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The cluster's pgBackRest repository. Using it requires neither a node nor a data directory. */
 public final class Repository {
-  private static final Logger LOG = LoggerFactory.getLogger(Repository.class);
-
   private static final int UPLOAD_CHECKS = 10;
   private static final Duration UPLOAD_CHECK_INTERVAL = Duration.ofSeconds(2);
 
@@ -95,13 +91,7 @@ public final class Repository {
     BackupSettings.Location location = settings.repository().orElseThrow();
     String text = new PgBackRestOptions(settings).ofClient(location);
     if (!Files.exists(file) || !Files.readString(file).equals(Checksummed.of(text))) {
-      Checksummed.replace(file, text)
-          .ifPresent(
-              copy ->
-                  LOG.warn(
-                      "{} was edited, and Regent has replaced it: use regent.backup.options instead. The edited file is in {}",
-                      file,
-                      copy));
+      var unused = Checksummed.replace(file, text); // The node reports an edit that this keeps.
     }
     return new Repository(
         location.toString(),

@@ -84,7 +84,7 @@ public final class ClusterRestore {
                 workspace, withCloneCheck(request), new Passwords(settings.postgres()).matching());
         requireCapacity(staged.postgres(), Disks.usedBy(workspace.folder.ready))
             .forEach(dialog::tell);
-        confirm(staged, new TakeoverMark(workspace.folder.ready).read());
+        confirm(staged, new TakeoverMark(workspace.folder.ready).text());
         switchTo(staged);
       }
       Result result = complete(staged);

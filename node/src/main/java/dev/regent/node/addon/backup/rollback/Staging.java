@@ -195,7 +195,7 @@ public final class Staging {
     // Without the stanza's owner, the database cannot take over even if the setting changes later.
     Optional<DatabaseSystem> owner =
         repository.settings().isReadOnly() ? Optional.empty() : repository.stanza().current();
-    new TakeoverMark(work).write(owner.map(DatabaseSystem::id).orElse(""));
+    new TakeoverMark(work).set(owner.map(DatabaseSystem::id).orElse(""));
     new CopyFile(me, work).write(copy);
     return new StagedRestore(
         recovered.time(),

@@ -51,7 +51,7 @@ public final class Follower {
       Consumer<String> log) {
     this.program = program;
     this.members = members;
-    this.files = new PoolerFiles(settings, program.version());
+    this.files = new PoolerFiles(settings, program.version(), log);
     this.settings = settings;
     this.doctor = new DoctorReplies(settings.port(), program.version(), this::checkLogins);
     this.watch = MemberWatch.forPooler(doctor);
@@ -187,6 +187,7 @@ public final class Follower {
       if (files.update()) {
         bouncer.reload();
       }
+      doctor.reportEdit(files.edit());
       PoolerFiles.Passwords passwords = files.readPasswords();
       // The pooler's own sessions do not support PgBouncer's other TLS settings.
       Optional<String> own =

@@ -3,6 +3,7 @@ package dev.regent.node.addon.pooler.pgbouncer;
 import dev.regent.node.addon.pooler.filter.FilterSettings;
 import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
+import dev.regent.node.disk.Checksummed;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Generates PgBouncer's configuration from the files in the pooler's directory. */
@@ -46,6 +48,7 @@ final class PoolerFiles {
   final DatabaseRoles roles = new DatabaseRoles();
   private final PoolerSettings settings;
   private final PgBouncerVersion version;
+  private final Consumer<String> log;
   private OperatorSettings operator = OperatorSettings.NONE;
   private ConnectionTimeouts.Keepalive keepalive = ConnectionTimeouts.DEFAULT.sessions();
   private boolean overridesResetQuery;
@@ -58,7 +61,8 @@ final class PoolerFiles {
   /** The address of {@link #lastServer} in the files. */
   private String lastAddress = "";
 
-  PoolerFiles(PoolerSettings settings, PgBouncerVersion version) {
+  PoolerFiles(PoolerSettings settings, PgBouncerVersion version, Consumer<String> log) {
+    this.log = log;
     this.settings = settings;
     this.version = version;
   }
@@ -83,7 +87,7 @@ final class PoolerFiles {
     for (PoolEntry database : operator.databases()) {
       text.append(database.line(operator.hasOnlySessions(database) ? direct : destination));
     }
-    Files.writeString(settings.server(), text);
+    replace(settings.server(), text.toString());
     lastServer = Optional.of(server);
     lastAddress = address;
   }
@@ -226,14 +230,55 @@ final class PoolerFiles {
     if (state.equals(written) && !hasMoved) {
       return false;
     }
-    Durable.write(settings.users(), users);
-    Durable.write(settings.configuration(), configuration);
+    replaceUsers(users);
+    replace(settings.configuration(), configuration);
     effective = EffectiveSettings.of(configuration);
     if (lastServer.isPresent()) {
       writeServer(lastServer.get());
     }
     written = state;
     return true;
+  }
+
+  private void replace(Path file, String text) throws IOException {
+    Checksummed.replace(file, text).ifPresent(copy -> reportKept(file, copy));
+  }
+
+  /** PgBouncer's password file has no syntax for a comment, so a second file has its checksum. */
+  private void replaceUsers(String users) throws IOException {
+    if (areUsersEdited()) {
+      reportKept(settings.users(), Checksummed.keep(settings.users()));
+    }
+    Durable.delete(settings.usersChecksum());
+    Durable.write(settings.users(), users);
+    Durable.write(settings.usersChecksum(), Checksummed.line(users));
+  }
+
+  private boolean areUsersEdited() throws IOException {
+    return Files.exists(settings.usersChecksum())
+        && Files.exists(settings.users())
+        && !Checksummed.line(Checksummed.read(settings.users()))
+            .equals(Files.readString(settings.usersChecksum()));
+  }
+
+  private void reportKept(Path file, Path copy) {
+    log.accept(
+        "%s was edited, and Regent has replaced it: use %s instead. The edited file is in %s"
+            .formatted(file, sourceOf(file), copy));
+  }
+
+  /** Describes a generated file that was edited, and has not been replaced yet. */
+  Optional<String> edit() throws IOException {
+    for (Path file : List.of(settings.configuration(), settings.server(), settings.users())) {
+      if (file.equals(settings.users()) ? areUsersEdited() : Checksummed.isEdited(file)) {
+        return Optional.of("%s was edited instead of %s".formatted(file, sourceOf(file)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Path sourceOf(Path generated) {
+    return generated.equals(settings.users()) ? passwords() : settings.operatorFiles().getLast();
   }
 
   boolean hasNoUsers() throws IOException {

@@ -48,6 +48,10 @@ public record PoolerSettings(
     return generated("users");
   }
 
+  Path usersChecksum() {
+    return generated("checksum");
+  }
+
   /** The directory with the statement filter's settings and socket. */
   Path filter() {
     return run.resolve("regent-filter." + port);

@@ -26,6 +26,7 @@ public final class DoctorReplies {
   private boolean isRunning;
   private String reply = "";
   private String unfiltered = "";
+  private String edit = "";
 
   /**
    * Creates the replies of the pooler on this port.
@@ -42,12 +43,20 @@ public final class DoctorReplies {
 
   /** Returns the parameters to append to the query of the next poll. */
   synchronized String parameters() {
-    return identity + unfiltered + reply;
+    return identity + unfiltered + edit + reply;
   }
 
   /** Reports the operator's setting that has turned the statement filter off, if there is one. */
   public synchronized void reportUnfiltered(Optional<String> setting) {
     unfiltered = setting.map(text -> "&unfiltered=" + encoded(text)).orElse("");
+  }
+
+  /** Reports the edit of a generated file, if there is one. */
+  public synchronized void reportEdit(Optional<String> description) {
+    edit =
+        description
+            .map(text -> "&edit=" + encoded(PlainText.of(text, MAX_PROBLEM_LENGTH)))
+            .orElse("");
   }
 
   /** Handles the primary's request for a check; the ID is empty if it requests none. */

@@ -110,6 +110,13 @@ public final class KnownPoolers implements Check {
                   .formatted(pooler, poll.get("unfiltered")),
               "remove that setting, unless no client uses SET, LISTEN or session-level advisory locks"));
     }
+    if (!poll.get("edit").isEmpty()) {
+      findings.add(
+          Finding.warning(
+              ProblemCode.POSTGRESQL_CONF_EDITED,
+              "%s: %s".formatted(pooler, poll.get("edit")),
+              "move the change there, because the pooler replaces its generated files"));
+    }
     PgBouncerVersion.find("PgBouncer " + poll.get("pgbouncer"))
         .flatMap(PgBouncerVersion::limitation)
         .ifPresent(

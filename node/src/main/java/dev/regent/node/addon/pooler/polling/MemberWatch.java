@@ -1,5 +1,6 @@
 package dev.regent.node.addon.pooler.polling;
 
+import dev.regent.node.addresses.PathProbe;
 import dev.regent.node.http.health.HealthRoutes;
 import dev.regent.node.runtime.AddressBook;
 import dev.regent.node.runtime.Deadline;
@@ -9,8 +10,6 @@ import dev.regent.protocol.MemberClient;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -328,14 +327,8 @@ public final class MemberWatch implements AutoCloseable {
   }
 
   private static boolean isPortOpen(Endpoint member) {
-    try (Socket socket = new Socket()) {
-      socket.connect(
-          new InetSocketAddress(member.host(), member.postgresPort()),
-          (int) CONNECT_TIMEOUT.toMillis());
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
+    return PathProbe.connect(member.host(), member.postgresPort(), CONNECT_TIMEOUT)
+        == PathProbe.Port.OPEN;
   }
 
   private Answer answer(Endpoint member, String request, Duration timeout, int statusIfLate) {

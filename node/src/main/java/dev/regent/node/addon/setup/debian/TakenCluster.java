@@ -21,7 +21,7 @@ public record TakenCluster(Host host, String version, String name) {
   private static final String RECORD = "taken";
   private static final String MARK = "# Added by regent setup";
   private static final String CREATION = "/etc/postgresql-common/createcluster.d";
-  private static final String MEMBER_LOG = "/var/log/postgresql/postgresql-regent.log";
+  static final String MEMBER_LOG = "/var/log/postgresql/postgresql-regent.log";
 
   /** Returns the cluster that an earlier setup has taken over. */
   public static Optional<TakenCluster> find(Host host) throws IOException {

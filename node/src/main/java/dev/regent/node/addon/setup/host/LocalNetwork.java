@@ -10,12 +10,10 @@ import java.io.InterruptedIOException;
 import java.math.BigInteger;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.Proxy;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
@@ -87,16 +85,6 @@ public final class LocalNetwork implements Network {
   @Override
   public Optional<String> lostLargePackets(String host, int port) {
     return PathProbe.lostLargePackets(host, port);
-  }
-
-  @Override
-  public boolean answers(String host, int port) {
-    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-      socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
   }
 
   @Override

@@ -31,7 +31,9 @@ public interface Network {
   Optional<String> lostLargePackets(String host, int port);
 
   /** Whether the port accepts a connection within a few seconds. */
-  boolean answers(String host, int port);
+  default boolean answers(String host, int port) {
+    return probe(host, port) == PathProbe.Port.OPEN;
+  }
 
   /** Sends an HTTP request to a member. Returns empty if there is no response. */
   Optional<Response> get(String host, int port, String path);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Translates Patroni's configuration into Regent's, and names what has no equivalent. */
@@ -65,6 +66,12 @@ public record Equivalents(PatroniCluster cluster) {
       lines.add("regent.replication.maximum-lag = " + lag + "B");
     }
     return lines;
+  }
+
+  /** Returns the command that Patroni gives only to its replicas. */
+  public Optional<String> restoreCommand() {
+    return Optional.ofNullable(
+        cluster.setting("/postgresql/recovery_conf/restore_command").textValue());
   }
 
   /** Returns the passwords of those of Patroni's roles that Regent uses too, by file name. */

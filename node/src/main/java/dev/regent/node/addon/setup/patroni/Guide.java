@@ -6,6 +6,7 @@ import dev.regent.node.addon.setup.bundle.ClusterFolder;
 import dev.regent.node.addon.setup.bundle.ListedMember;
 import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.debian.Lockouts;
+import dev.regent.node.addon.setup.debian.Parameters;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.Units;
@@ -18,6 +19,11 @@ import java.util.stream.Collectors;
 /** Tells the operator what the migration of a Patroni cluster will do, and its order of steps. */
 public record Guide(Host host, PatroniServer server, Obstacles checks, Parameters parameters) {
   private static final String HBA = "postgres.hba";
+  private static final List<String> AFTER_RETURN =
+      List.of(
+          "the roles regent, rewind and regent_pooler, and the database regent_members, until you drop them",
+          "the timelines of Regent's promotions, also in Patroni's key history",
+          "higher values of max_wal_senders and max_replication_slots on a replica, until its next restart");
 
   /** Returns a member's entry in {@code regent.members}, with the equivalents of its tags. */
   public String entry(ListedMember member, Ports ports) {
@@ -33,7 +39,7 @@ public record Guide(Host host, PatroniServer server, Obstacles checks, Parameter
   /** Returns the lines that Patroni's configuration adds to {@code application.conf}. */
   public List<String> settings() throws IOException {
     List<String> lines = new ArrayList<>(equivalents().settings());
-    lines.addAll(parameters.settings(checks.cluster()));
+    lines.addAll(parameters.settings());
     List<String> rules = new Lockouts(host, server).movedRules();
     if (!rules.isEmpty()) {
       lines.add(
@@ -65,11 +71,9 @@ public record Guide(Host host, PatroniServer server, Obstacles checks, Parameter
     print("Members:", members.stream().map(member -> entry(member, ports)).toList());
     List<String> settings = new ArrayList<>(List.of("regent.cluster = " + name));
     settings.addAll(equivalents().settings());
-    settings.addAll(parameters.shownSettings(checks.cluster()));
+    settings.addAll(parameters.shownSettings());
     print("Settings:", settings);
-    print(
-        "Regent sets these parameters, for the reasons in docs/reference/differences.md. All others stay:",
-        List.of(String.join(", ", parameters.changed(checks.cluster()))));
+    parameters.announce(host);
     print("Passwords that Patroni's roles keep:", List.copyOf(equivalents().secrets().keySet()));
     Lockouts lockouts = new Lockouts(host, server);
     print("Lines of pg_hba.conf that keep admitting clients:", shown(lockouts.keptRules()));
@@ -80,7 +84,12 @@ public record Guide(Host host, PatroniServer server, Obstacles checks, Parameter
           "the UNLOGGED tables of %s will be emptied: join the leader with --empty-unlogged"
               .formatted(database));
     }
+    notes.add(
+        "the slots of Patroni's members are dropped: "
+            + String.join(
+                ", ", checks.cluster().members().stream().map(PatroniCluster.Node::slot).toList()));
     print("Notes:", notes);
+    print("After a return to Patroni, these changes remain:", AFTER_RETURN);
   }
 
   private static List<String> shown(List<String> rules) {

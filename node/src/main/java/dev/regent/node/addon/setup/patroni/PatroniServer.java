@@ -3,13 +3,12 @@ package dev.regent.node.addon.setup.patroni;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.addon.setup.host.SetupRecord;
 import dev.regent.node.addon.setup.unlisted.UnlistedServer;
 import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.config.FormerConfiguration;
 import dev.regent.node.database.directory.AdoptionMark;
 import dev.regent.node.disk.DataLocation;
-import dev.regent.node.disk.Durable;
-import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +38,8 @@ public record PatroniServer(
     List<String> permanentSlots,
     boolean primary)
     implements LocalServer {
-  private static final String RECORD = "patroni.json";
+  private static final SetupRecord<PatroniServer> RECORD =
+      new SetupRecord<>("patroni.json", PatroniServer.class);
 
   /**
    * Describes the running server of this machine's member.
@@ -78,18 +78,15 @@ public record PatroniServer(
 
   /** Returns the server that an earlier setup has taken over. */
   public static Optional<PatroniServer> recorded(Host host) throws IOException {
-    Path file = host.configuration(RECORD);
-    return Files.exists(file)
-        ? Optional.of(PlainJson.mapper().readValue(file.toFile(), PatroniServer.class))
-        : Optional.empty();
+    return RECORD.find(host);
   }
 
   public void record(Host host) throws IOException {
-    Durable.write(host.configuration(RECORD), PlainJson.mapper().writeValueAsString(this));
+    RECORD.write(host, this);
   }
 
   public static void forget(Host host) throws IOException {
-    Durable.delete(host.configuration(RECORD));
+    RECORD.forget(host);
   }
 
   public PatroniServer asPrimary(boolean role) {
@@ -127,6 +124,12 @@ public record PatroniServer(
   public boolean hasBeenAdopted() {
     return (hasAdoptionBegun() || Configuration.isIn(directory()))
         && !new AdoptionMark(directory()).isSet();
+  }
+
+  /** Even an empty database is adopted, because Patroni's other members have copies of it. */
+  @Override
+  public boolean hasData() {
+    return true;
   }
 
   @Override

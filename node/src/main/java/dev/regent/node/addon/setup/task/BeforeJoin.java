@@ -3,7 +3,7 @@ package dev.regent.node.addon.setup.task;
 import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.debian.DebianCluster;
 import dev.regent.node.addon.setup.debian.HandBack;
-import dev.regent.node.addon.setup.debian.TakenCluster;
+import dev.regent.node.addon.setup.host.FormerServer;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
@@ -12,7 +12,6 @@ import dev.regent.node.addon.setup.host.SavedFiles;
 import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.addon.setup.host.SupervisorGuard;
 import dev.regent.node.addon.setup.host.Units;
-import dev.regent.node.addon.setup.unlisted.TakenServer;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.node.settings.NodeSettings;
@@ -34,7 +33,7 @@ final class BeforeJoin {
   private final List<Path> missing = new ArrayList<>();
 
   private final Optional<Path> adopted;
-  private final Optional<String> activeUnit;
+  private final boolean wasActive;
 
   /**
    * Saves everything that a join changes.
@@ -47,7 +46,7 @@ final class BeforeJoin {
     this.host = host;
     this.settings = settings;
     Optional<String> unit = server.flatMap(LocalServer::unit);
-    activeUnit = unit.isPresent() && new Units(host).isActive(unit.get()) ? unit : Optional.empty();
+    wasActive = unit.isPresent() && new Units(host).isActive(unit.get());
     adopted =
         server.isPresent() && server.get().hasData()
             ? server.map(LocalServer::data)
@@ -105,10 +104,9 @@ final class BeforeJoin {
       return;
     }
     new SupervisorGuard(host).explain();
-    Optional<TakenCluster> cluster = TakenCluster.find(host);
-    Optional<TakenServer> server = TakenServer.find(host);
-    if (cluster.isPresent()) {
-      cluster.get().unprotect();
+    Optional<FormerServer> former = undo.formerServer();
+    if (former.isPresent()) {
+      former.get().unprotect();
     }
     if (adopted.isPresent()) {
       new Subdirectory(host, adopted.get()).leave();
@@ -120,10 +118,8 @@ final class BeforeJoin {
       host.programs().run("rmdir", folder.toString()); // Another member may have written to it.
     }
     units.control("daemon-reload");
-    if (server.isPresent()) {
-      server.get().start(host);
-    } else if (cluster.isPresent() && activeUnit.isPresent()) {
-      units.startAgain(activeUnit.get());
+    if (former.isPresent()) {
+      former.get().restart(host, wasActive);
     }
     host.say("The join has failed, and its changes have been undone.");
   }

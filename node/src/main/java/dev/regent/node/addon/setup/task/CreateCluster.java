@@ -8,6 +8,7 @@ import dev.regent.node.addon.setup.bundle.ListedMember;
 import dev.regent.node.addon.setup.bundle.MemberFiles;
 import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.debian.Lockouts;
+import dev.regent.node.addon.setup.debian.Parameters;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.Memory;
@@ -173,8 +174,12 @@ public record CreateCluster(
     Lockouts lockouts = new Lockouts(host, existing.get());
     Optional<Certificate> certificate = chooseCertificate(lockouts);
     lockouts.confirm(lockouts.find(secrets, certificate), acceptChanges);
+    Parameters parameters =
+        new Parameters(host, existing.get(), repository.isEmpty(), Optional.empty());
+    parameters.announce(host);
     // An existing database keeps its own memory settings.
-    return render(members, binaries, certificate, "");
+    return ClusterConfiguration.withSettings(
+        render(members, binaries, certificate, ""), parameters.settings());
   }
 
   String render(

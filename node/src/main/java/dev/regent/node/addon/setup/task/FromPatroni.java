@@ -7,6 +7,7 @@ import dev.regent.node.addon.setup.bundle.ListedMember;
 import dev.regent.node.addon.setup.bundle.MemberFiles;
 import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.debian.Lockouts;
+import dev.regent.node.addon.setup.debian.Parameters;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.Subdirectory;
@@ -14,7 +15,6 @@ import dev.regent.node.addon.setup.host.SupervisorGuard;
 import dev.regent.node.addon.setup.patroni.Equivalents;
 import dev.regent.node.addon.setup.patroni.Guide;
 import dev.regent.node.addon.setup.patroni.Obstacles;
-import dev.regent.node.addon.setup.patroni.Parameters;
 import dev.regent.node.addon.setup.patroni.PatroniAgent;
 import dev.regent.node.addon.setup.patroni.PatroniCluster;
 import dev.regent.node.addon.setup.patroni.PatroniServer;
@@ -97,9 +97,9 @@ public final class FromPatroni {
     secrets.putAll(new BackupRepository(create.repository()).keys(host.environment()));
     Lockouts lockouts = new Lockouts(host, server);
     Optional<Certificate> certificate = create.chooseCertificate(lockouts);
-    Guide guide =
-        new Guide(
-            host, server, checks, new Parameters(host, server, create.repository().isEmpty()));
+    Parameters parameters =
+        new Parameters(host, server, create.repository().isEmpty(), equivalents.restoreCommand());
+    Guide guide = new Guide(host, server, checks, parameters);
     List<String> changes = new ArrayList<>(guide.losses());
     new Subdirectory(host, server.data()).effect().ifPresent(changes::add);
     changes.addAll(lockouts.find(secrets, certificate));

@@ -120,55 +120,56 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     // An earlier release may have created the bundle, so its warnings are tolerated.
     NodeSettings settings =
         SettingsReader.read(AddOn.configured(host.addOns(), files::configuration).get());
-    SupervisorChecks supervisors = SupervisorChecks.ofMember(host, settings, files);
-    Optional<Supervisor> patroni = supervisors.runningPatroni();
-    if (patroni.isPresent()) {
-      supervisors.requireOnly(patroni.get(), acceptChanges);
-      joinFromPatroni(files, settings, new PatroniJoin(host, files, settings).check(patroni.get()));
-      return;
-    }
-    supervisors.requireNone(acceptChanges);
+    Optional<PatroniServer> ofPatroni = checkSupervisors(files, settings);
+    Optional<LocalServer> existing = checkMachine(files, settings, ofPatroni);
     Member me = settings.me();
-    boolean isFounder = settings.founder().equals(me);
-    checkNode(files, settings);
-    Optional<LocalServer> existing = Optional.empty();
-    if (me.role() == Member.Role.DATA) {
-      checkSettings(settings);
-      existing = new MachineChecks(host, Ports.of(me)).ofDatabase(isFounder);
-    }
-    new PeerChecks(host, me, files).run(settings.members(), isFounder);
-
     if (host.isContainer()) {
       install(files);
       finish();
       host.say("Now start %s: docker compose up --detach", me.name());
       return;
     }
-    Optional<LocalServer> cluster = existing;
     BeforeJoin before = new BeforeJoin(host, settings, existing, files.repository().folder(me));
-    Rollback.onFailure(() -> start(files, settings, cluster), before::restore);
-    host.say("%s is running.", me.name());
+    if (ofPatroni.isPresent()) {
+      // Patroni keeps running the server during the preparation.
+      Rollback.onFailure(() -> prepare(files, settings, existing), before::restore);
+      ofPatroni.get().record(host);
+      takeOver(ofPatroni.get());
+    } else {
+      Rollback.onFailure(() -> start(files, settings, existing), before::restore);
+      host.say("%s is running.", me.name());
+    }
   }
 
-  /** Prepares the adoption while Patroni keeps running the server, and then takes over. */
-  private void joinFromPatroni(MemberFiles files, NodeSettings settings, PatroniServer server)
+  /** Returns the server of a Patroni that may be taken over. Any other supervisor is rejected. */
+  private Optional<PatroniServer> checkSupervisors(MemberFiles files, NodeSettings settings)
+      throws IOException {
+    SupervisorChecks supervisors = SupervisorChecks.ofMember(host, settings, files);
+    Optional<Supervisor> patroni = supervisors.runningPatroni();
+    if (patroni.isEmpty()) {
+      supervisors.requireNone(acceptChanges);
+      return Optional.empty();
+    }
+    supervisors.requireOnly(patroni.get(), acceptChanges);
+    return Optional.of(new PatroniJoin(host, files, settings).check(patroni.get()));
+  }
+
+  /** Returns the server that uses the member's port. */
+  private Optional<LocalServer> checkMachine(
+      MemberFiles files, NodeSettings settings, Optional<PatroniServer> ofPatroni)
       throws IOException {
     Member me = settings.me();
-    checkNode(files, settings);
-    checkSettings(settings);
-    new PeerChecks(host, me, files).run(settings.members(), server.primary());
-    BeforeJoin before =
-        new BeforeJoin(host, settings, Optional.of(server), files.repository().folder(me));
-    Rollback.onFailure(
-        () -> {
-          files.repository().prepare(host, me);
-          install(files);
-          new InPlaceAdoption(host, server, emptyUnlogged, acceptChanges)
-              .prepare(settings.postgres());
-        },
-        before::restore);
-    server.record(host);
-    takeOver(server);
+    boolean isFounder = settings.founder().equals(me);
+    MachineChecks checks = new MachineChecks(host, Ports.of(me));
+    files.repository().checkProgram(host, me);
+    checks.ofNode(me.host(), settings.members().stream().map(Member::host).toList());
+    Optional<LocalServer> existing = ofPatroni.map(it -> it);
+    if (me.role() == Member.Role.DATA) {
+      checkSettings(settings);
+      existing = existing.isPresent() ? existing : checks.ofDatabase(isFounder);
+    }
+    new PeerChecks(host, me, files).run(settings.members(), isFounder);
+    return existing;
   }
 
   private void takeOver(PatroniServer server) throws IOException {
@@ -181,13 +182,6 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
   private PatroniJoin installedJoin() throws IOException {
     MemberFiles installed = MemberFiles.installed(host);
     return new PatroniJoin(host, installed, installed.settings());
-  }
-
-  private void checkNode(MemberFiles files, NodeSettings settings) throws IOException {
-    Member me = settings.me();
-    files.repository().checkProgram(host, me);
-    new MachineChecks(host, Ports.of(me))
-        .ofNode(me.host(), settings.members().stream().map(Member::host).toList());
   }
 
   private void checkSettings(NodeSettings settings) throws IOException {
@@ -212,17 +206,27 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
         .ifPresent(host.output());
   }
 
-  private void start(MemberFiles files, NodeSettings settings, Optional<LocalServer> existing)
-      throws IOException {
+  /** Installs the member's files, and returns the checked adoption of an existing database. */
+  private Optional<InPlaceAdoption> prepare(
+      MemberFiles files, NodeSettings settings, Optional<LocalServer> existing) throws IOException {
     files.repository().prepare(host, settings.me());
     install(files);
-    Optional<InPlaceAdoption> adoption = Optional.empty();
-    if (existing.isPresent() && existing.get().hasData()) {
-      adoption =
-          Optional.of(new InPlaceAdoption(host, existing.get(), emptyUnlogged, acceptChanges));
-      adoption.get().prepare(settings.postgres());
-      host.say("Stopping %s, which disconnects its clients.", existing.get().title());
-      take(existing.get(), adoption.get().directory());
+    if (existing.isEmpty() || !existing.get().hasData()) {
+      return Optional.empty();
+    }
+    InPlaceAdoption adoption =
+        new InPlaceAdoption(host, existing.get(), emptyUnlogged, acceptChanges);
+    adoption.prepare(settings.postgres());
+    return Optional.of(adoption);
+  }
+
+  private void start(MemberFiles files, NodeSettings settings, Optional<LocalServer> existing)
+      throws IOException {
+    Optional<InPlaceAdoption> adoption = prepare(files, settings, existing);
+    if (adoption.isPresent()) {
+      LocalServer server = existing.orElseThrow();
+      host.say("Stopping %s, which disconnects its clients.", server.title());
+      take(server, adoption.get().directory());
       adoption.get().mark();
     } else if (existing.isPresent()) {
       take(existing.get(), host.path(settings.postgres().dataDirectory()));

@@ -20,6 +20,7 @@ import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,10 @@ import java.util.Optional;
  * @param acceptChanges whether the operator accepts that a moved database gets its old path back
  */
 public record ToPatroni(Host host, boolean acceptChanges) {
+  private static final String ABSENCE = "timing.witness-gone-after";
+  private static final Duration SHORT_ABSENCE = Duration.ofSeconds(10);
+  private static final Duration WITHDRAWAL = Duration.ofMinutes(2);
+
   /**
    * Implements {@code regent setup --undo}. It returns to Patroni only from an unfinished
    * migration, because Patroni may no longer exist afterwards.
@@ -128,15 +133,46 @@ public record ToPatroni(Host host, boolean acceptChanges) {
     }
     require(obstacles);
     if (primary) {
-      // In maintenance mode, the primary does not hand over when it stops.
+      withdrawVotes(settings);
+      // In maintenance mode, the primary does not hand over when it stops, and the voters stay.
       host.programs().run("regent", "pause").orFail();
-      if (status(settings).filter(ToPatroni::isPrimary).filter(ClusterStatus::isPaused).isEmpty()) {
-        throw new SetupException("this member is no longer the primary: see regent status");
+      if (status(settings)
+          .filter(ToPatroni::isIrreplaceable)
+          .filter(ClusterStatus::isPaused)
+          .isEmpty()) {
+        throw new SetupException(
+            "this member is no longer the primary, or another member has started: run regent resume, and see regent status");
       }
       release.reserveWal(settings.postgres().port());
       host.say("Stopping the node and its PostgreSQL, which disconnects the clients.");
     }
     return server.asPrimary(primary);
+  }
+
+  /**
+   * A member that runs no node may be only stopped, so it must lose its vote before it can start.
+   */
+  private void withdrawVotes(NodeSettings settings) throws IOException {
+    if (isIrreplaceable(settings)) {
+      return;
+    }
+    host.say("Withdrawing the votes of the members that do not run.");
+    long millis = Math.max(settings.timing().lease().toMillis(), SHORT_ABSENCE.toMillis());
+    host.programs().run("regent", "config", "set", ABSENCE, millis + "ms").orFail();
+    if (!host.network().await(WITHDRAWAL, () -> isIrreplaceable(settings))) {
+      host.programs().run("regent", "config", "unset", ABSENCE);
+      throw new SetupException(
+          "the other members could still elect a second primary: run regent resume if the cluster is paused, and see regent status");
+    }
+  }
+
+  private boolean isIrreplaceable(NodeSettings settings) throws IOException {
+    return status(settings).filter(ToPatroni::isIrreplaceable).isPresent();
+  }
+
+  /** Whether the answering member is the primary, and all other voters together are no majority. */
+  private static boolean isIrreplaceable(ClusterStatus status) {
+    return isPrimary(status) && ReturnChecks.ofMajority(status, row -> false).isEmpty();
   }
 
   /** Whether the member's machine refuses connections to its management port. */

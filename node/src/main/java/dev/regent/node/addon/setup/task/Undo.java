@@ -9,6 +9,7 @@ import dev.regent.node.addon.setup.debian.HandBack;
 import dev.regent.node.addon.setup.debian.MemberSlots;
 import dev.regent.node.addon.setup.debian.ServerFiles;
 import dev.regent.node.addon.setup.debian.TakenCluster;
+import dev.regent.node.addon.setup.host.FormerServer;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.Subdirectory;
@@ -99,6 +100,13 @@ public record Undo(Host host) {
         || PatroniServer.recorded(host).isPresent();
   }
 
+  /** Returns the server whose unit or command an earlier setup has replaced. */
+  Optional<FormerServer> formerServer() throws IOException {
+    Optional<FormerServer> cluster =
+        TakenCluster.find(host).map(it -> new HandBack(host, it, formerData()));
+    return cluster.isPresent() ? cluster : TakenServer.find(host).map(it -> it);
+  }
+
   /** Stops the member permanently, and cancels its adoption of a database if that is possible. */
   void stop(Ports ports) throws IOException {
     Units units = new Units(host);
@@ -126,13 +134,9 @@ public record Undo(Host host) {
       new FormerRoles(host, data).forget();
     }
     new MemberSlots(host, data).drop();
-    Optional<TakenCluster> cluster = TakenCluster.find(host);
-    if (cluster.isPresent()) {
-      new HandBack(host, cluster.get(), data).run();
-    }
-    Optional<TakenServer> server = TakenServer.find(host);
-    if (server.isPresent()) {
-      server.get().handBack(host);
+    Optional<FormerServer> former = formerServer();
+    if (former.isPresent()) {
+      former.get().handBack(host);
     }
   }
 

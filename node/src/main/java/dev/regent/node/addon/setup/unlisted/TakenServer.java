@@ -2,15 +2,15 @@ package dev.regent.node.addon.setup.unlisted;
 
 import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
 import dev.regent.node.addon.setup.debian.HandBack;
+import dev.regent.node.addon.setup.host.FormerServer;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.Programs;
+import dev.regent.node.addon.setup.host.SetupRecord;
 import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.database.config.FormerConfiguration;
-import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.VersionFile;
-import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,8 +27,10 @@ import java.util.stream.Stream;
  * @param log the file to which it wrote its standard error
  */
 public record TakenServer(
-    String version, String data, String programs, String unit, String options, String log) {
-  private static final String RECORD = "taken-server.json";
+    String version, String data, String programs, String unit, String options, String log)
+    implements FormerServer {
+  private static final SetupRecord<TakenServer> RECORD =
+      new SetupRecord<>("taken-server.json", TakenServer.class);
   private static final String DROP_IN = "regent.conf";
   private static final String OPTIONS = "postmaster.opts";
 
@@ -37,10 +39,7 @@ public record TakenServer(
 
   /** Returns the server that an earlier setup has taken over. */
   public static Optional<TakenServer> find(Host host) throws IOException {
-    Path file = host.configuration(RECORD);
-    return Files.exists(file)
-        ? Optional.of(PlainJson.mapper().readValue(file.toFile(), TakenServer.class))
-        : Optional.empty();
+    return RECORD.find(host);
   }
 
   /** Stops the server and blocks its unit. Blocks until PostgreSQL has stopped. */
@@ -55,7 +54,7 @@ public record TakenServer(
             server.unit().orElse(""),
             postgres.read(server.data().resolve(OPTIONS)).orElse(""),
             Files.isRegularFile(errors) ? Files.readSymbolicLink(errors).toString() : "/dev/null");
-    Durable.write(host.configuration(RECORD), PlainJson.mapper().writeValueAsString(taken));
+    RECORD.write(host, taken);
     if (taken.unit.isEmpty()) {
       taken.control(host, "stop", "--mode=fast").orFail();
       host.say("Regent now runs PostgreSQL: remove any script or cron job that starts it.");
@@ -74,7 +73,12 @@ public record TakenServer(
         taken.unit);
   }
 
-  /** Starts the server as it ran before, after the node has stopped. This can be repeated. */
+  @Override
+  public void restart(Host host, boolean wasActive) throws IOException {
+    start(host);
+  }
+
+  @Override
   public void handBack(Host host) throws IOException {
     Path directory = Path.of(data);
     new Subdirectory(host, directory).leave();
@@ -95,7 +99,7 @@ public record TakenServer(
     } else {
       host.say("%s was upgraded or removed, so PostgreSQL %s stays stopped.", data, version);
     }
-    Durable.delete(host.configuration(RECORD));
+    RECORD.forget(host);
   }
 
   private static void restoreConfiguration(Host host, Path directory) throws IOException {
@@ -111,7 +115,7 @@ public record TakenServer(
   }
 
   /** Starts the server unless it is running, and reports the result. */
-  public void start(Host host) throws IOException {
+  private void start(Host host) throws IOException {
     if (!unit.isEmpty()) {
       new Units(host).startAgain(unit);
     } else if (!control(host, "status").succeeded()) {

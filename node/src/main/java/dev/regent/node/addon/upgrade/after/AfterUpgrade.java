@@ -7,15 +7,15 @@ import dev.regent.node.database.sql.PersistentSession;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.jobs.Job;
+import dev.regent.node.jobs.LongJob;
 import dev.regent.node.runtime.Failures;
-import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +42,8 @@ public final class AfterUpgrade {
   private final OwnTransactions ownTransactions;
   private final FirstWrite firstWrite;
   private final RemainingWork remainingWork;
-  private final AtomicBoolean working = new AtomicBoolean();
+  private final LongJob job =
+      new LongJob("after-upgrade", new Job("collecting statistics after the upgrade", this::work));
 
   public AfterUpgrade(ServerContext server, FirstWrite firstWrite) {
     this.data = server.folder().data;
@@ -53,7 +54,7 @@ public final class AfterUpgrade {
     this.remainingWork = new RemainingWork(server);
   }
 
-  /** Starts the work in the background if this is the primary and the marker file exists. */
+  /** Requests the work if this is the primary and the marker file exists. */
   public void keep() throws SQLException, IOException, InterruptedException {
     boolean marked = Files.exists(data.resolve(MARK));
     if ((!marked && !firstWrite.isOpen())
@@ -62,12 +63,19 @@ public final class AfterUpgrade {
     }
     var unused =
         firstWrite.scanAndCheckUnwritten(); // Scan the WAL now, before PostgreSQL recycles it.
-    if (marked && working.compareAndSet(false, true)) {
-      Threads.virtual("after the upgrade", this::work);
+    if (marked) {
+      job.request();
     }
   }
 
+  public LongJob job() {
+    return job;
+  }
+
   private void work() {
+    if (!Files.exists(data.resolve(MARK))) {
+      return;
+    }
     try {
       long begin = System.nanoTime();
       List<String> databases = new AllDatabases(sessions).names();
@@ -94,8 +102,6 @@ public final class AfterUpgrade {
       LOG.warn(
           "queries may be slow after the upgrade, because statistics are missing; trying again: {}",
           Failures.describe(e));
-    } finally {
-      working.set(false);
     }
   }
 

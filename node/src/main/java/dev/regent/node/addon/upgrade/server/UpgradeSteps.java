@@ -9,6 +9,7 @@ import dev.regent.node.api.ServerContext;
 import dev.regent.node.api.ServerExtension;
 import dev.regent.node.database.roles.Passwords;
 import dev.regent.node.jobs.Job;
+import dev.regent.node.jobs.LongJob;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
@@ -58,6 +59,11 @@ public final class UpgradeSteps implements ServerExtension {
     return List.of(
         new Job("completing the major upgrade", afterUpgrade::keep),
         new Job("recording which passwords a rollback keeps", passwords::recordRoles));
+  }
+
+  @Override
+  public List<LongJob> longJobs() {
+    return List.of(afterUpgrade.job());
   }
 
   @Override

@@ -44,13 +44,13 @@ class RepositoryWatchIT {
       two.member.asFirstPrimary();
       TakeoverMark mark = new TakeoverMark(two.member.settings.dataDirectory());
 
-      mark.write("1");
+      mark.set("1");
       assertThat(problems(two, List.of())).containsExactly(ProblemCode.BACKUP_REPOSITORY_FOREIGN);
       assertThat(one.repository.stanza().systems()).hasSize(1);
 
       assertThat(findings(reported(two)))
           .containsExactly(ProblemCode.ARCHIVING_FAILED, ProblemCode.BACKUP_OVERDUE);
-      mark.write(systemId(one));
+      mark.set(systemId(one));
       assertThat(findings(reported(two))).as("the stanza was just upgraded").isEmpty();
       assertThat(problems(two, List.of())).isEmpty();
       Instant onOtherSystem = Instant.now();

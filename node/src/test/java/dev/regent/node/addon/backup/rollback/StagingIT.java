@@ -80,7 +80,7 @@ class StagingIT {
       assertThat(member.ask("use", member.postgres.directory().useRestored()).systemId())
           .isEqualTo(staged.systemId())
           .isNotEqualTo(original);
-      assertThat(new TakeoverMark(member.settings.dataDirectory()).read()).contains(original);
+      assertThat(new TakeoverMark(member.settings.dataDirectory()).text()).contains(original);
       workspace.clear();
       promote(member, 2);
       assertThat(text(member, ROWS)).isEqualTo("1");

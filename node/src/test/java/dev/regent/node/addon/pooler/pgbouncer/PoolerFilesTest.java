@@ -8,23 +8,28 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PoolerFilesTest {
   @TempDir Path folder;
   private PoolerSettings settings;
   private PoolerFiles files;
+  private final List<String> log = new ArrayList<>();
 
   @BeforeEach
   void prepare() {
     settings =
         new PoolerSettings(
             folder, Optional.of(folder.resolve("second.ini")), folder, "*", 6432, Redirect.DISCARD);
-    files = new PoolerFiles(settings, new PgBouncerVersion(1, 24));
+    files = new PoolerFiles(settings, new PgBouncerVersion(1, 24), log::add);
   }
 
   @Test
@@ -39,6 +44,27 @@ class PoolerFilesTest {
     assertThat(files.update()).isFalse();
     Files.writeString(passwords.resolve("app"), "changed");
     assertThat(files.update()).as("PgBouncer must reload").isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ini, second.ini", "server, second.ini", "users, passwords"})
+  void anEditOfAGeneratedFileIsReportedAndThenKept(String suffix, String source)
+      throws IOException {
+    Path file = folder.resolve("regent-pooler.6432." + suffix);
+    Endpoint primary = new Endpoint("127.0.0.1", 5432, 7626);
+    files.update();
+    files.writeServer(primary);
+    assertThat(files.edit()).isEmpty();
+
+    Files.writeString(file, "added\n", StandardOpenOption.APPEND);
+    assertThat(files.edit()).contains(file + " was edited instead of " + folder.resolve(source));
+
+    PoolerFiles restarted = new PoolerFiles(settings, new PgBouncerVersion(1, 24), log::add);
+    restarted.update();
+    restarted.writeServer(primary);
+    assertThat(restarted.edit()).isEmpty();
+    assertThat(Path.of(file + ".edited")).content().endsWith("added\n");
+    assertThat(log).singleElement().asString().endsWith(file + ".edited");
   }
 
   @Test

@@ -37,7 +37,8 @@ class HandBackTest {
   }
 
   private void handBack(Path memberData) throws IOException {
-    new HandBack(machine.host(), TakenCluster.find(machine.host()).orElseThrow(), memberData).run();
+    new HandBack(machine.host(), TakenCluster.find(machine.host()).orElseThrow(), memberData)
+        .handBack(machine.host());
     assertThat(TakenCluster.find(machine.host())).isEmpty();
   }
 

@@ -1,9 +1,10 @@
-package dev.regent.node.addon.setup.patroni;
+package dev.regent.node.addon.setup.debian;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
 import dev.regent.node.addon.setup.host.Host;
+import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.config.FormerSettings;
@@ -16,19 +17,20 @@ import java.io.InterruptedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 
 /**
- * Compares the parameters of Patroni's leader with Regent's defaults. It keeps those that safety
+ * Compares the parameters of a running server with Regent's defaults. It keeps those that safety
  * does not depend on, and names the others.
  */
 public final class Parameters implements SettingSource {
   /** Regent has other defaults for these than PostgreSQL, so even a default value is kept. */
-  private static final List<String> ALWAYS_KEPT =
-      List.of("log_line_prefix", "max_standby_archive_delay", "max_standby_streaming_delay");
+  private static final List<String> OF_STANDBYS =
+      List.of("max_standby_archive_delay", "max_standby_streaming_delay");
 
   private static final List<String> KEPT_IF_SET =
       List.of(
@@ -58,16 +60,29 @@ public final class Parameters implements SettingSource {
           "wal_receiver_timeout",
           "wal_sender_timeout");
 
+  private static final List<String> ADDITIONS =
+      List.of(
+          "the roles regent, replicator, rewind, regent_pooler and app, and the databases regent_members and app",
+          "lines in pg_hba.conf for those roles and postgres, and for all roles in regent.postgres.clients",
+          "a replication slot regent_NAME for each standby",
+          "the files regent.* in the data directory, where it also writes postgresql.conf, pg_hba.conf and pg_ident.conf",
+          "a directory postgresql.auto.conf.tmp, which blocks ALTER SYSTEM: use regent config set instead");
+
   private final Map<String, JsonNode> loaded = new HashMap<>();
-  private final PatroniServer server;
+  private final LocalServer server;
   private final boolean keepsArchive;
+  private final Optional<String> restoreCommand;
 
   /**
    * Reads the parameters of the running server.
    *
    * @param keepsArchive whether the operator's archive stays, instead of Regent's own backups
+   * @param restoreCommand the command that a supervisor gives only to its replicas
    */
-  public Parameters(Host host, PatroniServer server, boolean keepsArchive) throws IOException {
+  public Parameters(
+      Host host, LocalServer server, boolean keepsArchive, Optional<String> restoreCommand)
+      throws IOException {
+    this.restoreCommand = restoreCommand;
     this.server = server;
     this.keepsArchive = keepsArchive;
     String sql =
@@ -92,17 +107,17 @@ public final class Parameters implements SettingSource {
   }
 
   /** Returns the lines of {@code application.conf} that keep the parameters. */
-  List<String> settings(PatroniCluster cluster) {
-    return lines(cluster, (key, value) -> value);
+  public List<String> settings() {
+    return lines((key, value) -> value);
   }
 
   /** Like {@link #settings}, but without secrets. */
-  List<String> shownSettings(PatroniCluster cluster) {
-    return lines(cluster, SecretSettings::shown);
+  public List<String> shownSettings() {
+    return lines(SecretSettings::shown);
   }
 
-  private List<String> lines(PatroniCluster cluster, BiFunction<String, String, String> filter) {
-    return kept(cluster).entrySet().stream()
+  private List<String> lines(BiFunction<String, String, String> filter) {
+    return kept().entrySet().stream()
         .map(it -> Map.entry("postgres.settings." + it.getKey(), it.getValue()))
         .map(
             it ->
@@ -113,16 +128,17 @@ public final class Parameters implements SettingSource {
         .toList();
   }
 
-  private Map<String, String> kept(PatroniCluster cluster) {
+  private Map<String, String> kept() {
     Map<String, String> kept = new TreeMap<>();
-    ALWAYS_KEPT.forEach(name -> kept.put(name, field(name, "shown")));
+    if (isSupervised()) {
+      OF_STANDBYS.forEach(name -> kept.put(name, field(name, "shown")));
+    }
+    if (isSupervised() || isSet("logging_collector")) {
+      kept.put("log_line_prefix", field("log_line_prefix", "shown"));
+    }
     KEPT_IF_SET.stream().filter(this::isSet).forEach(name -> kept.put(name, value(name)));
-    // Patroni writes restore_command only on a replica. Regent needs both commands to keep the
-    // archive free of gaps.
-    String restore =
-        cluster
-            .setting("/postgresql/recovery_conf/restore_command")
-            .asText(value("restore_command"));
+    // Regent needs both commands to keep the archive free of gaps.
+    String restore = restoreCommand.orElse(value("restore_command"));
     if (keepsArchive && !restore.isEmpty() && isSet("archive_mode") && isSet("archive_command")) {
       kept.put("archive_command", value("archive_command"));
       kept.put("restore_command", restore);
@@ -130,8 +146,25 @@ public final class Parameters implements SettingSource {
     return kept;
   }
 
+  private boolean isSupervised() {
+    return !server.supervisedMembers().isEmpty();
+  }
+
+  /** Prints what the adoption changes, apart from its effects on clients. */
+  public void announce(Host host) throws IOException {
+    host.say(
+        "Regent sets these parameters, for the reasons in docs/reference/differences.md. All others stay:");
+    host.say("  %s", String.join(", ", changed()));
+    host.say("Regent adds these objects:");
+    ADDITIONS.forEach(line -> host.say("  %s", line));
+    if (!isSet("logging_collector")) {
+      host.say(
+          "PostgreSQL will log to %s instead of its present log file.", TakenCluster.MEMBER_LOG);
+    }
+  }
+
   /** Returns the names of the parameters that may get another value. */
-  Set<String> changed(PatroniCluster cluster) throws IOException {
+  private Set<String> changed() throws IOException {
     NodeSettings defaults =
         SettingsReader.readLeniently(() -> SettingsReader.withDefaults(ConfigFactory.empty()))
             .settings();
@@ -149,8 +182,10 @@ public final class Parameters implements SettingSource {
       throw new InterruptedIOException();
     }
     names.retainAll(loaded.keySet());
-    names.removeAll(kept(cluster).keySet());
-    names.remove("synchronous_commit"); // Equivalents translates it.
+    names.removeAll(kept().keySet());
+    if (isSupervised()) {
+      names.remove("synchronous_commit"); // Patroni's level is translated into a setting.
+    }
     return names;
   }
 }
