@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What clients, scripts and backups can see of the database servers at one time. */
@@ -23,6 +24,7 @@ final class Observations {
           "slot", "select slot_name, slot_type from pg_replication_slots where not temporary",
           "role",
               "select rolname, rolsuper, rolreplication, rolcanlogin, rolconnlimit from pg_roles",
+          "schema", "select nspname from pg_namespace where nspname !~ '^pg_'",
           "database", "select datname, datallowconn from pg_database");
 
   private static final String RULES =
@@ -38,6 +40,9 @@ final class Observations {
           "/async",
           "/patroni",
           "/cluster");
+
+  private static final Pattern CHANGES =
+      Pattern.compile("(?<=All others stay:\n).*|data_directory(?= would move)|(?<=a higher )\\w+");
 
   private static final String KEYS =
       """
@@ -76,7 +81,10 @@ final class Observations {
       // A port that had no TLS cannot have a client that checks the certificate.
       String plain = "curl -sm 2 http://%s:8008/health".formatted(each.address());
       if (!WEB.tryToType(plain).succeeded()) {
-        add(each.name() + " certificate", WEB.type(issuer), "certificate");
+        add(
+            each.name() + " certificate",
+            WEB.type(issuer),
+            "would present the member's certificate");
       }
     }
     ARBITER
@@ -94,7 +102,10 @@ final class Observations {
             String name = row.split("\\|", 2)[0];
             String pattern =
                 kind.equals("slot") ? name.replaceFirst("^regent_.*", "regent_NAME") : name;
-            add("%s %s %s".formatted(server.name(), kind, name), row, pattern);
+            add(
+                "%s %s %s".formatted(server.name(), kind, name),
+                row,
+                kind.equals("parameter") ? "parameter " + name : pattern);
           }
         });
     for (String rule : sql(server, RULES).lines().toList()) {
@@ -152,7 +163,8 @@ final class Observations {
   }
 
   /** Describes the differences from the earlier observations that the text does not name. */
-  List<String> unannouncedSince(Observations before, String text) {
+  List<String> unannouncedSince(Observations before, String output) {
+    String text = output + changedParameters(output);
     return Stream.concat(before.values.keySet().stream(), values.keySet().stream())
         .distinct()
         .filter(it -> !Objects.equals(before.values.get(it), values.get(it)))
@@ -160,6 +172,16 @@ final class Observations {
         .map(it -> "%s: %s => %s".formatted(it.title(), before.values.get(it), values.get(it)))
         .sorted()
         .toList();
+  }
+
+  /** A parameter counts only if it is named as a change, because the kept ones are printed too. */
+  private static String changedParameters(String output) {
+    return CHANGES
+        .matcher(output)
+        .results()
+        .flatMap(it -> Stream.of(it.group().split("\\W+")))
+        .map(name -> "\nparameter " + name)
+        .collect(Collectors.joining());
   }
 
   private static boolean isNamed(String words, String text) {

@@ -19,7 +19,12 @@ public final class LongJob {
     Job.Action action =
         () -> {
           isRequested.set(false);
-          job.action().run();
+          try {
+            job.action().run();
+          } catch (Exception e) {
+            request();
+            throw e;
+          }
         };
     plan =
         new PeriodicJob.Plan(actor, new Job(job.name(), action), PAUSE, DEADLINE, isRequested::get);

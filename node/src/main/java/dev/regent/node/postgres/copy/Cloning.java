@@ -164,14 +164,22 @@ public final class Cloning {
     Optional<KeptCopies.Reason> reason =
         new SourceDamage(folder, sessions).afterClone(aside, source, side);
     if (reason.isPresent()) {
+      requireWanted(wanted);
       try {
         replay.untilConsistent(side); // S20: a clone that cannot start replaces nothing.
       } catch (ProgramFailedException e) {
         throw cannotStart(source, String.valueOf(e.getMessage()));
       }
     }
+    requireWanted(wanted);
     folder.side.adoptClone(reason);
     return new Inspection(folder).present();
+  }
+
+  private static void requireWanted(BooleanSupplier wanted) {
+    if (!wanted.getAsBoolean()) {
+      throw new PostgresException("the clone was cancelled");
+    }
   }
 
   private static PostgresException cannotStart(Upstream source, String reason) {

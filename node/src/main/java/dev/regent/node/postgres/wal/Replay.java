@@ -34,6 +34,15 @@ public record Replay(DataFolder folder, Configuration configuration, Commands co
       lc_messages = 'C'
       """;
 
+  /** The clone's configuration may name files in the directory that it will replace. */
+  private static final String TRIAL =
+      """
+      recovery_target = immediate
+      restore_command = 'false'
+      logging_collector = off
+      ssl = off
+      """;
+
   /**
    * The error that PostgreSQL 15 to 19 reports if the recovery target lies before the end of the
    * backup.
@@ -75,7 +84,7 @@ public record Replay(DataFolder folder, Configuration configuration, Commands co
   public void untilConsistent(Path clone) throws IOException, InterruptedException {
     // A standby would wait for missing WAL, whereas an archive recovery fails.
     Durable.rename(clone.resolve("standby.signal"), clone.resolve("recovery.signal"));
-    run(clone, "recovery_target = immediate\nrestore_command = 'false'\nlogging_collector = off\n");
+    run(clone, TRIAL + RuntimeSettings.line("data_directory", clone.toString()));
     Durable.rename(clone.resolve("recovery.signal"), clone.resolve("standby.signal"));
   }
 

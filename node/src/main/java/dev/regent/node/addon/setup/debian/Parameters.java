@@ -44,9 +44,11 @@ public final class Parameters implements SettingSource {
   private static final List<String> MANAGED =
       List.of(
           "config_file",
+          "external_pid_file",
           "hba_file",
           "hot_standby_feedback",
           "ident_file",
+          "log_replication_commands",
           "max_replication_slots",
           "max_wal_senders",
           "primary_conninfo",
@@ -63,10 +65,12 @@ public final class Parameters implements SettingSource {
   private static final List<String> ADDITIONS =
       List.of(
           "the roles regent, replicator, rewind, regent_pooler and app, and the databases regent_members and app",
-          "lines in pg_hba.conf for those roles and postgres, and for all roles in regent.postgres.clients",
+          "the schema regent in the database postgres",
+          "lines in pg_hba.conf for those roles, postgres and regent_any_client",
+          "lines in pg_hba.conf that reject all roles on the Unix socket and for physical replication",
           "a replication slot regent_NAME for each standby",
           "the files regent.* in the data directory, where it also writes postgresql.conf, pg_hba.conf and pg_ident.conf",
-          "a directory postgresql.auto.conf.tmp, which blocks ALTER SYSTEM: use regent config set instead");
+          "a block of ALTER SYSTEM: use regent config set instead");
 
   private final Map<String, JsonNode> loaded = new HashMap<>();
   private final LocalServer server;
@@ -183,6 +187,19 @@ public final class Parameters implements SettingSource {
     }
     names.retainAll(loaded.keySet());
     names.removeAll(kept().keySet());
+    // Regent runs a kept pair of commands itself.
+    if (!keepsArchive || kept().containsKey("archive_command")) {
+      names.addAll(List.of("archive_command", "restore_command"));
+    }
+    if (!keepsArchive) {
+      names.addAll(List.of("archive_mode", "archive_timeout"));
+    }
+    if (value("log_destination").equals("syslog")) {
+      names.add("log_destination");
+    }
+    if (FormerSettings.SUPERFLUOUS.stream().anyMatch(value(FormerSettings.PRELOADED)::contains)) {
+      names.add(FormerSettings.PRELOADED);
+    }
     if (isSupervised()) {
       names.remove("synchronous_commit"); // Patroni's level is translated into a setting.
     }

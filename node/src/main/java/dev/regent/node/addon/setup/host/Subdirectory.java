@@ -46,7 +46,10 @@ public record Subdirectory(Host host, Path data) {
   public Optional<String> effectOfLeaving() {
     return DataLocation.of(data).equals(data)
         ? Optional.empty()
-        : Optional.of(effect(path(), data));
+        : Optional.of(
+            effect(path(), data)
+                + ". Then move any folder %1$s.kept, %1$s.former, %1$s.backup or %1$s.restore out of it, because base backups would copy it"
+                    .formatted(DataLocation.SUBDIRECTORY));
   }
 
   private static String effect(Path from, Path to) {

@@ -21,9 +21,10 @@ public record Guide(Host host, PatroniServer server, Obstacles checks, Parameter
   private static final String HBA = "postgres.hba";
   private static final List<String> AFTER_RETURN =
       List.of(
-          "the roles regent, rewind and regent_pooler, and the database regent_members, until you drop them",
+          "the roles regent, replicator, rewind, regent_pooler and app with their passwords, the databases regent_members and app, and the schema regent",
           "the timelines of Regent's promotions, also in Patroni's key history",
-          "higher values of max_wal_senders and max_replication_slots on a replica, until its next restart");
+          "synchronous_mode stays off until you enable it",
+          "a higher max_wal_senders on a replica, until its next restart");
 
   /** Returns a member's entry in {@code regent.members}, with the equivalents of its tags. */
   public String entry(ListedMember member, Ports ports) {
@@ -89,6 +90,9 @@ public record Guide(Host host, PatroniServer server, Obstacles checks, Parameter
             + String.join(
                 ", ", checks.cluster().members().stream().map(PatroniCluster.Node::slot).toList()));
     print("Notes:", notes);
+  }
+
+  public void printReturn() {
     print("After a return to Patroni, these changes remain:", AFTER_RETURN);
   }
 

@@ -107,6 +107,7 @@ public final class FromPatroni {
 
     guide.printEquivalents(create.cluster(), members, create.ports());
     guide.print("Effects on clients, which you must fix or accept with --accept-changes:", changes);
+    guide.printReturn();
     if (!changes.isEmpty() && !acceptChanges) {
       obstacles.add("the effects on clients above have not been accepted");
     }

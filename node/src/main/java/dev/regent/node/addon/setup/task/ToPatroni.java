@@ -133,16 +133,7 @@ public record ToPatroni(Host host, boolean acceptChanges) {
     }
     require(obstacles);
     if (primary) {
-      withdrawVotes(settings);
-      // In maintenance mode, the primary does not hand over when it stops, and the voters stay.
-      host.programs().run("regent", "pause").orFail();
-      if (status(settings)
-          .filter(ToPatroni::isIrreplaceable)
-          .filter(ClusterStatus::isPaused)
-          .isEmpty()) {
-        throw new SetupException(
-            "this member is no longer the primary, or another member has started: run regent resume, and see regent status");
-      }
+      pauseWithoutRivals(settings);
       release.reserveWal(settings.postgres().port());
       host.say("Stopping the node and its PostgreSQL, which disconnects the clients.");
     }
@@ -152,17 +143,31 @@ public record ToPatroni(Host host, boolean acceptChanges) {
   /**
    * A member that runs no node may be only stopped, so it must lose its vote before it can start.
    */
-  private void withdrawVotes(NodeSettings settings) throws IOException {
-    if (isIrreplaceable(settings)) {
+  private void pauseWithoutRivals(NodeSettings settings) throws IOException {
+    if (isIrreplaceable(settings) || status(settings).filter(ClusterStatus::isPaused).isPresent()) {
+      pause(settings);
       return;
     }
-    host.say("Withdrawing the votes of the members that do not run.");
+    host.say("Withdrawing the votes of the members that do not run. This resets %s.", ABSENCE);
     long millis = Math.max(settings.timing().lease().toMillis(), SHORT_ABSENCE.toMillis());
     host.programs().run("regent", "config", "set", ABSENCE, millis + "ms").orFail();
-    if (!host.network().await(WITHDRAWAL, () -> isIrreplaceable(settings))) {
+    try {
+      var unused = host.network().await(WITHDRAWAL, () -> isIrreplaceable(settings));
+      pause(settings);
+    } finally {
       host.programs().run("regent", "config", "unset", ABSENCE);
+    }
+  }
+
+  /** In maintenance mode, the primary does not hand over when it stops, and the voters stay. */
+  private void pause(NodeSettings settings) throws IOException {
+    host.programs().run("regent", "pause").orFail();
+    if (status(settings)
+        .filter(ToPatroni::isIrreplaceable)
+        .filter(ClusterStatus::isPaused)
+        .isEmpty()) {
       throw new SetupException(
-          "the other members could still elect a second primary: run regent resume if the cluster is paused, and see regent status");
+          "another member is the primary, or could be elected: run regent resume, check regent status, and repeat this command");
     }
   }
 
