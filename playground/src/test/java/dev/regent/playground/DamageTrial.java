@@ -232,7 +232,8 @@ final class DamageTrial implements AutoCloseable {
     Set<Integer> stored = storedRows();
     cluster.start();
     if (reach == Reach.SOURCE_OF_A_CLONE) {
-      new Operator(cluster, standby.name()).types("reinit", standby.name(), "--force");
+      new Operator(cluster, standby.name())
+          .types("reinit", standby.name(), "--force", "--yes", "--timeout=30");
     }
     Health health = awaitIntact(SHARED_DAMAGE_TIMEOUT);
     boolean isNoticed = SERVER_ERROR.matcher(after(primary.postgresLog(), logged)).find();
@@ -319,7 +320,7 @@ final class DamageTrial implements AutoCloseable {
     return awaitIntact() == Health.INTACT;
   }
 
-  private static void delete(Path folder) throws IOException {
+  static void delete(Path folder) throws IOException {
     if (Files.exists(folder)) {
       try (Stream<Path> tree = Files.walk(folder)) {
         tree.sorted(Comparator.reverseOrder()).forEach(each -> each.toFile().delete());

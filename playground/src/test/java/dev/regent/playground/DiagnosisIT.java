@@ -156,6 +156,10 @@ final class DiagnosisIT {
     trial.await("the standby serves", now -> now.serves(standby.name()));
     drill.expect(MEMBER_UNREACHABLE, STOPPED, primary);
     primary.start();
+    trial.redundant();
+    // After a restart of all members, Regent reports a commit that was still waiting for the
+    // standby.
+    DamageTrial.delete(trial.file(primary, "data.kept"));
     drill.expectHealthy();
   }
 
