@@ -213,6 +213,7 @@ final class DamageTrial implements AutoCloseable {
     Member standby = trial.standby();
     DamageTargets first = new DamageTargets(cluster, primary, database);
     DamageTargets second = new DamageTargets(cluster, standby, database);
+    String copy = copyOf(primary);
     boolean isRunning = random.nextBoolean();
     if (!isRunning) {
       List.of(primary, standby).parallelStream().forEach(Member::kill);
@@ -245,6 +246,14 @@ final class DamageTrial implements AutoCloseable {
           case BROKEN -> isReported() ? Outcome.REPORTED : Outcome.NEITHER;
         };
     boolean isKept = areKept(stored);
+    // The standby is replaced, because it has its own damage or a clone of the primary's.
+    boolean isReusable =
+        isKept
+            && outcome == Outcome.UNNOTICED
+            && trial.primary().equals(primary)
+            && copyOf(primary).equals(copy)
+            && cleanUp(damages.getFirst(), first.group(file), false, primary)
+            && replace(standby);
     String description =
         "%s, %s, %s%s"
             .formatted(
@@ -253,7 +262,9 @@ final class DamageTrial implements AutoCloseable {
                 damages,
                 health == Health.INTACT && isKept ? "" : " | " + lastFailure);
     return new Result(
-        isKept ? outcome : Outcome.NEITHER, description.replace(cluster.folder() + "/", ""), false);
+        isKept ? outcome : Outcome.NEITHER,
+        description.replace(cluster.folder() + "/", ""),
+        isReusable);
   }
 
   private Set<Integer> storedRows() throws IOException {
@@ -316,6 +327,7 @@ final class DamageTrial implements AutoCloseable {
   private boolean replace(Member member) throws IOException {
     member.stop();
     delete(cluster.folder().resolve(member.name()).resolve("data"));
+    delete(cluster.folder().resolve(member.name()).resolve("data.kept"));
     member.start();
     return awaitIntact() == Health.INTACT;
   }

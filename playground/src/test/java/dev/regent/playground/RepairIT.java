@@ -38,6 +38,7 @@ final class RepairIT {
     try (Client client = Client.of(primary, trial.cluster().passwordFile())) {
       client.run(
           "create table t with (autovacuum_enabled = off) as select generate_series(1, 1000)");
+      client.run("vacuum freeze t"); // A later reader would log the pages again, for their hints.
       return "data/" + client.text("select pg_relation_filepath('t')");
     }
   }
