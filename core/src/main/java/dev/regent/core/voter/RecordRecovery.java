@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Rebuilds a missing witness record from the answers of the other witnesses (S2). This is a pure
@@ -29,7 +30,7 @@ public final class RecordRecovery {
   /**
    * Rebuilds the record, or returns empty until enough members have answered.
    *
-   * @param others all other configured members
+   * @param others all other members that this node knows
    * @param answers their answers so far
    * @return a record with the highest promise and the newest cluster state among the answers, or a
    *     blank record if the whole cluster is new
@@ -81,10 +82,18 @@ public final class RecordRecovery {
     }
     // Every other member must have answered, and must have its own record. The exception is a
     // non-voter that answers without a record: it cannot have voted or been a candidate.
+    // The configuration may be outdated, so the cluster state's members must answer too.
     return !mayHaveBeenSoleVoter(me, newest.get())
-        && others.stream()
+        && Stream.concat(others.stream(), membersOf(newest.get()))
+            .filter(member -> !member.equals(me))
             .filter(member -> voters.contains(member) || !answers.containsKey(member))
             .allMatch(recorded::contains);
+  }
+
+  private static Stream<MemberId> membersOf(ClusterState state) {
+    return Stream.concat(
+        state.voters().members().stream(),
+        state.memberList().stream().flatMap(it -> it.names().stream()));
   }
 
   /**

@@ -91,6 +91,23 @@ class RecordRecoveryTest {
         .isPresent();
   }
 
+  /** The configuration still lists a removed member instead of pg-slave, which is a voter. */
+  @Test
+  void s2AVoterThatTheConfigurationLacksMustAnswerToo() {
+    MemberId removed = new MemberId("removed");
+    Answer.Known stale = known(5, Optional.of(Records.clusterState()), Optional.empty(), 0);
+    Map<MemberId, Answer.Known> answers =
+        new HashMap<>(Map.of(Records.MASTER, stale, removed, stale));
+    Set<MemberId> configured = Set.copyOf(answers.keySet());
+    assertThat(RecordRecovery.recover(Records.CLUSTER, Records.ARBITER, false, configured, answers))
+        .isEmpty();
+
+    answers.put(Records.SLAVE, known(6, Optional.of(Records.clusterState()), Optional.empty(), 0));
+    assertThat(RecordRecovery.recover(Records.CLUSTER, Records.ARBITER, false, configured, answers))
+        .map(WitnessRecord::promise)
+        .contains(new Epoch(6));
+  }
+
   @Test
   void s2ARecoveredRecordHasTheHighestValuesThatAnyOtherWitnessKnows() {
     ClusterState older = Records.clusterState();
