@@ -236,11 +236,15 @@ final class SettingsDraft {
     Duration heartbeat = section.duration("heartbeat-interval");
     Duration lease = section.duration("lease");
     Duration unresponsive = section.duration("unresponsive-after");
+    Duration witnessGone = section.duration("witness-gone-after");
     if (section.isDefault("lease")) {
       // The process fence ends all sessions before its lease expires, so adapting would be too
       // late.
       Duration least = fence.kind() == Fence.Kind.PROCESS ? Rules.LONGEST_ADAPTED_LEASE : lease;
       lease = atLeast(least, HEARTBEATS_PER_LEASE, heartbeat);
+      if (isAtLeast(witnessGone, 1, section.duration("lease"))) {
+        witnessGone = atLeast(witnessGone, 1, lease); // 0.5.0 accepted such a value.
+      }
     } else if (section.isDefault("heartbeat-interval")
         && !isAtLeast(lease, HEARTBEATS_PER_LEASE, heartbeat)) {
       heartbeat = Duration.ofMillis(Math.max(1, lease.toMillis() / HEARTBEATS_PER_LEASE));
@@ -258,7 +262,7 @@ final class SettingsDraft {
             section.duration("resign-hold"),
             section.duration("probe-interval"),
             section.duration("down-after"),
-            section.duration("witness-gone-after"),
+            witnessGone,
             unresponsive);
     section.rejectUnknownKeys();
     return timing;

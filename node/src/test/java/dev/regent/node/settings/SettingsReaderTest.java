@@ -432,6 +432,14 @@ class SettingsReaderTest {
   }
 
   @Test
+  void theProcessFencesLongerLeaseExtendsAShortAbsenceInsteadOfRejectingIt() {
+    NodeSettings settings =
+        read(THREE + "regent {fence.kind = process, timing.witness-gone-after = 2s}");
+
+    assertThat(settings.timing().witnessGone()).hasSeconds(5);
+  }
+
+  @Test
   void allMistakesAreReportedInOneLine() {
     assertThat(complaint(THREE + "regent.timing.lease = soon\nregent.fence.knd = nftables"))
         .isEqualTo(
