@@ -82,7 +82,7 @@ public final class JdbcPostgres implements Postgres {
   /** Returns the work that needs an actor of its own, including that of the extensions. */
   public List<PeriodicJob.Plan> backgroundJobs() {
     return Stream.concat(
-            Stream.of(jobs.textIndexes.job(), jobs.deletion, server.analysis),
+            Stream.of(jobs.textIndexes.job(), jobs.deletion, server.afterPromotion),
             files.extensions().stream().flatMap(it -> it.longJobs().stream()))
         .map(LongJob::plan)
         .toList();

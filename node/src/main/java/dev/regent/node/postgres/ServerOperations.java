@@ -33,6 +33,7 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -73,8 +74,10 @@ final class ServerOperations implements Server {
   /** Whether the server was promoted, and has not been told to stop since. */
   private volatile BooleanSupplier promoted = () -> false;
 
-  final LongJob analysis =
-      new LongJob("analysis", new Job("analyzing the tables after a promotion", this::analyze));
+  final LongJob afterPromotion =
+      new LongJob(
+          "after-promotion",
+          new Job("analyzing the tables after a promotion", this::completePromotion));
 
   private volatile Running running = new Running("", 0);
   private volatile Position confirmed = Position.NONE;
@@ -204,14 +207,22 @@ final class ServerOperations implements Server {
           promoted = isCurrent;
           suspendInside(WORKER_SUSPENSION_DELAY);
           files.foreignFiles().moveUnreadable(); // The old primary is about to rewind.
-          analysis.request();
+          afterPromotion.request();
           return record;
         });
   }
 
-  private void analyze() throws InterruptedException {
+  private void completePromotion() throws InterruptedException {
     BooleanSupplier isCurrent = promoted;
-    new VacuumCounters(sessions, () -> isCurrent.getAsBoolean() && process.isRunning()).restore();
+    BooleanSupplier isPrimary = () -> isCurrent.getAsBoolean() && process.isRunning();
+    try {
+      if (isPrimary.getAsBoolean()) {
+        checkpoints.run(); // pgBackRest takes no backup until pg_control has the new timeline.
+      }
+    } catch (SQLException | IOException e) {
+      // PostgreSQL completes its own checkpoint within minutes.
+    }
+    new VacuumCounters(sessions, isPrimary).restore();
   }
 
   @Override

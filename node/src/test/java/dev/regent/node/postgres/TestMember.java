@@ -280,7 +280,9 @@ public final class TestMember implements AutoCloseable {
   /** Stands in for the actors of the jobs. The analysis would change the tables of every test. */
   private static void runBackgroundJobs(JdbcPostgres server) {
     List<Plan> plans =
-        server.backgroundJobs().stream().filter(it -> !it.actor().equals("analysis")).toList();
+        server.backgroundJobs().stream()
+            .filter(it -> !it.actor().equals("after-promotion"))
+            .toList();
     try {
       while (true) {
         for (Plan plan : plans) {
