@@ -29,6 +29,7 @@ final class AuthorityIT {
     Path work = cluster.folder().resolve("authorities");
     cluster.plan().account().makeFolder(work);
     shell(cluster, work, "cp -r %s regent".formatted(certificates));
+    trial.redundant(); // A PostgreSQL that starts later loads the new files without a log line.
     Load load = trial.write();
     List<String> steps = steps();
 
