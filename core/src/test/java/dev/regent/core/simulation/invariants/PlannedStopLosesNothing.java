@@ -59,7 +59,11 @@ public final class PlannedStopLosesNothing implements Invariant {
   /** The successor may learn of the resignation before any witness has stored it. */
   private static boolean isShuttingDown(MemberId primary, Overview all) {
     return all.members().stream()
-        .anyMatch(member -> member.me().equals(primary) && member.server().isPrimary());
+        .anyMatch(
+            member ->
+                member.me().equals(primary)
+                    && member.server().isPrimary()
+                    && !member.server().isShutDown());
   }
 
   /** Whether a member became a candidate before that primary resigned. */

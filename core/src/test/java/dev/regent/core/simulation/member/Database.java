@@ -250,6 +250,7 @@ public final class Database {
         LOOK,
         () -> {
           if (server.hasAll(successor)) {
+            server.completeShutdown();
             var end = server.directory().flushed().position();
             node.later(0, () -> node.tell(new Event.ShutDown(end)));
           } else if (server.streamsTo(successor)) {

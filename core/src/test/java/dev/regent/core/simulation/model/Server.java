@@ -63,6 +63,7 @@ public final class Server {
 
   private boolean recovery;
   private boolean stopping;
+  private boolean shutDown;
   private Epoch promotionEpoch = Epoch.NONE;
   private Level level;
   private boolean reliesOnMemory;
@@ -399,6 +400,7 @@ public final class Server {
     recovery = inRecovery || !directory().isPrimarys();
     accepting = false;
     stopping = false;
+    shutDown = false;
     stalledUntil = 0;
     unconfirmed = -1;
     reception = null;
@@ -618,6 +620,15 @@ public final class Server {
     stopping = true;
     waiting.endAll();
     log();
+  }
+
+  /** Notes that the last record is written and sent, although some processes still run. */
+  public void completeShutdown() {
+    shutDown = true;
+  }
+
+  public boolean isShutDown() {
+    return shutDown;
   }
 
   /** Whether all WAL is flushed, and every streaming standby has it. */
