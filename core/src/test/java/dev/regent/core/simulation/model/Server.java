@@ -144,9 +144,11 @@ public final class Server {
     return former;
   }
 
-  /** Whether this copy is the data directory or the former one. */
+  /** Like the real check, this ignores the former directory if the current one has its system. */
   public boolean hasIntact(Copy copy) {
-    DataDirectory kept = runsOn(copy) ? directory : former;
+    boolean hidesFormer =
+        directory != null && former != null && directory.systemId().equals(former.systemId());
+    DataDirectory kept = runsOn(copy) || hidesFormer ? directory : former;
     return kept != null && kept.copy().equals(copy) && !kept.isDamaged();
   }
 
