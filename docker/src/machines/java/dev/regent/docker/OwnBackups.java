@@ -11,8 +11,9 @@ final class OwnBackups {
 
   private static final String RESTORE =
       """
+      cd /
       install -d -o postgres -g postgres -m 700 /srv/restored
-      %s --pg1-path=/srv/restored --set="$(ls /shared/backup/shop | grep -m 1 'F$')" restore
+      runuser -u postgres -- pgbackrest --stanza=shop --pg1-path=/srv/restored --set="$(ls /shared/backup/shop | grep -m 1 'F$')" restore
       cd /srv/restored
       printf 'port = 5544\\nhot_standby = off\\n' >postgresql.conf
       echo 'local all all trust' >pg_hba.conf
@@ -35,7 +36,7 @@ final class OwnBackups {
   static void assertRestorable(Machine primary) {
     sql(primary, "create table last_change as select 'archived' as state");
     primary.type(BACKREST + "check");
-    primary.type(RESTORE.formatted(BACKREST));
+    primary.type(RESTORE);
     String query = "runuser -u postgres -- psql -p 5544 -XAtc ";
     new Await()
         .until(

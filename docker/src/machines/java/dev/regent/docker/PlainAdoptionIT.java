@@ -19,10 +19,10 @@ final class PlainAdoptionIT {
       cat >>/etc/postgresql/17/main/postgresql.conf <<END
       listen_addresses = '*'
       logging_collector = on
-      log_line_prefix = '%%t [%%p] '
+      log_line_prefix = '%t [%p] '
       tcp_keepalives_idle = 300
       archive_mode = on
-      archive_command = '%s'
+      archive_command = 'ARCHIVE'
       END
       echo 'host shop shop 10.0.7.0/24 scram-sha-256' >>/etc/postgresql/17/main/pg_hba.conf
       systemctl restart postgresql@17-main""";
@@ -38,7 +38,7 @@ final class PlainAdoptionIT {
     for (Machine each : new Machine[] {FIRST, SECOND, ARBITER}) {
       each.type("apt install --no-install-recommends ./regent.deb");
     }
-    FIRST.type(SERVER.formatted(OwnBackups.ARCHIVE));
+    FIRST.type(SERVER.replace("ARCHIVE", OwnBackups.ARCHIVE));
     sql(FIRST, "create role shop login password 'one'");
     sql(FIRST, "create database shop owner shop");
     OwnBackups.configure(FIRST);

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Area("postgres")
 class TextIndexesIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration LOOK = Duration.ofMillis(20);
 
   private static final String FILES =
       "select string_agg(relname || relfilenode, ' ' order by relname) from pg_class"
