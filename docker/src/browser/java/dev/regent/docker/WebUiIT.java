@@ -94,7 +94,8 @@ final class WebUiIT {
     page.setViewportSize(390, 844);
     var remedy = page.locator("#problems > li:first-child > .remedy").boundingBox();
     assertThat(Objects.requireNonNull(remedy).y).isLessThan(844);
-    assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
+    // A scroll bar may take a part of the width.
+    assertThat(page.evaluate("document.documentElement.scrollWidth <= 390")).isEqualTo(true);
     page.setViewportSize(1000, 560);
   }
 
