@@ -72,10 +72,13 @@ final class WitnessQueue {
 
   private void recall(MemberId from, Answer.Known known, Set<MemberId> others) {
     if (witness.isSilent()) {
-      boolean all = node.environment().keeps(ShellClause.S2_EVERY_OTHER_ANSWERS);
-      witness
-          .recall(from, known, all ? others : Set.of(from))
-          .ifPresent(record -> write(record, () -> {}));
+      if (!node.environment().keeps(ShellClause.S2_EVERY_OTHER_ANSWERS)) {
+        // The first answer stands for those of all other members.
+        for (MemberId other : others) {
+          var unused = witness.recall(other, known, others);
+        }
+      }
+      witness.recall(from, known, others).ifPresent(record -> write(record, () -> {}));
     }
   }
 
