@@ -105,12 +105,14 @@ abstract class LayoutCases {
   @Order(30)
   void theReturnKeepsTheClientsSlotsAndChangesOnlyWhatWasNamed() {
     sql(FIRST, "select pg_create_physical_replication_slot('walbox', true)");
+    FIRST.type("regent config set timing.witness-gone-after 7m");
     ARBITER.type("regent setup --to-patroni");
     String rejection = FIRST.tryToType("regent setup --to-patroni 2>&1").output();
     assertThat(rejection).contains("would drop the slots");
     FIX.matcher(rejection).results().forEach(fix -> FIRST.type(fix.group()));
 
     String output = FIRST.type("regent setup --to-patroni --accept-changes");
+    assertThat(SECOND.type("regent config show timing.witness-gone-after")).contains("= 7m");
     SECOND.type("regent setup --to-patroni --accept-changes");
     SECOND.type(output.replaceFirst("(?s).*has returned, run: ([^\n]*).*", "$1 --wait"));
     PatroniMachines.awaitReplica(FIRST, SECOND);

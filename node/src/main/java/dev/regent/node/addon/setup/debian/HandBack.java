@@ -1,6 +1,5 @@
 package dev.regent.node.addon.setup.debian;
 
-import dev.regent.node.addon.setup.host.FormerServer;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.Units;
@@ -19,25 +18,12 @@ import java.util.stream.Collectors;
  *
  * @param memberData the data directory that the member has used
  */
-public record HandBack(Host host, TakenCluster taken, Path memberData) implements FormerServer {
+public record HandBack(Host host, TakenCluster taken, Path memberData) {
   /** Matches the limits and {@code wal_level} in the output of {@code pg_controldata}. */
   private static final Pattern LIMIT =
       Pattern.compile("(?m)^(max_\\w+|wal_level) setting: +(\\w+)$");
 
-  @Override
-  public void unprotect() throws IOException {
-    taken.unprotect();
-  }
-
-  @Override
-  public void restart(Host host, boolean wasActive) throws IOException {
-    if (wasActive) {
-      new Units(host).startAgain(taken.unit());
-    }
-  }
-
-  @Override
-  public void handBack(Host host) throws IOException {
+  void run() throws IOException {
     taken.unprotect();
     Optional<DebianCluster> found = Optional.empty();
     if (taken.exists()) {

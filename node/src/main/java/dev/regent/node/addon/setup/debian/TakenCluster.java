@@ -1,5 +1,6 @@
 package dev.regent.node.addon.setup.debian;
 
+import dev.regent.node.addon.setup.host.FormerServer;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
@@ -17,7 +18,7 @@ import java.util.Optional;
  * would delete the member's data. The cluster stays registered, because that keeps {@code apt
  * autoremove} from removing the package.
  */
-public record TakenCluster(Host host, String version, String name) {
+public record TakenCluster(Host host, String version, String name) implements FormerServer {
   private static final String RECORD = "taken";
   private static final String MARK = "# Added by regent setup";
   private static final String CREATION = "/etc/postgresql-common/createcluster.d";
@@ -41,7 +42,7 @@ public record TakenCluster(Host host, String version, String name) {
    *
    * @param memberData the data directory that the member will use
    */
-  public static void take(Host host, DebianCluster cluster, Path memberData) throws IOException {
+  static void take(Host host, DebianCluster cluster, Path memberData) throws IOException {
     TakenCluster taken = record(host, cluster);
     Units units = new Units(host);
     units.control("stop", taken.unit());
@@ -91,6 +92,18 @@ public record TakenCluster(Host host, String version, String name) {
         taken.forget();
       }
     }
+  }
+
+  @Override
+  public void restart(boolean wasActive) throws IOException {
+    if (wasActive) {
+      new Units(host).startAgain(unit());
+    }
+  }
+
+  @Override
+  public void handBack(Path memberData) throws IOException {
+    new HandBack(host, this, memberData).run();
   }
 
   String unit() {
@@ -151,6 +164,7 @@ public record TakenCluster(Host host, String version, String name) {
   }
 
   /** Reverts {@link #protect}. */
+  @Override
   public void unprotect() throws IOException {
     Files.deleteIfExists(creationSettings());
     if (!exists()) {

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.setup.host;
 
 import java.io.IOException;
+import java.nio.file.Path;
 
 /** A {@link LocalServer} that setup has taken over, and has recorded so that it can return it. */
 public interface FormerServer {
@@ -12,8 +13,12 @@ public interface FormerServer {
    *
    * @param wasActive whether its systemd unit was active before the join
    */
-  void restart(Host host, boolean wasActive) throws IOException;
+  default void restart(boolean wasActive) throws IOException {}
 
-  /** Returns the server after the node has stopped, and forgets it. This can be repeated. */
-  void handBack(Host host) throws IOException;
+  /**
+   * Returns the server after the node has stopped.
+   *
+   * @param memberData the data directory that the member has used
+   */
+  void handBack(Path memberData) throws IOException;
 }

@@ -3,8 +3,10 @@ package dev.regent.node.addon.setup.patroni;
 import dev.regent.node.addon.setup.debian.HandBack;
 import dev.regent.node.addon.setup.debian.MemberSlots;
 import dev.regent.node.addon.setup.debian.ServerFiles;
+import dev.regent.node.addon.setup.host.FormerServer;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
+import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.config.FormerConfiguration;
 import dev.regent.node.disk.DataLocation;
@@ -13,7 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Makes a member's data directory fit for Patroni again. Every step can be repeated. */
-public record Release(Host host, PatroniServer server) {
+public record Release(Host host, PatroniServer server) implements FormerServer {
   /** Restores each saved file atomically. The directory blocks ALTER SYSTEM. */
   private static final String RESTORE =
       """
@@ -43,7 +45,10 @@ public record Release(Host host, PatroniServer server) {
   }
 
   /** Leaves a standby that no unit runs, because Patroni stays blocked. */
-  public void leaveStopped(Path data) throws IOException {
+  @Override
+  public void handBack(Path memberData) throws IOException {
+    Path data = memberData.equals(server.directory()) ? server.data() : memberData;
+    new Subdirectory(host, server.data()).leave();
     if (Configuration.isIn(data)) {
       restoreConfiguration(data);
       HandBack.makeStandby(host, server.programs(), data);

@@ -98,13 +98,14 @@ final class BeforeJoin {
     Undo undo = new Undo(host);
     undo.stop(ports);
     units.run("reset-failed", Units.MEMBER);
+    Optional<FormerServer> former = undo.formerServer();
     if (hasStarted && hasDatabase()) {
       host.say("Clients may have written to the member's database, so its files are kept.");
-      undo.release();
+      undo.release(former);
       return;
     }
     new SupervisorGuard(host).explain();
-    Optional<FormerServer> former = undo.formerServer();
+
     if (former.isPresent()) {
       former.get().unprotect();
     }
@@ -119,7 +120,7 @@ final class BeforeJoin {
     }
     units.control("daemon-reload");
     if (former.isPresent()) {
-      former.get().restart(host, wasActive);
+      former.get().restart(wasActive);
     }
     host.say("The join has failed, and its changes have been undone.");
   }

@@ -3,9 +3,7 @@ package dev.regent.node.addon.setup.task;
 import dev.regent.node.addon.setup.bundle.ClusterFolder;
 import dev.regent.node.addon.setup.bundle.MemberFiles;
 import dev.regent.node.addon.setup.bundle.Ports;
-import dev.regent.node.addon.setup.debian.DebianCluster;
 import dev.regent.node.addon.setup.debian.InPlaceAdoption;
-import dev.regent.node.addon.setup.debian.TakenCluster;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.Memory;
@@ -15,8 +13,6 @@ import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.TemporaryFolder;
 import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.addon.setup.patroni.PatroniServer;
-import dev.regent.node.addon.setup.unlisted.TakenServer;
-import dev.regent.node.addon.setup.unlisted.UnlistedServer;
 import dev.regent.node.api.AddOn;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.database.supervisors.Supervisor;
@@ -133,7 +129,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     if (ofPatroni.isPresent()) {
       // Patroni keeps running the server during the preparation.
       Rollback.onFailure(() -> prepare(files, settings, existing), before::restore);
-      ofPatroni.get().record(host);
+      ofPatroni.get().take(host, ofPatroni.get().data());
       takeOver(ofPatroni.get());
     } else {
       Rollback.onFailure(() -> start(files, settings, existing), before::restore);
@@ -226,10 +222,10 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     if (adoption.isPresent()) {
       LocalServer server = existing.orElseThrow();
       host.say("Stopping %s, which disconnects its clients.", server.title());
-      take(server, adoption.get().directory());
+      server.take(host, adoption.get().directory());
       adoption.get().mark();
     } else if (existing.isPresent()) {
-      take(existing.get(), host.path(settings.postgres().dataDirectory()));
+      existing.get().take(host, host.path(settings.postgres().dataDirectory()));
     }
     Programs.Result started = new Units(host).run("enable", "--now", Units.MEMBER);
     if (!started.succeeded()) {
@@ -241,14 +237,6 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
       adoption.get().await();
     }
     finish();
-  }
-
-  private void take(LocalServer server, Path memberData) throws IOException {
-    if (server instanceof DebianCluster cluster) {
-      TakenCluster.take(host, cluster, memberData);
-    } else if (server instanceof UnlistedServer unlisted) {
-      TakenServer.take(host, unlisted);
-    }
   }
 
   /** Replaces the files of an earlier membership with the bundle's, and keeps all other files. */

@@ -14,6 +14,7 @@ import dev.regent.node.addon.setup.patroni.Takeover;
 import dev.regent.node.addresses.PathProbe;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.NodeSettings;
+import dev.regent.protocol.messages.SettingValue;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.text.PlainJson;
@@ -144,19 +145,36 @@ public record ToPatroni(Host host, boolean acceptChanges) {
    * A member that runs no node may be only stopped, so it must lose its vote before it can start.
    */
   private void pauseWithoutRivals(NodeSettings settings) throws IOException {
-    if (isIrreplaceable(settings) || status(settings).filter(ClusterStatus::isPaused).isPresent()) {
+    if (status(settings).filter(it -> isIrreplaceable(it) || it.isPaused()).isPresent()) {
       pause(settings);
       return;
     }
-    host.say("Withdrawing the votes of the members that do not run. This resets %s.", ABSENCE);
+    host.say("Withdrawing the votes of the members that do not run, with a short %s.", ABSENCE);
+    Optional<String> before = clusterValue(ABSENCE);
     long millis = Math.max(settings.timing().lease().toMillis(), SHORT_ABSENCE.toMillis());
     host.programs().run("regent", "config", "set", ABSENCE, millis + "ms").orFail();
     try {
       var unused = host.network().await(WITHDRAWAL, () -> isIrreplaceable(settings));
       pause(settings);
     } finally {
-      host.programs().run("regent", "config", "unset", ABSENCE);
+      if (before.isPresent()) {
+        host.programs().run("regent", "config", "set", ABSENCE, before.get());
+      } else {
+        host.programs().run("regent", "config", "unset", ABSENCE);
+      }
     }
+  }
+
+  /** Returns the value that the operator has given this key with {@code regent config set}. */
+  private Optional<String> clusterValue(String key) throws IOException {
+    String json = host.programs().run("regent", "config", "show", key, "--json").orFail().text();
+    return PlainJson.mapper()
+        .readTree(json)
+        .path("settings")
+        .valueStream()
+        .filter(it -> it.path("source").asText().equals(SettingValue.CLUSTER))
+        .map(it -> it.path("value").asText())
+        .findFirst();
   }
 
   /** In maintenance mode, the primary does not hand over when it stops, and the voters stay. */

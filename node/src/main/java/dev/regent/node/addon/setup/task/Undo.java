@@ -5,14 +5,12 @@ import dev.regent.node.addon.setup.bundle.ClusterConfiguration;
 import dev.regent.node.addon.setup.bundle.MemberFiles;
 import dev.regent.node.addon.setup.bundle.Ports;
 import dev.regent.node.addon.setup.debian.FormerRoles;
-import dev.regent.node.addon.setup.debian.HandBack;
 import dev.regent.node.addon.setup.debian.MemberSlots;
 import dev.regent.node.addon.setup.debian.ServerFiles;
 import dev.regent.node.addon.setup.debian.TakenCluster;
 import dev.regent.node.addon.setup.host.FormerServer;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
-import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.addon.setup.host.SupervisorGuard;
 import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.addon.setup.patroni.PatroniServer;
@@ -30,6 +28,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Ends this machine's membership, and returns PostgreSQL to its own unit. No data is deleted. */
 public record Undo(Host host) {
@@ -55,14 +54,10 @@ public record Undo(Host host) {
       host.say("This machine is not a member. %s", Host.UNCHANGED);
       return;
     }
-    Optional<PatroniServer> former = PatroniServer.recorded(host);
+    Optional<FormerServer> former = formerServer();
     PatroniServer.forget(host); // This copy may be outdated by the time that it would return.
     stop(ports);
-    if (former.isPresent() && TakenCluster.find(host).isEmpty()) {
-      new Subdirectory(host, former.get().data()).leave();
-      new Release(host, former.get()).leaveStopped(formerData());
-    }
-    release();
+    release(former);
   }
 
   /** Returns the data directory of the member that {@link #stop} has stopped. */
@@ -79,9 +74,9 @@ public record Undo(Host host) {
   }
 
   /** Hands PostgreSQL back after {@link #stop}, and reports what stays on the machine. */
-  void release() throws IOException {
+  void release(Optional<FormerServer> former) throws IOException {
     if (!host.isContainer()) {
-      releaseData(formerData());
+      releaseData(formerData(), former);
     }
     NodeSettings settings = settings(FORMER); // The database may have left its subdirectory.
     Path data = dataOf(settings);
@@ -95,16 +90,17 @@ public record Undo(Host host) {
 
   /** Whether an earlier setup has taken over a PostgreSQL server of this machine. */
   boolean hasTakenServer() throws IOException {
-    return TakenCluster.find(host).isPresent()
-        || TakenServer.find(host).isPresent()
-        || PatroniServer.recorded(host).isPresent();
+    return formerServer().isPresent();
   }
 
-  /** Returns the server whose unit or command an earlier setup has replaced. */
+  /** Returns that server. If Debian lists a server of Patroni, it returns to Debian's unit. */
   Optional<FormerServer> formerServer() throws IOException {
-    Optional<FormerServer> cluster =
-        TakenCluster.find(host).map(it -> new HandBack(host, it, formerData()));
-    return cluster.isPresent() ? cluster : TakenServer.find(host).map(it -> it);
+    return Stream.of(
+            TakenCluster.find(host),
+            TakenServer.find(host),
+            PatroniServer.recorded(host).map(it -> new Release(host, it)))
+        .<FormerServer>flatMap(Optional::stream)
+        .findFirst();
   }
 
   /** Stops the member permanently, and cancels its adoption of a database if that is possible. */
@@ -128,15 +124,14 @@ public record Undo(Host host) {
     return Files.exists(host.configuration(JOINING));
   }
 
-  private void releaseData(Path data) throws IOException {
+  private void releaseData(Path data, Optional<FormerServer> former) throws IOException {
     if (!Files.exists(data.resolve("regent.conf"))) {
       ServerFiles.removeCopies(host, data);
       new FormerRoles(host, data).forget();
     }
     new MemberSlots(host, data).drop();
-    Optional<FormerServer> former = formerServer();
     if (former.isPresent()) {
-      former.get().handBack(host);
+      former.get().handBack(data);
     }
   }
 

@@ -21,33 +21,37 @@ import java.util.stream.Stream;
 /**
  * An {@link UnlistedServer} whose port the member uses, and how to start it again. Its unit stays
  * enabled, but a drop-in keeps it from starting while this machine is a member.
- *
- * @param unit its systemd unit; empty if it was started with {@code pg_ctl}
- * @param options the contents of its {@code postmaster.opts}
- * @param log the file to which it wrote its standard error
  */
-public record TakenServer(
-    String version, String data, String programs, String unit, String options, String log)
-    implements FormerServer {
-  private static final SetupRecord<TakenServer> RECORD =
-      new SetupRecord<>("taken-server.json", TakenServer.class);
+public record TakenServer(Host host, Stored stored) implements FormerServer {
+  private static final SetupRecord<Stored> RECORD =
+      new SetupRecord<>("taken-server.json", Stored.class);
   private static final String DROP_IN = "regent.conf";
   private static final String OPTIONS = "postmaster.opts";
 
   /** A shutdown checkpoint or a recovery can take far longer than pg_ctl's default of a minute. */
   private static final String TIMEOUT = "--timeout=3600";
 
+  /**
+   * The content of the record.
+   *
+   * @param unit its systemd unit; empty if it was started with {@code pg_ctl}
+   * @param options the contents of its {@code postmaster.opts}
+   * @param log the file to which it wrote its standard error
+   */
+  public record Stored(
+      String version, String data, String programs, String unit, String options, String log) {}
+
   /** Returns the server that an earlier setup has taken over. */
   public static Optional<TakenServer> find(Host host) throws IOException {
-    return RECORD.find(host);
+    return RECORD.find(host).map(it -> new TakenServer(host, it));
   }
 
   /** Stops the server and blocks its unit. Blocks until PostgreSQL has stopped. */
-  public static void take(Host host, UnlistedServer server) throws IOException {
+  static void take(Host host, UnlistedServer server) throws IOException {
     PostgresUser postgres = new PostgresUser(host);
     Path errors = server.process().file("fd/2");
-    TakenServer taken =
-        new TakenServer(
+    Stored taken =
+        new Stored(
             server.version(),
             server.data().toString(),
             server.programs().toString(),
@@ -56,7 +60,7 @@ public record TakenServer(
             Files.isRegularFile(errors) ? Files.readSymbolicLink(errors).toString() : "/dev/null");
     RECORD.write(host, taken);
     if (taken.unit.isEmpty()) {
-      taken.control(host, "stop", "--mode=fast").orFail();
+      new TakenServer(host, taken).control("stop", "--mode=fast").orFail();
       host.say("Regent now runs PostgreSQL: remove any script or cron job that starts it.");
       return;
     }
@@ -74,35 +78,37 @@ public record TakenServer(
   }
 
   @Override
-  public void restart(Host host, boolean wasActive) throws IOException {
-    start(host);
+  public void restart(boolean wasActive) throws IOException {
+    start();
   }
 
   @Override
-  public void handBack(Host host) throws IOException {
-    Path directory = Path.of(data);
+  public void handBack(Path memberData) throws IOException {
+    Path directory = Path.of(stored.data);
     new Subdirectory(host, directory).leave();
     Optional<String> found = new PostgresUser(host).read(directory.resolve(VersionFile.NAME));
     if (found.isPresent() && HandBack.isAdopted(directory)) {
-      restoreConfiguration(host, directory);
-      HandBack.makeStandby(host, Path.of(programs), directory);
+      restoreConfiguration(directory);
+      HandBack.makeStandby(host, Path.of(stored.programs), directory);
       host.say(
           "%1$s is read-only, because another member may have accepted writes. Only if you are"
               + " sure that none has, run as postgres: %2$s/pg_ctl promote -D %1$s",
-          data, programs);
+          stored.data, stored.programs);
     }
-    if (!unit.isEmpty()) {
-      Files.deleteIfExists(new Units(host).dropIns(unit).resolve(DROP_IN));
+    if (!stored.unit.isEmpty()) {
+      Files.deleteIfExists(new Units(host).dropIns(stored.unit).resolve(DROP_IN));
     }
-    if (found.map(String::strip).equals(Optional.of(version))) {
-      start(host);
+    if (found.map(String::strip).equals(Optional.of(stored.version))) {
+      start();
     } else {
-      host.say("%s was upgraded or removed, so PostgreSQL %s stays stopped.", data, version);
+      host.say(
+          "%s was upgraded or removed, so PostgreSQL %s stays stopped.",
+          stored.data, stored.version);
     }
     RECORD.forget(host);
   }
 
-  private static void restoreConfiguration(Host host, Path directory) throws IOException {
+  private void restoreConfiguration(Path directory) throws IOException {
     PostgresUser postgres = new PostgresUser(host);
     for (String name :
         List.of(FormerConfiguration.MAIN, FormerConfiguration.HOSTS, "pg_ident.conf")) {
@@ -115,22 +121,23 @@ public record TakenServer(
   }
 
   /** Starts the server unless it is running, and reports the result. */
-  private void start(Host host) throws IOException {
-    if (!unit.isEmpty()) {
-      new Units(host).startAgain(unit);
-    } else if (!control(host, "status").succeeded()) {
+  private void start() throws IOException {
+    if (!stored.unit.isEmpty()) {
+      new Units(host).startAgain(stored.unit);
+    } else if (!control("status").succeeded()) {
       // Unlike "start", "restart" takes the server's command line from this file.
-      new PostgresUser(host).write(Path.of(data, OPTIONS), options);
-      Programs.Result result = control(host, "restart", "--log=" + log);
+      new PostgresUser(host).write(Path.of(stored.data, OPTIONS), stored.options);
+      Programs.Result result = control("restart", "--log=" + stored.log);
       host.say(
           "PostgreSQL in %s %s",
-          data,
+          stored.data,
           result.succeeded() ? "is running again." : "failed to start: " + result.errors().strip());
     }
   }
 
-  private Programs.Result control(Host host, String... arguments) throws IOException {
-    Stream<String> command = Stream.of(programs + "/pg_ctl", "--pgdata=" + data, TIMEOUT);
+  private Programs.Result control(String... arguments) throws IOException {
+    Stream<String> command =
+        Stream.of(stored.programs + "/pg_ctl", "--pgdata=" + stored.data, TIMEOUT);
     return new PostgresUser(host).run(Stream.concat(command, Stream.of(arguments)).toArray());
   }
 }

@@ -37,8 +37,7 @@ class HandBackTest {
   }
 
   private void handBack(Path memberData) throws IOException {
-    new HandBack(machine.host(), TakenCluster.find(machine.host()).orElseThrow(), memberData)
-        .handBack(machine.host());
+    TakenCluster.find(machine.host()).orElseThrow().handBack(memberData);
     assertThat(TakenCluster.find(machine.host())).isEmpty();
   }
 

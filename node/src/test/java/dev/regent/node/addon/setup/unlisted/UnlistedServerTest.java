@@ -75,7 +75,7 @@ class UnlistedServerTest {
     machine.write("srv/my data/postgresql.conf", "include 'regent.conf'\n");
     machine.write("srv/my data/regent.adopted/postgresql.conf", "work_mem = 1MB\n");
 
-    TakenServer.find(machine.host()).orElseThrow().handBack(machine.host());
+    TakenServer.find(machine.host()).orElseThrow().handBack(data);
 
     assertThat(data.resolve("postgresql.conf")).hasContent("work_mem = 1MB");
     assertThat(data.resolve("standby.signal")).exists();
