@@ -41,8 +41,10 @@ record Demo(Plan plan, Fault fault, boolean keep, boolean open, Screen screen) {
     screen.plain("  state       " + folder + ": ./regent demo --clean removes it");
     screen.plain("");
     Cluster cluster = Cluster.prepare(plan, CHECKOUT, folder);
-    // The process fence would default to 5 s, but the demo shows the timing of a server.
-    cluster.configure("regent.timing.lease = 900ms");
+    if (fault.waitsForLease()) {
+      // The process fence would default to 5 s, but the demo shows the timing of a server.
+      cluster.configure("regent.timing.lease = 900ms");
+    }
     // Kills all processes on Ctrl-C, a closed terminal or a failure.
     Thread end =
         new Thread(

@@ -63,6 +63,11 @@ enum Fault {
     return false;
   }
 
+  /** Whether the standby takes over only after the lease has expired. */
+  boolean waitsForLease() {
+    return this == kill || this == hang;
+  }
+
   String sentence() {
     return sentence;
   }
