@@ -593,6 +593,28 @@ class DamageIT {
   }
 
   @Test
+  void s20ACloneThatCannotRecoverReplacesNothing() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      two.ask("stop", two.postgres.server().stop());
+      DataDirectory before = two.ask("inspect", two.postgres.directory().inspect());
+      // The running server does not need this directory, but a server that starts does.
+      Path hidden = Files.move(file(one, "pg_notify"), folder.resolve("hidden"));
+      Retention damaged = new Retention(Retention.Scope.DAMAGED, List.of(), Optional.empty());
+
+      assertThatThrownBy(
+              () -> two.ask("clone", two.postgres.directory().cloneFrom(one.upstream(), damaged)))
+          .hasMessageContainingAll("the clone of one cannot start", "pg_notify");
+      assertThat(two.ask("inspect", two.postgres.directory().inspect())).isEqualTo(before);
+
+      Files.move(hidden, file(one, "pg_notify"));
+      two.ask("clone", two.postgres.directory().cloneFrom(one.upstream(), damaged));
+      two.ask("start", two.postgres.server().start());
+      assertThat(folder.resolve("two/data.kept/damaged-1/data/base")).isNotEmptyDirectory();
+    }
+  }
+
+  @Test
   void aDirectoryWithoutItsTopLevelFilesIsDamagedAndIsSetAside() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
