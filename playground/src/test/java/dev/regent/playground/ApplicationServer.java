@@ -70,8 +70,7 @@ final class ApplicationServer implements AutoCloseable {
   /** Starts {@code regent pooler} with these lines as its {@code pgbouncer.ini}. */
   Address startPooler(String ini) throws IOException {
     int port = FreePorts.choose();
-    // The name is short, because the path of a Unix socket may have only 107 characters.
-    Path folder = Files.createDirectory(cluster.folder().resolve("p" + port));
+    Path folder = Files.createDirectory(poolerFolder(port));
     Files.writeString(folder.resolve("pgbouncer.ini"), ini);
     Files.createDirectory(folder.resolve("passwords"));
     for (String role : List.of("app", "regent_pooler")) {
@@ -89,6 +88,11 @@ final class ApplicationServer implements AutoCloseable {
         port,
         Map.of(
             "LIBPQ_URL", url, "NODE_POSTGRES_URL", url, "JDBC_URL", "jdbc:postgresql://" + rest));
+  }
+
+  /** The name is short, because the path of a Unix socket may have only 107 characters. */
+  Path poolerFolder(int port) {
+    return cluster.folder().resolve("p" + port);
   }
 
   private void start(int port, String... arguments) throws IOException {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Member;
 import dev.regent.testing.Area;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -40,6 +42,37 @@ final class ClientHabitsIT {
           .doesNotContain("POOLER_LOGIN_FAILED");
     } finally {
       trial.sql(primary, "alter role app login password '%s'".formatted(original));
+    }
+  }
+
+  @Test
+  void anEditOfThePoolersFileIsReportedAndEntersTheHistoryWhenItIsReplaced(TestCluster trial)
+      throws Exception {
+    try (ApplicationServer server = new ApplicationServer(trial)) {
+      int port = server.startPooler("").port();
+      Path folder = server.poolerFolder(port);
+      String name = "regent-pooler.%d.ini".formatted(port);
+      // The first list of roles replaces the files too.
+      trial.sql(trial.primary(), "create role editor login password 'first'");
+      trial.await("editor logs in", now -> isInRecovery(port, "editor", "first").isPresent());
+
+      Files.writeString(folder.resolve(name), "max_client_conn = 7\n", StandardOpenOption.APPEND);
+      trial.await("the doctor names the edit", now -> output(trial, "doctor").contains(name));
+
+      Files.writeString(folder.resolve("pgbouncer.ini"), "[pgbouncer]\nmax_client_conn = 8\n");
+      trial.await(
+          "the history names the copy",
+          now -> output(trial, "history").contains(name + ".edited-1"));
+      assertThat(folder.resolve(name + ".edited-1")).content().endsWith("max_client_conn = 7\n");
+      assertThat(output(trial, "doctor")).doesNotContain("POSTGRESQL_CONF_EDITED");
+    }
+  }
+
+  private static String output(TestCluster trial, String command) {
+    try {
+      return new Operator(trial.cluster(), "arbiter").types(command).out();
+    } catch (Exception e) {
+      throw new AssertionError(e);
     }
   }
 

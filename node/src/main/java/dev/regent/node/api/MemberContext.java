@@ -1,6 +1,7 @@
 package dev.regent.node.api;
 
 import com.typesafe.config.Config;
+import dev.regent.core.report.Change;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.protocol.messages.MemberStatus;
@@ -61,6 +62,9 @@ public interface MemberContext {
 
   /** Tells the failover logic whether a pooler has paused its clients. */
   void reportPooler(String name, boolean isPaused);
+
+  /** Adds an event to this member's history and log. */
+  void record(Change change);
 
   /** Reports the members whose firewalls block this port, even if nothing listens there. Blocks. */
   List<Finding> checkPort(List<Member> members, int port);

@@ -1,6 +1,5 @@
 package dev.regent.node.api;
 
-import dev.regent.node.database.config.KeptFiles;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.programs.InstalledVersions;
 import dev.regent.node.database.sql.OwnTransactions;
@@ -16,8 +15,6 @@ public interface ServerContext {
   DataFolder folder();
 
   InstalledVersions versions();
-
-  KeptFiles keptFiles();
 
   Sessions sessions();
 

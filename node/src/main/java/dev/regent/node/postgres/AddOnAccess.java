@@ -2,7 +2,6 @@ package dev.regent.node.postgres;
 
 import dev.regent.node.api.ServerContext;
 import dev.regent.node.database.config.Configuration;
-import dev.regent.node.database.config.KeptFiles;
 import dev.regent.node.database.config.RuntimeSettings;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.DataFolder;
@@ -20,10 +19,6 @@ import java.util.concurrent.CompletionStage;
 record AddOnAccess(
     Installation files, Connections sql, ServerProcess process, Diagnostics diagnostics)
     implements ServerContext {
-  @Override
-  public KeptFiles keptFiles() {
-    return files.configuration().keptFiles();
-  }
 
   @Override
   public DataFolder folder() {

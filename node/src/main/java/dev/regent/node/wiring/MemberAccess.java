@@ -2,6 +2,7 @@ package dev.regent.node.wiring;
 
 import com.typesafe.config.Config;
 import dev.regent.core.decision.state.Event;
+import dev.regent.core.report.Change;
 import dev.regent.node.api.MemberContext;
 import dev.regent.node.api.ServerContext;
 import dev.regent.node.core.coordinator.CurrentState;
@@ -17,11 +18,13 @@ import dev.regent.protocol.values.MemberList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** Implements {@link MemberContext}. */
 record MemberAccess(
     NodeContext node,
     CurrentState state,
+    Consumer<Change> history,
     Optional<ServerContext> server,
     CompletionStage<Handles> started)
     implements MemberContext {
@@ -95,6 +98,11 @@ record MemberAccess(
     var unused =
         started.thenAccept(
             handles -> handles.coordinator().tell(new Event.PoolerSeen(name, isPaused)));
+  }
+
+  @Override
+  public void record(Change change) {
+    history.accept(change);
   }
 
   @Override

@@ -27,7 +27,12 @@ record MemberAddOns(List<MemberExtension> all) {
       DecisionObservers observers,
       CompletionStage<Handles> started) {
     MemberContext member =
-        new MemberAccess(node, observers.state(), data.map(it -> it.postgres().context()), started);
+        new MemberAccess(
+            node,
+            observers.state(),
+            observers::record,
+            data.map(it -> it.postgres().context()),
+            started);
     List<MemberExtension> all =
         node.services().addOns().stream().map(addOn -> addOn.extend(member)).toList();
     data.ifPresent(it -> all.forEach(each -> it.postgres().extend(each.server())));

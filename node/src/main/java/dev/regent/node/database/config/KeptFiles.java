@@ -51,11 +51,13 @@ public final class KeptFiles {
       throws IOException {
     Path copy = place(file);
     Durable.write(copy, content);
-    report(
-        "%s was edited, and Regent has replaced it: use %s instead. The edited file is in %s"
-            .formatted(file.getFileName(), setting, copy),
-        file,
-        copy);
+    report(describeReplaced(file, setting, copy), file, copy);
+  }
+
+  /** Returns the message about an edited file that has been replaced. */
+  public static String describeReplaced(Path file, String setting, Path copy) {
+    return "%s was edited, and Regent has replaced it: use %s instead. The edited file is in %s"
+        .formatted(file.getFileName(), setting, copy);
   }
 
   /** Moves a file of another owner or a stale socket out of the data directory. */

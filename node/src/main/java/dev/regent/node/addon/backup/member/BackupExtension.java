@@ -22,6 +22,7 @@ import dev.regent.node.api.MemberContext;
 import dev.regent.node.api.MemberExtension;
 import dev.regent.node.api.ServerExtension;
 import dev.regent.node.certificates.SpareCredentials;
+import dev.regent.node.database.config.KeptFiles;
 import dev.regent.node.database.programs.InstalledVersions;
 import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.jobs.Job;
@@ -64,6 +65,7 @@ public final class BackupExtension implements MemberExtension {
   private final RepositoryWatch watch;
   private final ScheduledWork work;
   private final BackupReport report;
+  private final KeptFiles keptFiles;
 
   /**
    * The configuration from which {@link #settings} was read. Each {@code regent reload} produces a
@@ -85,6 +87,8 @@ public final class BackupExtension implements MemberExtension {
         new RepositoryWatch(problems, member.settings().postgres().dataDirectory(), member::server);
     this.work = new ScheduledWork(member, watch, problems);
     this.report = new BackupReport(watch, problems);
+    this.keptFiles = new KeptFiles(member.settings().postgres().dataDirectory());
+    keptFiles.onChange(member::record);
     this.written = member.settingsInForce();
     this.settings = read(written, member);
     openRepository(); // PostgreSQL may need the configuration file as soon as it starts.
@@ -157,7 +161,7 @@ public final class BackupExtension implements MemberExtension {
   public List<Check> checks() {
     return List.of(
         new IgnoredOptions(() -> repository),
-        new EditedConfiguration(settings.configurationFile()),
+        new EditedConfiguration(settings.folder()),
         new BackupPort(member, this::servers, () -> settings.port()));
   }
 
@@ -201,10 +205,7 @@ public final class BackupExtension implements MemberExtension {
     } else if (repository.isEmpty() || !connectionInputs().equals(openedFor)) {
       openRepository();
     }
-    if (repository.isPresent()) {
-      new EditedConfiguration(settings.configurationFile())
-          .moveReplacedTo(member.server().orElseThrow().keptFiles());
-    }
+    new EditedConfiguration(settings.folder()).moveReplacedTo(keptFiles);
     List<MemberId> clients = member.memberList().names(Member.Role.DATA);
     server.update(settings, clients.stream().map(MemberId::name).toList());
   }

@@ -1,30 +1,50 @@
 package dev.regent.node.addon.backup.member;
 
+import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.api.Check;
 import dev.regent.node.database.config.KeptFiles;
-import dev.regent.node.disk.Checksummed;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.GeneratedFile;
 import dev.regent.protocol.status.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Reports an edit of pgBackRest's generated configuration, and keeps it once it is replaced. */
-record EditedConfiguration(Path file) implements Check {
+record EditedConfiguration(Path folder) implements Check {
   private static final String SETTING = "regent.backup.options";
 
   @Override
   public List<Finding> findings() throws IOException {
-    return Checksummed.isEdited(file) ? List.of(KeptFiles.edited(file, SETTING)) : List.of();
+    List<Finding> findings = new ArrayList<>();
+    for (GeneratedFile file : files()) {
+      if (file.isEdited()) {
+        findings.add(KeptFiles.edited(file.path(), SETTING));
+      }
+    }
+    return findings;
   }
 
-  /** Moves a replaced edit to the member's other kept files, which adds it to the history. */
+  /**
+   * Moves the replaced edits to the member's other kept files, which adds them to the history. A
+   * command that replaces a file cannot do that itself, because it runs in another process.
+   */
   void moveReplacedTo(KeptFiles kept) throws IOException {
-    Path copy = Checksummed.copyOf(file);
-    if (Files.exists(copy)) {
-      kept.copyEdited(file, Files.readAllBytes(copy), SETTING);
-      Durable.delete(copy);
+    for (GeneratedFile file : files()) {
+      for (Path copy : file.copies().reversed()) {
+        kept.copyEdited(file.path(), Files.readAllBytes(copy), SETTING);
+        Durable.delete(copy);
+      }
     }
+  }
+
+  private List<GeneratedFile> files() {
+    return Stream.of(
+            BackupSettings.NODE_FILE, BackupSettings.COMMAND_FILE, BackupSettings.SERVER_FILE)
+        .map(name -> new GeneratedFile(folder.resolve(name)))
+        .toList();
   }
 }

@@ -10,7 +10,7 @@ import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.certificates.Credentials;
 import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.database.sql.Sessions;
-import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.GeneratedFile;
 import dev.regent.node.runtime.Lines;
 import dev.regent.node.runtime.Output;
 import dev.regent.node.runtime.RunningProgram;
@@ -100,8 +100,9 @@ final class PgBackRestServer implements AutoCloseable {
   private void start(BackupSettings settings, List<String> clients)
       throws IOException, InterruptedException {
     int chosen = settings.port() > 0 ? settings.port() : freePort();
-    Path file = Repository.makeFolder(settings).resolve("server.conf");
-    Durable.write(file, new PgBackRestOptions(settings).ofServer(chosen, clients));
+    Path file = Repository.makeFolder(settings).resolve(BackupSettings.SERVER_FILE);
+    var unused =
+        new GeneratedFile(file).replace(new PgBackRestOptions(settings).ofServer(chosen, clients));
     lastOutput = "";
     Output output = new Lines(line -> lastOutput = line.isBlank() ? lastOutput : line);
     // The server's child processes read the configuration again. The file is therefore named in an

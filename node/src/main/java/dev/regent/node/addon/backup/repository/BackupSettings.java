@@ -35,6 +35,15 @@ public record BackupSettings(
     int port,
     Map<String, String> options) {
 
+  /** The generated configuration of the node and of {@code archive_command}. */
+  public static final String NODE_FILE = "pgbackrest.conf";
+
+  /** The generated configuration of commands such as {@code regent backup}. */
+  public static final String COMMAND_FILE = "command.conf";
+
+  /** The generated configuration of pgBackRest's TLS server. */
+  public static final String SERVER_FILE = "server.conf";
+
   /** The default of {@code regent.postgres.backup-overdue-after}. */
   private static final Duration DEFAULT_OVERDUE = Duration.ofDays(8);
 
@@ -161,7 +170,7 @@ public record BackupSettings(
 
   /** Returns the pgBackRest configuration file that the node generates. */
   public Path configurationFile() {
-    return folder().resolve("pgbackrest.conf");
+    return folder().resolve(NODE_FILE);
   }
 
   /** Quotes a word for the shell, unless it consists of harmless characters. */

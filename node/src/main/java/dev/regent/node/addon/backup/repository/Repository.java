@@ -9,7 +9,7 @@ import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.catalog.WalFiles;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.wal.WalSegment;
-import dev.regent.node.disk.Checksummed;
+import dev.regent.node.disk.GeneratedFile;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Lines;
@@ -68,7 +68,7 @@ public final class Repository {
    */
   public static Repository of(BackupSettings settings) throws IOException {
     return settings.repository().isPresent()
-        ? configureManaged(settings, makeFolder(settings).resolve("command.conf"))
+        ? configureManaged(settings, makeFolder(settings).resolve(BackupSettings.COMMAND_FILE))
         : handWritten(settings);
   }
 
@@ -89,10 +89,9 @@ public final class Repository {
   private static Repository configureManaged(BackupSettings settings, Path file)
       throws IOException {
     BackupSettings.Location location = settings.repository().orElseThrow();
-    String text = new PgBackRestOptions(settings).ofClient(location);
-    if (!Files.exists(file) || !Files.readString(file).equals(Checksummed.of(text))) {
-      var unused = Checksummed.replace(file, text); // The node reports an edit that this keeps.
-    }
+    // The node reports an edit that this keeps.
+    var unused =
+        new GeneratedFile(file).replace(new PgBackRestOptions(settings).ofClient(location));
     return new Repository(
         location.toString(),
         List.of(settings.program(), "--config=" + file, "--stanza=" + settings.stanza()),

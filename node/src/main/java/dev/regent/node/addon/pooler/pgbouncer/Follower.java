@@ -91,7 +91,7 @@ public final class Follower {
     if (files.hasNoUsers()) {
       log.accept(
           "no client can log in, because there are no password files: create %s for each role"
-              .formatted(files.passwords().resolve("ROLE")));
+              .formatted(settings.passwords().resolve("ROLE")));
     }
     Deadline nextFileCheck = Deadline.after(FILE_CHECK_INTERVAL);
     loggedMembers = members.read();
@@ -187,7 +187,7 @@ public final class Follower {
       if (files.update()) {
         bouncer.reload();
       }
-      doctor.reportEdit(files.edit());
+      doctor.reportEdits(files.edits.inEffect(), files.edits.recentCopies());
       PoolerFiles.Passwords passwords = files.readPasswords();
       // The pooler's own sessions do not support PgBouncer's other TLS settings.
       Optional<String> own =

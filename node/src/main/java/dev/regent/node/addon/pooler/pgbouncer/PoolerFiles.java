@@ -1,9 +1,7 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
-import dev.regent.node.addon.pooler.filter.FilterSettings;
 import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
-import dev.regent.node.disk.Checksummed;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
@@ -46,9 +44,10 @@ final class PoolerFiles {
       """;
 
   final DatabaseRoles roles = new DatabaseRoles();
+  final PoolerEdits edits;
   private final PoolerSettings settings;
   private final PgBouncerVersion version;
-  private final Consumer<String> log;
+
   private OperatorSettings operator = OperatorSettings.NONE;
   private ConnectionTimeouts.Keepalive keepalive = ConnectionTimeouts.DEFAULT.sessions();
   private boolean overridesResetQuery;
@@ -62,7 +61,7 @@ final class PoolerFiles {
   private String lastAddress = "";
 
   PoolerFiles(PoolerSettings settings, PgBouncerVersion version, Consumer<String> log) {
-    this.log = log;
+    this.edits = new PoolerEdits(settings, log);
     this.settings = settings;
     this.version = version;
   }
@@ -87,7 +86,7 @@ final class PoolerFiles {
     for (PoolEntry database : operator.databases()) {
       text.append(database.line(operator.hasOnlySessions(database) ? direct : destination));
     }
-    replace(settings.server(), text.toString());
+    edits.replace(settings.server(), text.toString());
     lastServer = Optional.of(server);
     lastAddress = address;
   }
@@ -104,7 +103,7 @@ final class PoolerFiles {
             .filterSettings(server, address, version, operator.sessionUsers())
             .render();
     OwnerOnly.makeFolder(settings.filter());
-    Durable.write(settings.filter().resolve(FilterSettings.FILE), text);
+    edits.replace(settings.filterSettings(), text);
     Path alias = settings.filter().resolve(Integer.toHexString(text.hashCode()));
     if (!Files.isSymbolicLink(alias)) {
       Files.createSymbolicLink(alias, Path.of("."));
@@ -230,8 +229,8 @@ final class PoolerFiles {
     if (state.equals(written) && !hasMoved) {
       return false;
     }
-    replaceUsers(users);
-    replace(settings.configuration(), configuration);
+    edits.replace(settings.users(), users);
+    edits.replace(settings.configuration(), configuration);
     effective = EffectiveSettings.of(configuration);
     if (lastServer.isPresent()) {
       writeServer(lastServer.get());
@@ -240,53 +239,8 @@ final class PoolerFiles {
     return true;
   }
 
-  private void replace(Path file, String text) throws IOException {
-    Checksummed.replace(file, text).ifPresent(copy -> reportKept(file, copy));
-  }
-
-  /** PgBouncer's password file has no syntax for a comment, so a second file has its checksum. */
-  private void replaceUsers(String users) throws IOException {
-    if (areUsersEdited()) {
-      reportKept(settings.users(), Checksummed.keep(settings.users()));
-    }
-    Durable.delete(settings.usersChecksum());
-    Durable.write(settings.users(), users);
-    Durable.write(settings.usersChecksum(), Checksummed.line(users));
-  }
-
-  private boolean areUsersEdited() throws IOException {
-    return Files.exists(settings.usersChecksum())
-        && Files.exists(settings.users())
-        && !Checksummed.line(Checksummed.read(settings.users()))
-            .equals(Files.readString(settings.usersChecksum()));
-  }
-
-  private void reportKept(Path file, Path copy) {
-    log.accept(
-        "%s was edited, and Regent has replaced it: use %s instead. The edited file is in %s"
-            .formatted(file, sourceOf(file), copy));
-  }
-
-  /** Describes a generated file that was edited, and has not been replaced yet. */
-  Optional<String> edit() throws IOException {
-    for (Path file : List.of(settings.configuration(), settings.server(), settings.users())) {
-      if (file.equals(settings.users()) ? areUsersEdited() : Checksummed.isEdited(file)) {
-        return Optional.of("%s was edited instead of %s".formatted(file, sourceOf(file)));
-      }
-    }
-    return Optional.empty();
-  }
-
-  private Path sourceOf(Path generated) {
-    return generated.equals(settings.users()) ? passwords() : settings.operatorFiles().getLast();
-  }
-
   boolean hasNoUsers() throws IOException {
     return readPasswords().byRole().isEmpty();
-  }
-
-  Path passwords() {
-    return settings.folder().resolve("passwords");
   }
 
   private String modified(String tlsFile) {
@@ -384,7 +338,8 @@ final class PoolerFiles {
   Passwords readPasswords() throws IOException {
     Map<String, String> all = new LinkedHashMap<>();
     StringJoiner rejected = new StringJoiner("; ");
-    for (Path file : Files.isDirectory(passwords()) ? sorted(passwords()) : List.<Path>of()) {
+    for (Path file :
+        Files.isDirectory(settings.passwords()) ? sorted(settings.passwords()) : List.<Path>of()) {
       String role = String.valueOf(file.getFileName());
       if (!MEMBER_SECRETS.contains(role) && !role.startsWith(".")) {
         String password = SecretFile.text(file); // With auth_type = trust, it may be empty.

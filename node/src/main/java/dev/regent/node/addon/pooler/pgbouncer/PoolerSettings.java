@@ -1,5 +1,6 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
+import dev.regent.node.addon.pooler.filter.FilterSettings;
 import dev.regent.node.runtime.Program;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
@@ -48,13 +49,18 @@ public record PoolerSettings(
     return generated("users");
   }
 
-  Path usersChecksum() {
-    return generated("checksum");
-  }
-
   /** The directory with the statement filter's settings and socket. */
   Path filter() {
     return run.resolve("regent-filter." + port);
+  }
+
+  Path filterSettings() {
+    return filter().resolve(FilterSettings.FILE);
+  }
+
+  /** The operator's directory with a password file for each role. */
+  Path passwords() {
+    return folder.resolve("passwords");
   }
 
   Path socket() {

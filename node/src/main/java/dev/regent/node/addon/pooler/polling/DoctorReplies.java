@@ -8,8 +8,10 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 
 /**
  * A pooler's part of {@code regent doctor}. Members cannot connect to a pooler that listens on
@@ -51,12 +53,16 @@ public final class DoctorReplies {
     unfiltered = setting.map(text -> "&unfiltered=" + encoded(text)).orElse("");
   }
 
-  /** Reports the edit of a generated file, if there is one. */
-  public synchronized void reportEdit(Optional<String> description) {
-    edit =
-        description
-            .map(text -> "&edit=" + encoded(PlainText.of(text, MAX_PROBLEM_LENGTH)))
-            .orElse("");
+  /** Reports the edit of a generated file that is in effect, and the copies of replaced edits. */
+  public synchronized void reportEdits(Optional<String> inEffect, List<Path> copies) {
+    String kept = copies.stream().map(Path::toString).collect(Collectors.joining(","));
+    edit = optional("edit", inEffect.orElse("")) + optional("kept", kept);
+  }
+
+  private static String optional(String name, String text) {
+    return text.isEmpty()
+        ? ""
+        : "&%s=%s".formatted(name, encoded(PlainText.of(text, MAX_PROBLEM_LENGTH)));
   }
 
   /** Handles the primary's request for a check; the ID is empty if it requests none. */

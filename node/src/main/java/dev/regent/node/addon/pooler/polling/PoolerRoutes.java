@@ -69,6 +69,7 @@ public final class PoolerRoutes {
 
   private final MemberContext member;
   private final KnownPoolers known;
+  private final ReplacedEdits edits;
   private final BoundedMap<String, Report> last = new BoundedMap<>(MAX_REPORTED);
   private final OncePerMinute<String> logLimit = new OncePerMinute<>();
 
@@ -77,6 +78,7 @@ public final class PoolerRoutes {
   PoolerRoutes(MemberContext member, KnownPoolers known) {
     this.member = member;
     this.known = known;
+    this.edits = new ReplacedEdits(member::record);
   }
 
   public Route routes() {
@@ -94,6 +96,9 @@ public final class PoolerRoutes {
                             known
                                 .polled(name, query)
                                 .ifPresent(id -> headers.add(RawHeader.create(CHECK, id)));
+                            if (admits) {
+                              edits.polled(name, query);
+                            }
                             // A paused pooler resumes as soon as it is admitted.
                             report(name, !admits && "yes".equals(query.get("paused")));
                           }

@@ -4,36 +4,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.report.Change;
 import dev.regent.node.database.config.KeptFiles;
-import dev.regent.node.disk.Checksummed;
+import dev.regent.node.disk.GeneratedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EditedConfigurationTest {
-  @Test
-  void anEditIsReportedAndEntersTheHistoryWhenItIsReplaced(@TempDir Path folder)
+  @ParameterizedTest
+  @ValueSource(strings = {"pgbackrest.conf", "command.conf", "server.conf"})
+  void anEditIsReportedAndEntersTheHistoryWhenItIsReplaced(String name, @TempDir Path folder)
       throws IOException {
-    Path file = folder.resolve("pgbackrest.conf");
-    EditedConfiguration check = new EditedConfiguration(file);
+    Path file = folder.resolve(name);
+    EditedConfiguration check = new EditedConfiguration(folder);
     KeptFiles kept = new KeptFiles(folder.resolve("data"));
     List<Change> history = new ArrayList<>();
     kept.onChange(history::add);
-    assertThat(Checksummed.replace(file, "[global]\n")).isEmpty();
+    assertThat(new GeneratedFile(file).replace("[global]\n")).isEmpty();
     assertThat(check.findings()).isEmpty();
 
     Files.writeString(file, "process-max=8\n", StandardOpenOption.APPEND);
     assertThat(check.findings().getFirst().remedy()).contains("regent.backup.options");
 
-    assertThat(Checksummed.replace(file, "[global]\n")).isPresent();
+    assertThat(new GeneratedFile(file).replace("[global]\n")).isPresent();
     check.moveReplacedTo(kept);
     check.moveReplacedTo(kept);
     assertThat(check.findings()).isEmpty();
-    assertThat(folder.resolve("data.kept/files/pgbackrest.conf.1"))
+    assertThat(folder.resolve("data.kept/files/" + name + ".1"))
         .content()
         .endsWith("process-max=8\n");
     assertThat(history).hasSize(1);

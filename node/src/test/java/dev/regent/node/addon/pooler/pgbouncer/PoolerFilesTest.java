@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,17 +53,18 @@ class PoolerFilesTest {
     Endpoint primary = new Endpoint("127.0.0.1", 5432, 7626);
     files.update();
     files.writeServer(primary);
-    assertThat(files.edit()).isEmpty();
+    assertThat(files.edits.inEffect()).isEmpty();
 
-    Files.writeString(file, "added\n", StandardOpenOption.APPEND);
-    assertThat(files.edit()).contains(file + " was edited instead of " + folder.resolve(source));
+    Files.writeString(file, "added\n");
+    assertThat(files.edits.inEffect())
+        .contains(file + " was edited instead of " + folder.resolve(source));
 
     PoolerFiles restarted = new PoolerFiles(settings, new PgBouncerVersion(1, 24), log::add);
     restarted.update();
     restarted.writeServer(primary);
-    assertThat(restarted.edit()).isEmpty();
-    assertThat(Path.of(file + ".edited")).content().endsWith("added\n");
-    assertThat(log).singleElement().asString().endsWith(file + ".edited");
+    assertThat(restarted.edits.inEffect()).isEmpty();
+    assertThat(Path.of(file + ".edited-1")).content().endsWith("added\n");
+    assertThat(log).singleElement().asString().endsWith(file + ".edited-1");
   }
 
   @Test

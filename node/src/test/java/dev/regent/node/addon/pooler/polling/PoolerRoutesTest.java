@@ -2,6 +2,7 @@ package dev.regent.node.addon.pooler.polling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.core.report.Change;
 import dev.regent.node.api.MemberContext;
 import dev.regent.node.http.Pages;
 import dev.regent.node.observation.status.Statuses;
@@ -18,6 +19,8 @@ class PoolerRoutesTest {
   private volatile boolean admits = true;
   private final List<String> seen = new CopyOnWriteArrayList<>();
 
+  private final List<Change> history = new CopyOnWriteArrayList<>();
+
   private MemberContext member() {
     NodeSettings settings = Statuses.settings(17626);
     return (MemberContext)
@@ -29,6 +32,7 @@ class PoolerRoutesTest {
                   case "admitsPoolers" -> admits;
                   case "isUpgrading" -> !admits;
                   case "reportPooler" -> seen.add(arguments[0] + " " + arguments[1]);
+                  case "record" -> history.add((Change) arguments[0]);
                   case "me" -> Optional.of(settings.me());
                   case "memberList" -> settings.memberList();
                   case "timing" -> settings.timing();
@@ -71,5 +75,24 @@ class PoolerRoutesTest {
     routes.report("web-0", true);
 
     assertThat(seen).hasSize(PoolerRoutes.MAX_REPORTED + 1).endsWith("web-0 true");
+  }
+
+  @Test
+  void aReplacedEditEntersTheHistoryOnceAndStrangersCannotFillIt() throws Exception {
+    PoolerRoutes routes = new PoolerRoutes(member(), new KnownPoolers(() -> true, Duration.ZERO));
+    String poll = "/pooler?name=web-1&address=web:6432&kept=";
+    try (Pages pages = Pages.open(routes.routes())) {
+      for (String kept : List.of("", "a.edited-1", "a.edited-1,b.edited-1", "run+this%0a")) {
+        pages.get(poll + kept);
+      }
+      assertThat(history)
+          .extracting(it -> it.facts().get("copy"))
+          .containsExactly("a.edited-1", "b.edited-1");
+
+      for (int number = 0; number < ReplacedEdits.MAX_ENTRIES; number++) {
+        pages.get(poll + number);
+      }
+      assertThat(history).hasSize(ReplacedEdits.MAX_ENTRIES);
+    }
   }
 }

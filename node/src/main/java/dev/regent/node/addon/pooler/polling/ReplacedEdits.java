@@ -1,0 +1,44 @@
+package dev.regent.node.addon.pooler.polling;
+
+import dev.regent.core.report.Change;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * Records in the history that a pooler has replaced an edited file. Polls need no authentication,
+ * so the text and the number of these entries are limited.
+ */
+final class ReplacedEdits {
+  static final int MAX_ENTRIES = 20;
+
+  private static final Pattern NAME = Pattern.compile("[\\w./:-]{1,180}");
+
+  private final Consumer<Change> history;
+  private final Set<List<String>> recorded = new HashSet<>();
+
+  ReplacedEdits(Consumer<Change> history) {
+    this.history = history;
+  }
+
+  /** Records each copy that the poll names, unless this pooler has named it before. */
+  synchronized void polled(String pooler, Map<String, String> query) {
+    String address = query.getOrDefault("address", "");
+    for (String copy : query.getOrDefault("kept", "").split(",", -1)) {
+      if (NAME.matcher(copy).matches()
+          && NAME.matcher(address).matches()
+          && recorded.size() < MAX_ENTRIES
+          && recorded.add(List.of(pooler, copy))) {
+        history.accept(
+            new Change(
+                Change.Kind.FILES,
+                "the pooler at %s has replaced an edited file, and kept it as %s in its directory for generated files"
+                    .formatted(address, copy),
+                Map.of("state", "kept", "pooler", address, "copy", copy)));
+      }
+    }
+  }
+}
