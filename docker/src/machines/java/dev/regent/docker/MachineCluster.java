@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -56,10 +57,31 @@ public final class MachineCluster {
 
   /** Boots these machines, and copies the package file that matches the pattern to them. */
   static void boot(String image, String file, Machine... machines) throws IOException {
-    bootWithoutPackage(image, machines);
+    bootWithoutPackage(withClassCache(image, built(file)), machines);
     for (Machine each : machines) {
       each.put(built(file), "/root/regent.deb");
     }
+  }
+
+  /** Adds the class cache that this package would create to an image, and returns the new name. */
+  private static String withClassCache(String image, Path file) throws IOException {
+    boolean needsJava = file.toString().endsWith("_all.deb");
+    Path context = Output.folder("class-cache");
+    Files.copy(file, context.resolve("regent.deb"), StandardCopyOption.REPLACE_EXISTING);
+    String tag = image + "-cached";
+    Program.docker(
+            Duration.ofMinutes(10),
+            "",
+            "build",
+            "--quiet",
+            "--network=host",
+            "--file=src/machines/class-cache.Dockerfile",
+            "--build-arg=MACHINE=" + image,
+            "--build-arg=TRAINER=" + (needsJava ? image : Debian.TRIXIE.plain()),
+            "--tag=" + tag,
+            context.toString())
+        .orFail();
+    return tag;
   }
 
   static void bootWithoutPackage(String image, Machine... machines) {

@@ -66,6 +66,7 @@ final class ClassArchive {
     List<String> options =
         List.of(
             "-Xshare:dump",
+            "-Xmixed",
             "-Xmx512m",
             "-XX:SharedClassListFile=" + complete,
             "-XX:SharedArchiveFile=" + file);
