@@ -8,6 +8,7 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.MemberId;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
 final class DamageFinding {
   private DamageFinding() {}
 
-  static Finding of(ServerFault fault, Rules rules, boolean isPrimary) {
+  static Finding of(ServerFault fault, Rules rules, Optional<MemberId> primary, boolean isPrimary) {
     List<MemberId> others = rules.data().stream().filter(it -> !it.equals(rules.me())).toList();
     String meaning =
         Stream.concat(
@@ -25,7 +26,7 @@ final class DamageFinding {
     String remedy =
         fault.reason().contains("shared memory segment")
             ? "a program has deleted PostgreSQL's files in /dev/shm: set RemoveIPC=no in /etc/systemd/logind.conf, and exclude them from cleanup jobs"
-            : remedy(fault, rules.me(), others, isPrimary);
+            : remedy(fault, rules.me(), others, primary, isPrimary);
     return Finding.of(
         ProblemCode.POSTGRES_DAMAGED,
         Tone.WARNING,
@@ -67,7 +68,11 @@ final class DamageFinding {
   }
 
   private static String remedy(
-      ServerFault fault, MemberId me, List<MemberId> others, boolean isPrimary) {
+      ServerFault fault,
+      MemberId me,
+      List<MemberId> others,
+      Optional<MemberId> primary,
+      boolean isPrimary) {
     if (!fault.isOfData()) {
       return "correct this on %s, then run regent restart".formatted(me);
     }
@@ -77,9 +82,17 @@ final class DamageFinding {
                 others.stream().filter(it -> fault.verdictOf(it) == Verdict.SAME_DAMAGE))
             .map(MemberId::name)
             .collect(Collectors.joining(" and ", "check the disk of ", ""));
-    if (others.stream().anyMatch(it -> fault.verdictOf(it) == Verdict.INTACT)) {
-      return "%s. To repair this member yourself, run regent %s"
-          .formatted(disks, isPrimary ? "switchover" : "reinit " + me);
+    List<MemberId> intact =
+        others.stream().filter(it -> fault.verdictOf(it) == Verdict.INTACT).toList();
+    if (!intact.isEmpty()) {
+      String switchover =
+          "regent switchover" + (intact.equals(others) ? "" : " --to " + intact.getFirst());
+      // A clone copies the primary, so an intact member must have that role first.
+      boolean needsSwitchover =
+          primary.filter(others::contains).filter(it -> !intact.contains(it)).isPresent();
+      String reinit = (needsSwitchover ? switchover + ", and then " : "") + "regent reinit " + me;
+      return "%s. To repair this member yourself, run %s"
+          .formatted(disks, isPrimary ? switchover : reinit);
     }
     if (fault.hasLostRows()) {
       return ("%s, and start the other data members. If none has an intact copy, stop them and run"

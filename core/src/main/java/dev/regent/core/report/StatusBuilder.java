@@ -110,6 +110,7 @@ public final class StatusBuilder {
                     DamageFinding.of(
                         facts.health().fault(),
                         rules.of(facts.clusterState()),
+                        facts.clusterState().map(ClusterState::primary),
                         state.phase() instanceof Phase.Serving));
     return status.withFindings(
         Stream.concat(finding(rules, state, now).stream(), fault.stream()).toList());

@@ -96,6 +96,10 @@ final class SampleStates {
                 Fixtures.heartbeat(MASTER, epoch(1)),
                 faulty(Health.Extent.SERVER))
             .later(Duration.ofMillis(300)));
+    all.put(
+        "pg-slave has a fault that is not in its data",
+        damagedStandby(
+            ALONE, new Event.Probed(new Health.Faulty("a reason", Health.Extent.DATABASE, false))));
     all.put("pg-slave has lost rows, and pg-master is lost", slave().on(lost, LOST));
   }
 

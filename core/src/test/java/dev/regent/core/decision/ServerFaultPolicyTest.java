@@ -221,6 +221,18 @@ class ServerFaultPolicyTest {
   }
 
   @Test
+  void s20TheAdviceNeverClonesADamagedPrimary() {
+    TestNode node =
+        TestNode.standby(Fixtures.trio(SLAVE, 1), REDUNDANT)
+            .passes(HALF, HEARTBEAT, STREAM, fault(Extent.FILE));
+    node.answered(MASTER, reported(primary(REDUNDANT).on(fault(Extent.FILE))));
+    node.answered(Fixtures.THIRD, reported(standby()));
+
+    assertThat(finding(node).remedy())
+        .endsWith("regent switchover --to pg-third, and then regent reinit pg-slave");
+  }
+
+  @Test
   void theLimitOfSwitchoversAppliesAfterARestartOfTheNode() {
     TestNode recent =
         primaryWithADamagedFile(new Event.DamageSwitchoverFound(Duration.ofMinutes(50)));

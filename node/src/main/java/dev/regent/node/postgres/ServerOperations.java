@@ -77,7 +77,7 @@ final class ServerOperations implements Server {
   final LongJob afterPromotion =
       new LongJob(
           "after-promotion",
-          new Job("analyzing the tables after a promotion", this::completePromotion));
+          new Job("the checkpoint and the analysis after a promotion", this::completePromotion));
 
   private volatile Running running = new Running("", 0);
   private volatile Position confirmed = Position.NONE;

@@ -136,9 +136,7 @@ public final class WalTail {
   public Position end(Lsn known) throws IOException {
     began = timelines.newest(reached);
     try {
-      next = startBefore(known.value());
-      last = 0;
-      end = next;
+      seek(startBefore(known.value()));
       byte[] header = new byte[RECORD_HEADER];
       while (advance(header)) {}
     } finally {
@@ -176,9 +174,7 @@ public final class WalTail {
     began = timelines.newest(reached);
     byte[] header = new byte[RECORD_HEADER];
     try {
-      next = from.value();
-      last = 0;
-      end = next;
+      seek(from.value());
       while (advance(header)) {
         if (!passes.test(lastRecord(header))) {
           return Optional.empty();
@@ -195,15 +191,19 @@ public final class WalTail {
     began = timelines.newest(reached);
     byte[] header = new byte[RECORD_HEADER];
     try {
-      next = start.value();
-      last = 0;
-      end = next;
+      seek(start.value());
       return advance(header) && last != 0 && passes.test(lastRecord(header))
           ? Optional.of(new Lsn(end))
           : Optional.empty();
     } finally {
       close();
     }
+  }
+
+  private void seek(long record) {
+    next = record;
+    last = 0;
+    end = record;
   }
 
   private WalRecord lastRecord(byte[] header) {

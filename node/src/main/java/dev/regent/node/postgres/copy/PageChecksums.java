@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * written, and WAL replay restores them.
  */
 public final class PageChecksums {
-  private static final int PAGE = 8192;
+  public static final int PAGE = 8192;
   private static final int CHECKSUM = 8;
   private static final int UPPER = 14;
   private static final int LANES = 32;
@@ -35,7 +35,7 @@ public final class PageChecksums {
   private static final Pattern TABLE =
       Pattern.compile("(?:base|global)/(?:\\d+/)?\\d+(?:_[a-z]+)?(?:\\.(\\d{1,9}))?");
 
-  private static final long PAGES_IN_A_FILE = (1L << 30) / PAGE;
+  public static final long PAGES_IN_A_FILE = (1L << 30) / PAGE;
 
   private final boolean enabled;
   private final Lsn start;
@@ -92,9 +92,12 @@ public final class PageChecksums {
     if (pages.getShort(at + UPPER) == 0) {
       return true; // The page is new and still empty.
     }
-    long written = (long) pages.getInt(at) << 32 | Integer.toUnsignedLong(pages.getInt(at + 4));
-    return new Lsn(written).isAfter(start)
+    return lsn(pages, at).isAfter(start)
         || Short.toUnsignedInt(pages.getShort(at + CHECKSUM)) == checksum(pages, at, block);
+  }
+
+  static Lsn lsn(ByteBuffer pages, int at) {
+    return new Lsn((long) pages.getInt(at) << 32 | Integer.toUnsignedLong(pages.getInt(at + 4)));
   }
 
   static int checksum(ByteBuffer pages, int at, int block) {

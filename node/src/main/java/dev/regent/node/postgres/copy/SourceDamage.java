@@ -1,14 +1,19 @@
 package dev.regent.node.postgres.copy;
 
+import dev.regent.node.database.directory.BackupLabel;
+import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.directory.DataFolder;
 import dev.regent.node.database.directory.KeptCopies.Reason;
 import dev.regent.node.database.directory.LossMark;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.Upstream;
+import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.postgres.catalog.DamagedFiles;
 import dev.regent.node.runtime.Failures;
+import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -54,21 +59,36 @@ record SourceDamage(DataFolder folder, Sessions sessions) {
    * damaged or lost in the clone may be intact only here.
    */
   Optional<Reason> afterClone(Optional<Reason> before, Upstream source, Path clone)
-      throws IOException {
+      throws IOException, InterruptedException {
     if (before.flatMap(Reason::doubt).isPresent()) {
       return before;
     }
-    return Stream.concat(
-            new DamagedFiles(clone).files().stream(), LossMark.in(clone).files().stream())
-        .filter(this::isHere)
-        .findFirst()
+    return damagedFile(clone)
         .map(
             file ->
                 "the file %s is damaged on %s, whose disk may be faulty"
                     .formatted(file, source.member()))
-        .or(() -> lostOn(source))
         .map(doubt -> new Reason(Optional.of(doubt)))
         .or(() -> before);
+  }
+
+  private Optional<String> damagedFile(Path clone) throws IOException, InterruptedException {
+    Optional<String> listed =
+        Stream.concat(new DamagedFiles(clone).files().stream(), LossMark.in(clone).files().stream())
+            .filter(this::isHere)
+            .findFirst();
+    ControlFile control = ControlFile.of(clone);
+    if (listed.isPresent()
+        || Files.notExists(folder.data)
+        || control.blockSize() != PageChecksums.PAGE) {
+      return listed;
+    }
+    Lsn lastSegment =
+        WalTail.ofBackup(clone.resolve("pg_wal"), control, BackupLabel.of(clone).start())
+            .lastSegment();
+    return new CloneComparison(
+            folder.data, clone, new Lsn(lastSegment.value() + control.segmentSize()))
+        .damagedFile();
   }
 
   private boolean isHere(String file) {

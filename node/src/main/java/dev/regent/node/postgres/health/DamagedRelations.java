@@ -1,5 +1,7 @@
 package dev.regent.node.postgres.health;
 
+import static dev.regent.node.postgres.copy.PageChecksums.PAGES_IN_A_FILE;
+
 import dev.regent.core.values.Health;
 import dev.regent.node.database.directory.LossMark;
 import dev.regent.node.database.sql.Checkpoints;
@@ -149,18 +151,20 @@ final class DamagedRelations {
     long block = suspect.block();
     Optional<Flaw> flaw =
         isWhole
-            ? relation
-                .files()
-                .flaw(
-                    block,
-                    block - block % RelationFile.PAGES_IN_A_FILE,
-                    RelationFile.PAGES_IN_A_FILE)
+            ? relation.files().flaw(block, block - block % PAGES_IN_A_FILE, PAGES_IN_A_FILE)
             : relation.files().flaw(block, block, PAGES_IN_A_READ);
     boolean wasListed = relation.isTable() && LossMark.unverifiedIn(data).files().contains(file);
     if (flaw.isEmpty() && wasListed) {
       flaw = relation.files().gap(relation.pages());
     }
     List<?> key = List.of(suspect, isWhole);
+    boolean needsBlock = isWhole && relation.isTable() && (block > 0 || relation.pages() > 0);
+    if (flaw.isEmpty() && needsBlock && !relation.files().hasContentIn(block)) {
+      // PostgreSQL accepts a truncated or zeroed table, but it cannot replace another member's
+      // page.
+      checkpoint(session);
+      return new Undecided();
+    }
     if (flaw.isEmpty()) {
       sightings.remove(key);
       LossMark.unverifiedIn(data).remove(file);

@@ -1,5 +1,8 @@
 package dev.regent.node.postgres.health;
 
+import static dev.regent.node.postgres.copy.PageChecksums.PAGE;
+import static dev.regent.node.postgres.copy.PageChecksums.PAGES_IN_A_FILE;
+
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.disk.FileModes;
 import dev.regent.node.postgres.copy.PageChecksums;
@@ -24,8 +27,6 @@ import java.util.function.BiPredicate;
  * @param hasFirstPage whether the relation is never empty, like an index or a sequence
  */
 record RelationFile(Path data, String file, boolean hasFirstPage, boolean hasChecksums) {
-  static final int PAGE = 8192;
-  static final long PAGES_IN_A_FILE = (1L << 30) / PAGE;
 
   // The positions are those of BTMetaPageData and BTPageOpaqueData in PostgreSQL's nbtree.h.
   private static final int BTREE_MAGIC = 0x053162;
@@ -75,6 +76,10 @@ record RelationFile(Path data, String file, boolean hasFirstPage, boolean hasChe
     return page(Math.max(0, expectedPages - 1)).isEmpty()
         ? Optional.of(content(0, "is truncated"))
         : find(0, PAGES_IN_A_FILE, (page, block) -> page.equals(ZEROS)).map(RelationFile::zeros);
+  }
+
+  boolean hasContentIn(long block) throws IOException {
+    return !page(block).orElse(ZEROS).equals(ZEROS);
   }
 
   boolean beginsWithZeros() throws IOException {

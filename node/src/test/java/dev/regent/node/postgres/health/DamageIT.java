@@ -302,6 +302,52 @@ class DamageIT {
     }
   }
 
+  /** The first damage hits only the page's LSN, and the second its whole content. */
+  @ParameterizedTest
+  @ValueSource(ints = {4, 8192})
+  void s16ACloneKeepsTheOldDirectoryIfTheBackupOverlooksADamagedPage(int length) throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      one.app("create table t with (autovacuum_enabled = off) as select generate_series(1, 1000)");
+      String table = relation(one, "t").file();
+      try (TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+        two.ask("stop", two.postgres.server().stop());
+        byte[] intact = Files.readAllBytes(file(two, table));
+        byte[] damaged = intact.clone();
+        Arrays.fill(damaged, 8192, 8192 + length, (byte) 0x77);
+        Files.write(file(one, table), damaged);
+
+        two.asStandbyOf(one).ask("stop", two.postgres.server().stop());
+        Path kept = folder.resolve("two/data.kept/diverged-1");
+        assertThat(kept.resolve("data").resolve(table)).hasBinaryContent(intact);
+        assertThat(kept.resolve("README")).content().contains(table + " is damaged on one");
+
+        two.asStandbyOf(one);
+        assertThat(kept.resolveSibling("diverged-2"))
+            .as("a copy of the same damage")
+            .doesNotExist();
+      }
+    }
+  }
+
+  @Test
+  void s20ATruncatedOrZeroedTableIsNoIntactCopy() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = one.sessions().open("app", TIMEOUT)) {
+      one.app("create table t with (autovacuum_enabled = off) as select generate_series(1, 1000)");
+      one.checkpoint();
+      Suspect page = Suspect.ofFile(relation(one, "t").file(), 2);
+      DamagedRelations relations =
+          new DamagedRelations(one.settings.dataDirectory(), one.sessions(), Optional::empty);
+      assertThat(relations.examine(page, true, session)).isEqualTo(new DamagedRelations.Intact());
+
+      for (int pages : List.of(0, 5)) {
+        Files.write(file(one, page.file()), new byte[pages * 8192]);
+        assertThat(relations.examine(page, true, session))
+            .isEqualTo(new DamagedRelations.Undecided());
+      }
+    }
+  }
+
   @Test
   void s20ALostTableIsKnownAsSoonAsRecoveryHasRecreatedItsFile() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
