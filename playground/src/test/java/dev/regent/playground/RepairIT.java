@@ -114,4 +114,21 @@ final class RepairIT {
     trial.run("promote --accept-data-loss %s --off %s".formatted(standby.name(), primary.name()));
     trial.await("what is left is served", now -> now.serves(standby.name()));
   }
+
+  @Test
+  void aPrimaryThatRejectsLoginsAfterAPowerCutIsReplaced(TestCluster trial) throws Exception {
+    Member primary = trial.primary();
+    Member standby = trial.standby();
+    createTable(trial, primary);
+    trial.cluster().members().parallelStream().forEach(Member::kill);
+    Files.delete(
+        trial.file(primary, "data/global/2671")); // Every login reads this index of pg_database.
+
+    trial.cluster().start();
+
+    trial.await(
+        "the old primary is cloned",
+        now -> now.serves(standby.name()) && now.canTakeOver(primary.name()));
+    assertThat(count(trial, primary)).isEqualTo("1000");
+  }
 }

@@ -9,8 +9,10 @@ import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.Rules;
+import dev.regent.core.decision.state.ServerFault;
 import dev.regent.core.decision.state.VoteRound;
 import dev.regent.core.decision.state.WitnessKnowledge;
+import dev.regent.core.values.Health;
 import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
@@ -31,6 +33,7 @@ public final class ElectionDelayPolicy {
 
   private static final Duration LONGEST_YIELD = Duration.ofSeconds(15);
   private static final Duration FIRST_POLL_TIMEOUT = Duration.ofMillis(500);
+  private static final Duration FAILING_LOGINS_YIELD = Duration.ofMinutes(1);
 
   /** Notes whether the last event has revealed that another member is requesting votes. */
   static void learn(Facts before, DecisionContext context) {
@@ -67,6 +70,7 @@ public final class ElectionDelayPolicy {
     all.addAll(CandidatePriorityPolicy.delays(phase, state, context));
     SnapshotPolicy.delay(phase, state, context).ifPresent(all::add);
     forFirstPoll(phase, state, context).ifPresent(all::add);
+    forFailingLogins(phase, state, context).ifPresent(all::add);
     if (facts.failover().awaitsCommand()) {
       String subject = "regent failover, because failover is manual";
       all.add(
@@ -102,6 +106,25 @@ public final class ElectionDelayPolicy {
     return Optional.of(
         Delay.of(WaitReason.POSTGRES_START, context.me(), "PostgreSQL to answer", phase.since())
             .endingAt(phase.since().plus(FIRST_POLL_TIMEOUT)));
+  }
+
+  /**
+   * A restarted primary that rejects all logins lets an in-sync standby go first. It would begin
+   * its epoch alone (S4), and no standby could then join it or replace it.
+   */
+  private static Optional<Delay> forFailingLogins(
+      Standby phase, ClusterState state, DecisionContext context) {
+    ServerFault fault = context.facts().health().fault();
+    if (!fault.affects(Health.Extent.SERVER)
+        || !state.primary().equals(context.me())
+        || state.inSync().isEmpty()) {
+      return Optional.empty();
+    }
+    MemberId standby = state.inSync().members().getFirst();
+    String subject = standby + " to take over, because its own logins fail";
+    return Optional.of(
+        Delay.of(WaitReason.OTHER_CANDIDATE, standby, subject, phase.since())
+            .lasting(FAILING_LOGINS_YIELD));
   }
 
   /**

@@ -120,6 +120,18 @@ class ServerFaultPolicyTest {
   }
 
   @Test
+  void aRestartedPrimaryThatRejectsLoginsLetsItsStandbyGoFirst() {
+    TestNode node = TestNode.restarted(Fixtures.pair(MASTER), REDUNDANT).knows(NO_LOGINS);
+    assertThat(node.passes(Duration.ofSeconds(50), NO_LOGINS).phase())
+        .isInstanceOf(Phase.Standby.class);
+    assertThat(node.later(Duration.ofSeconds(11)).on(NO_LOGINS).phase())
+        .isInstanceOf(Phase.Candidate.class);
+
+    TestNode alone = TestNode.restarted(Fixtures.pair(MASTER), ALONE).on(NO_LOGINS);
+    assertThat(alone.phase()).isInstanceOf(Phase.Candidate.class);
+  }
+
+  @Test
   void aLonePrimaryIsRestartedOnceAndNotForADamagedTable() {
     assertThat(primary(ALONE).passes(HALF.multipliedBy(2), NO_LOGINS).effects())
         .contains(new Effect.Kill());
