@@ -1,5 +1,7 @@
 package dev.regent.node.postgres.copy;
 
+import static dev.regent.node.postgres.copy.PageChecksums.PAGE;
+
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,12 +18,20 @@ import java.util.stream.Stream;
 /**
  * Looks for a table that is damaged in a finished clone, but not in the directory that the clone
  * replaces. A base backup verifies no page whose LSN seems recent, and a page that was overwritten
- * at random almost always has such an LSN.
+ * at random almost always has such an LSN. Nor does it notice a truncated or zeroed table.
  *
+ * @param walStart where the backup began. Its WAL restores every page that was written later
  * @param walEnd the end of the clone's last WAL segment, which the LSN of no intact page exceeds
  */
-record CloneComparison(Path old, Path copy, Lsn walEnd) {
+record CloneComparison(Path old, Path copy, Lsn walStart, Lsn walEnd) {
   private static final Pattern MAIN_FORK = Pattern.compile("\\d+(\\.\\d+)?");
+  private static final ByteBuffer ZEROS = ByteBuffer.allocate(PAGE).asReadOnlyBuffer();
+
+  // These follow PageHeaderData in PostgreSQL's bufpage.h, and visibilitymap.c.
+  private static final int LOWER = 12;
+  private static final int SPECIAL = 16;
+  private static final int HEADER = 24;
+  private static final int BLOCKS_IN_A_MAP_BYTE = 4;
 
   /** Returns the first such file, relative to the data directory. Reads all tables of the clone. */
   Optional<String> damagedFile() throws IOException {
@@ -52,10 +62,14 @@ record CloneComparison(Path old, Path copy, Lsn walEnd) {
   }
 
   private boolean hasWorsePage(String name) throws IOException {
-    ByteBuffer page = ByteBuffer.allocate(PageChecksums.PAGE).order(ByteOrder.nativeOrder());
+    long pages = old.resolve(name).toFile().length() / PAGE;
     try (FileChannel file = FileChannel.open(copy.resolve(name))) {
-      for (long at = 0; file.read(page.clear(), at) == page.capacity(); at += page.capacity()) {
-        if (!isPlausible(page.flip()) && mayBeIntactInOld(name, at, page)) {
+      for (long block = 0; block < pages; block++) {
+        ByteBuffer page = read(file, block);
+        // An earlier clone may have copied the same damage.
+        if (page.equals(ZEROS)
+            ? hasRows(oldPage(name, block)) && !mayBeVacuumed(name, block)
+            : !isPlausible(page) && !page.equals(oldPage(name, block))) {
           return true;
         }
       }
@@ -68,13 +82,40 @@ record CloneComparison(Path old, Path copy, Lsn walEnd) {
     return PageChecksums.isValid(page, 0, false) && !PageChecksums.lsn(page, 0).isAfter(walEnd);
   }
 
-  /** An earlier clone may have copied the same damage. */
-  private boolean mayBeIntactInOld(String name, long at, ByteBuffer damaged) {
-    ByteBuffer page = ByteBuffer.allocate(PageChecksums.PAGE);
-    try (FileChannel file = FileChannel.open(old.resolve(name))) {
-      return file.read(page, at) > 0 && !page.flip().equals(damaged);
-    } catch (IOException e) {
-      return true; // An operator may still be able to read it.
+  /** Whether this is a table's page with rows that the backup should have copied. */
+  private boolean hasRows(ByteBuffer page) {
+    return page.getShort(SPECIAL) == PAGE
+        && page.getShort(LOWER) > HEADER
+        && !PageChecksums.lsn(page, 0).isAfter(walStart);
+  }
+
+  /** A vacuum that removes a page leaves a visibility map in which that page has no bit. */
+  private boolean mayBeVacuumed(String name, long block) throws IOException {
+    String[] parts = name.split("\\.(?=\\d+$)", -1);
+    Path map = copy.resolve(parts[0] + "_vm");
+    if (Files.notExists(map)) {
+      return false;
     }
+    long number =
+        block + (parts.length > 1 ? Long.parseLong(parts[1]) * PageChecksums.PAGES_IN_A_FILE : 0);
+    long at = number / BLOCKS_IN_A_MAP_BYTE;
+    try (FileChannel file = FileChannel.open(map)) {
+      byte bits = read(file, at / (PAGE - HEADER)).get(HEADER + (int) (at % (PAGE - HEADER)));
+      return ((bits >> (2 * (int) (number % BLOCKS_IN_A_MAP_BYTE))) & 1) == 0;
+    }
+  }
+
+  private ByteBuffer oldPage(String name, long block) {
+    try (FileChannel file = FileChannel.open(old.resolve(name))) {
+      return read(file, block);
+    } catch (IOException e) {
+      return ZEROS; // A damaged directory must not prevent its own replacement.
+    }
+  }
+
+  /** Returns zeros if the file ends before the page does. */
+  private static ByteBuffer read(FileChannel file, long block) throws IOException {
+    ByteBuffer page = ByteBuffer.allocate(PAGE).order(ByteOrder.nativeOrder());
+    return file.read(page, block * PAGE) == PAGE ? page.flip() : ZEROS;
   }
 }

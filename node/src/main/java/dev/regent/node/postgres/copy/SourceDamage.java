@@ -7,11 +7,13 @@ import dev.regent.node.database.directory.KeptCopies.Reason;
 import dev.regent.node.database.directory.LossMark;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.postgres.catalog.DamagedFiles;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +68,7 @@ record SourceDamage(DataFolder folder, Sessions sessions) {
     return damagedFile(clone)
         .map(
             file ->
-                "the file %s is damaged on %s, whose disk may be faulty"
+                "the file %s is damaged on %s, whose disk may be faulty, unless its table has just been dropped"
                     .formatted(file, source.member()))
         .map(doubt -> new Reason(Optional.of(doubt)))
         .or(() -> before);
@@ -79,16 +81,24 @@ record SourceDamage(DataFolder folder, Sessions sessions) {
             .findFirst();
     ControlFile control = ControlFile.of(clone);
     if (listed.isPresent()
-        || Files.notExists(folder.data)
+        || !mayBeSameDatabase(control)
         || control.blockSize() != PageChecksums.PAGE) {
       return listed;
     }
-    Lsn lastSegment =
-        WalTail.ofBackup(clone.resolve("pg_wal"), control, BackupLabel.of(clone).start())
-            .lastSegment();
-    return new CloneComparison(
-            folder.data, clone, new Lsn(lastSegment.value() + control.segmentSize()))
-        .damagedFile();
+    Position start = BackupLabel.of(clone).start();
+    long end =
+        WalTail.ofBackup(clone.resolve("pg_wal"), control, start).lastSegment().value()
+            + control.segmentSize();
+    return new CloneComparison(folder.data, clone, start.lsn(), new Lsn(end)).damagedFile();
+  }
+
+  /** After a restore or an upgrade, files of the same name have other pages. */
+  private boolean mayBeSameDatabase(ControlFile ofClone) throws InterruptedException {
+    try {
+      return ControlFile.of(folder.data).systemId().equals(ofClone.systemId());
+    } catch (PostgresException missingOrDamaged) {
+      return Files.exists(folder.data);
+    }
   }
 
   private boolean isHere(String file) {

@@ -160,8 +160,7 @@ final class DamagedRelations {
     List<?> key = List.of(suspect, isWhole);
     boolean needsBlock = isWhole && relation.isTable() && (block > 0 || relation.pages() > 0);
     if (flaw.isEmpty() && needsBlock && !relation.files().hasContentIn(block)) {
-      // PostgreSQL accepts a truncated or zeroed table, but it cannot replace another member's
-      // page.
+      // PostgreSQL accepts a truncated or zeroed table, but it is no intact copy of that block.
       checkpoint(session);
       return new Undecided();
     }

@@ -330,6 +330,38 @@ class DamageIT {
   }
 
   @Test
+  void s16ACloneKeepsTheOldDirectoryIfATableWasShortenedExceptByAVacuum() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder)) {
+      for (String name : List.of("queue", "fresh", "frozen")) {
+        one.app(
+            "create table %s with (autovacuum_enabled = off) as select generate_series(1, 3000) id"
+                .formatted(name));
+      }
+      one.app("vacuum freeze frozen, queue");
+      one.app("delete from queue where id > 1500");
+      try (TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+        Path kept = folder.resolve("two/data.kept");
+        Path queue = file(one, relation(one, "queue").file());
+        long size = Files.size(queue);
+        two.ask("stop", two.postgres.server().stop());
+        one.app("vacuum queue");
+        assertThat(Files.size(queue)).isLessThan(size);
+        two.asStandbyOf(one).ask("stop", two.postgres.server().stop());
+        assertThat(kept.resolve("diverged-1")).doesNotExist();
+
+        for (String name : List.of("fresh", "frozen")) {
+          Durable.deleteTree(kept);
+          String table = relation(one, name).file();
+          byte[] intact = Files.readAllBytes(file(two, table));
+          Files.write(file(one, table), Arrays.copyOf(intact, 5 * 8192));
+          two.asStandbyOf(one).ask("stop", two.postgres.server().stop());
+          assertThat(kept.resolve("diverged-1/data").resolve(table)).hasBinaryContent(intact);
+        }
+      }
+    }
+  }
+
+  @Test
   void s20ATruncatedOrZeroedTableIsNoIntactCopy() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session session = one.sessions().open("app", TIMEOUT)) {
