@@ -19,19 +19,24 @@ final class ReplacedEdits {
 
   private final Consumer<Change> history;
   private final Set<List<String>> recorded = new HashSet<>();
+  private int entries;
 
   ReplacedEdits(Consumer<Change> history) {
     this.history = history;
   }
 
-  /** Records each copy that the poll names, unless this pooler has named it before. */
+  /** Records each copy that the poll names, unless this pooler's previous poll has named it. */
   synchronized void polled(String pooler, Map<String, String> query) {
     String address = query.getOrDefault("address", "");
-    for (String copy : query.getOrDefault("kept", "").split(",", -1)) {
+    List<String> copies = List.of(query.getOrDefault("kept", "").split(",", -1));
+    // A later copy may get the name of one that the operator has deleted.
+    recorded.removeIf(it -> it.getFirst().equals(pooler) && !copies.contains(it.getLast()));
+    for (String copy : copies) {
       if (NAME.matcher(copy).matches()
           && NAME.matcher(address).matches()
-          && recorded.size() < MAX_ENTRIES
+          && entries < MAX_ENTRIES
           && recorded.add(List.of(pooler, copy))) {
+        entries++;
         history.accept(
             new Change(
                 Change.Kind.FILES,

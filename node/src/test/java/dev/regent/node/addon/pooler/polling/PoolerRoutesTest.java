@@ -78,7 +78,7 @@ class PoolerRoutesTest {
   }
 
   @Test
-  void aReplacedEditEntersTheHistoryOnceAndStrangersCannotFillIt() throws Exception {
+  void aReplacedEditEntersTheHistoryOnceAndUntrustedClientsCannotFillIt() throws Exception {
     PoolerRoutes routes = new PoolerRoutes(member(), new KnownPoolers(() -> true, Duration.ZERO));
     String poll = "/pooler?name=web-1&address=web:6432&kept=";
     try (Pages pages = Pages.open(routes.routes())) {
