@@ -64,6 +64,15 @@ final class AutobaseMigrationIT extends LayoutCases {
   }
 
   @Test
+  @Order(2)
+  void aRunningConfdIsAnEffectOnClients() {
+    FIRST.type("systemd-run --unit=confd sleep 600");
+    String output = FIRST.tryToType(SETUP + " --dry-run 2>&1; systemctl stop confd").output();
+
+    assertThat(output).contains("confd would remove all servers");
+  }
+
+  @Test
   @Order(21)
   void anUpdateOfThePackageObeysPolicyRcD() {
     String process = "systemctl show --property=MainPID regent";

@@ -65,7 +65,18 @@ abstract class LayoutCases {
     Machine.removeAll();
   }
 
-  private static Observations observe() {
+  private Observations observe() {
+    // Patroni restarts a replica to copy a permanent logical slot.
+    String hasSlot =
+        "cd /; runuser -u postgres -- psql -XAtc 'table pg_replication_slots' | grep -q ^feed";
+    cluster.await.until(
+        "Patroni's replica has the leader's slot",
+        TIMEOUT,
+        () ->
+            !FIRST
+                    .tryToType("systemctl is-active patroni && { %s; }".formatted(hasSlot))
+                    .succeeded()
+                || SECOND.tryToType(hasSlot).succeeded());
     return Observations.of(FIRST, SECOND).withPatronisInterfaces(FIRST, SECOND);
   }
 

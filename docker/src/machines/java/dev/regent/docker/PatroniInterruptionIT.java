@@ -100,7 +100,7 @@ final class PatroniInterruptionIT {
   }
 
   private static String join(Machine machine) {
-    return PatroniMachines.commands("Migrate", machine).getLast();
+    return PatroniMachines.commands("Migrate", machine).getLast() + " --accept-changes";
   }
 
   /** Only the leader starts its node before it stops Patroni. */

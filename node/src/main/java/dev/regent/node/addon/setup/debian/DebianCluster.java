@@ -108,9 +108,4 @@ public record DebianCluster(String version, String name, int port, Path data)
   public String title() {
     return version + "/" + name;
   }
-
-  @Override
-  public void take(Host host, Path memberData) throws IOException {
-    TakenCluster.take(host, this, memberData);
-  }
 }

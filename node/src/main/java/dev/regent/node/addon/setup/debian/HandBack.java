@@ -1,5 +1,6 @@
 package dev.regent.node.addon.setup.debian;
 
+import dev.regent.node.addon.setup.host.FormerServer;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.Units;
@@ -15,15 +16,26 @@ import java.util.stream.Collectors;
 /**
  * Returns a cluster to Debian's unit after the node has stopped. The record of the takeover is
  * removed last, so an interrupted attempt can be repeated.
- *
- * @param memberData the data directory that the member has used
  */
-public record HandBack(Host host, TakenCluster taken, Path memberData) {
+public record HandBack(Host host, TakenCluster taken) implements FormerServer {
   /** Matches the limits and {@code wal_level} in the output of {@code pg_controldata}. */
   private static final Pattern LIMIT =
       Pattern.compile("(?m)^(max_\\w+|wal_level) setting: +(\\w+)$");
 
-  void run() throws IOException {
+  @Override
+  public void unprotect() throws IOException {
+    taken.unprotect();
+  }
+
+  @Override
+  public void restart(boolean wasActive) throws IOException {
+    if (wasActive) {
+      new Units(host).startAgain(taken.unit());
+    }
+  }
+
+  @Override
+  public void handBack(Path memberData) throws IOException {
     taken.unprotect();
     Optional<DebianCluster> found = Optional.empty();
     if (taken.exists()) {
@@ -38,11 +50,11 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
           "Debian's cluster %s/%s no longer exists, so PostgreSQL stays stopped. The data"
               + " directory is kept.",
           taken.version(), taken.name());
-      prepareUnserved();
+      prepareUnserved(memberData);
       return;
     }
     DebianCluster cluster = found.get();
-    boolean moved = wasMoved(cluster.data());
+    boolean moved = wasMoved(cluster.data(), memberData);
     Path data = moved ? memberData : cluster.data();
     String version =
         new PostgresUser(host)
@@ -56,7 +68,7 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
           "%s was upgraded, so the unit %s cannot run it and stays disabled. The data directory is"
               + " kept.",
           data, taken.unit());
-      prepareUnserved();
+      prepareUnserved(memberData);
       return;
     }
     if (isAdopted(data)) {
@@ -68,7 +80,7 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
               + " that none has, run pg_ctlcluster %s %s promote",
           cluster.title(), cluster.version(), cluster.name());
     } else if (!cluster.uses(memberData)) {
-      prepareUnserved();
+      prepareUnserved(memberData);
     }
     if (moved) {
       taken.moveTo(data);
@@ -80,7 +92,7 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
    * Whether the adopted database has been moved to another directory. Debian's directory is then
    * missing or has an outdated copy.
    */
-  private boolean wasMoved(Path original) throws IOException {
+  private static boolean wasMoved(Path original, Path memberData) throws IOException {
     return isAdopted(memberData)
         && (!VersionFile.existsIn(original)
             || (isAdopted(original) && !Files.isSameFile(original, memberData)));
@@ -120,7 +132,7 @@ public record HandBack(Host host, TakenCluster taken, Path memberData) {
   }
 
   /** Prepares a database that Debian's unit will not run, in case the operator wants to keep it. */
-  private void prepareUnserved() throws IOException {
+  private void prepareUnserved(Path memberData) throws IOException {
     Optional<String> version = new PostgresUser(host).read(memberData.resolve(VersionFile.NAME));
     if (version.isPresent() && Files.exists(memberData.resolve("regent.conf"))) {
       makeStandby(version.get().strip(), memberData);

@@ -65,7 +65,7 @@ public record InPlaceAdoption(
     changes.addAll(lockouts.find(MemberFiles.contents(host.path(settings.secrets())), certificate));
     host.say("Notes on the adoption of %s in %s:", cluster.title(), data);
     checks.path("remarks").forEach(remark -> host.say("  %s", remark.asText()));
-    subdirectory().effect().ifPresent(effect -> host.say("  %s", effect));
+    subdirectory().announce(cluster).ifPresent(changes::add);
     if (!cluster.memberSlots().isEmpty()) {
       host.say("  you need not drop the slots of Patroni's members, because setup does that");
     }

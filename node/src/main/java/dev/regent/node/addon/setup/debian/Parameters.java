@@ -159,6 +159,9 @@ public final class Parameters implements SettingSource {
     host.say(
         "Regent sets these parameters, for the reasons in docs/reference/differences.md. All others stay:");
     host.say("  %s", String.join(", ", changed()));
+    if (isSupervised()) {
+      host.say("Every member gets the leader's values of %s.", String.join(", ", kept().keySet()));
+    }
     host.say("Regent adds these objects:");
     ADDITIONS.forEach(line -> host.say("  %s", line));
     if (!isSet("logging_collector")) {
@@ -200,8 +203,11 @@ public final class Parameters implements SettingSource {
     if (FormerSettings.SUPERFLUOUS.stream().anyMatch(value(FormerSettings.PRELOADED)::contains)) {
       names.add(FormerSettings.PRELOADED);
     }
-    if (isSupervised()) {
-      names.remove("synchronous_commit"); // Patroni's level is translated into a setting.
+    restoreCommand.ifPresent(it -> names.add("restore_command"));
+    if (isSet("synchronous_commit")) {
+      names.add("synchronous_commit");
+    } else if (isSupervised()) {
+      names.remove("synchronous_commit"); // Equivalents translates the default into a setting.
     }
     return names;
   }

@@ -1,6 +1,5 @@
 package dev.regent.node.addon.setup.debian;
 
-import dev.regent.node.addon.setup.host.FormerServer;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
@@ -18,7 +17,7 @@ import java.util.Optional;
  * would delete the member's data. The cluster stays registered, because that keeps {@code apt
  * autoremove} from removing the package.
  */
-public record TakenCluster(Host host, String version, String name) implements FormerServer {
+public record TakenCluster(Host host, String version, String name) {
   private static final String RECORD = "taken";
   private static final String MARK = "# Added by regent setup";
   private static final String CREATION = "/etc/postgresql-common/createcluster.d";
@@ -42,7 +41,7 @@ public record TakenCluster(Host host, String version, String name) implements Fo
    *
    * @param memberData the data directory that the member will use
    */
-  static void take(Host host, DebianCluster cluster, Path memberData) throws IOException {
+  public static void take(Host host, DebianCluster cluster, Path memberData) throws IOException {
     TakenCluster taken = record(host, cluster);
     Units units = new Units(host);
     units.control("stop", taken.unit());
@@ -92,18 +91,6 @@ public record TakenCluster(Host host, String version, String name) implements Fo
         taken.forget();
       }
     }
-  }
-
-  @Override
-  public void restart(boolean wasActive) throws IOException {
-    if (wasActive) {
-      new Units(host).startAgain(unit());
-    }
-  }
-
-  @Override
-  public void handBack(Path memberData) throws IOException {
-    new HandBack(host, this, memberData).run();
   }
 
   String unit() {
@@ -164,7 +151,6 @@ public record TakenCluster(Host host, String version, String name) implements Fo
   }
 
   /** Reverts {@link #protect}. */
-  @Override
   public void unprotect() throws IOException {
     Files.deleteIfExists(creationSettings());
     if (!exists()) {

@@ -29,14 +29,6 @@ public interface LocalServer {
   /** Returns the command that connects to it with {@code psql}. */
   List<String> psql();
 
-  /**
-   * Records it as a {@link FormerServer}. Unless Patroni runs it, this also stops it, and keeps it
-   * from starting.
-   *
-   * @param memberData the data directory that the member will use
-   */
-  void take(Host host, Path memberData) throws IOException;
-
   /** Returns the names of the members of the Patroni cluster to which it belongs, if any. */
   default List<String> supervisedMembers() {
     return List.of();

@@ -42,6 +42,22 @@ public record Subdirectory(Host host, Path data) {
     return isNeeded() ? Optional.of(effect(data, path())) : Optional.empty();
   }
 
+  /**
+   * Returns the {@link #effect} if the operator must accept it, because Patroni's tools or WAL
+   * archiving may depend on the path. Otherwise only prints it, so that the scripts for earlier
+   * releases keep working.
+   */
+  public Optional<String> announce(LocalServer server) throws IOException {
+    Optional<String> effect = effect();
+    if (effect.isPresent()
+        && server.supervisedMembers().isEmpty()
+        && new PostgresUser(host).psql(server, "show archive_mode").text().equals("off")) {
+      host.say("  %s", effect.get());
+      return Optional.empty();
+    }
+    return effect;
+  }
+
   /** Describes what {@link #leave} means for other programs, if it would move the database. */
   public Optional<String> effectOfLeaving() {
     return DataLocation.of(data).equals(data)

@@ -147,10 +147,4 @@ public record PatroniServer(
   public Path program(Host host, String program) {
     return programs.resolve(program);
   }
-
-  /** {@link Takeover} stops it later, to keep the outage short. */
-  @Override
-  public void take(Host host, Path memberData) throws IOException {
-    record(host);
-  }
 }

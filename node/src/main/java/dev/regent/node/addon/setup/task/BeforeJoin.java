@@ -98,7 +98,7 @@ final class BeforeJoin {
     Undo undo = new Undo(host);
     undo.stop(ports);
     units.run("reset-failed", Units.MEMBER);
-    Optional<FormerServer> former = undo.formerServer();
+    Optional<FormerServer> former = new FormerServers(host).find();
     if (hasStarted && hasDatabase()) {
       host.say("Clients may have written to the member's database, so its files are kept.");
       undo.release(former);

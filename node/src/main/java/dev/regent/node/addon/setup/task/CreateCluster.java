@@ -13,6 +13,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.Memory;
 import dev.regent.node.addon.setup.host.SetupException;
+import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.addon.setup.host.TemporaryFolder;
 import dev.regent.node.addon.setup.unlisted.UnlistedServer;
 import dev.regent.node.runtime.Failures;
@@ -23,6 +24,7 @@ import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.KnownVersions;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +91,7 @@ public record CreateCluster(
         Map.of(MemberFiles.SYSTEM_ID, supervisors.systemIds()),
         true);
     adviseOnLease();
-    printNextSteps(folder, members, founder);
+    printNextSteps(folder, members, founder, acceptChanges);
   }
 
   void adviseOnLease() throws IOException {
@@ -173,7 +175,9 @@ public record CreateCluster(
     }
     Lockouts lockouts = new Lockouts(host, existing.get());
     Optional<Certificate> certificate = chooseCertificate(lockouts);
-    lockouts.confirm(lockouts.find(secrets, certificate), acceptChanges);
+    List<String> changes = new ArrayList<>(lockouts.find(secrets, certificate));
+    new Subdirectory(host, existing.get().data()).announce(existing.get()).ifPresent(changes::add);
+    lockouts.confirm(changes, acceptChanges);
     Parameters parameters =
         new Parameters(host, existing.get(), repository.isEmpty(), Optional.empty());
     parameters.announce(host);
@@ -234,7 +238,10 @@ public record CreateCluster(
   }
 
   private void printNextSteps(
-      ClusterFolder folder, List<ListedMember> members, ListedMember founder) {
+      ClusterFolder folder,
+      List<ListedMember> members,
+      ListedMember founder,
+      boolean acceptChanges) {
     String command = host.setupCommand();
     host.say("Copy each bundle to its machine, and run there: %s --join BUNDLE", command);
     members.forEach(member -> host.say("%s", folder.bundle(member.name())));
@@ -242,7 +249,9 @@ public record CreateCluster(
         "%s is optional: join it on application machines to give their clients one address for the"
             + " primary.",
         folder.bundle(ClusterFolder.POOLER));
-    host.say("Finally, run on this machine: %s --join %s", command, folder.bundle(founder.name()));
+    host.say(
+        "Finally, run on this machine: %s --join %s%s",
+        command, folder.bundle(founder.name()), acceptChanges ? " --accept-changes" : "");
     host.say(
         "Keep a copy of %s in a safe place outside the cluster: you need it to add members, and"
             + " anyone who has it can add one.",

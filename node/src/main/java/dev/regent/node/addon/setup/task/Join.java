@@ -129,7 +129,7 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     if (ofPatroni.isPresent()) {
       // Patroni keeps running the server during the preparation.
       Rollback.onFailure(() -> prepare(files, settings, existing), before::restore);
-      ofPatroni.get().take(host, ofPatroni.get().data());
+      new FormerServers(host).take(ofPatroni.get(), ofPatroni.get().data());
       takeOver(ofPatroni.get());
     } else {
       Rollback.onFailure(() -> start(files, settings, existing), before::restore);
@@ -222,10 +222,10 @@ public record Join(Host host, boolean emptyUnlogged, boolean acceptChanges) {
     if (adoption.isPresent()) {
       LocalServer server = existing.orElseThrow();
       host.say("Stopping %s, which disconnects its clients.", server.title());
-      server.take(host, adoption.get().directory());
+      new FormerServers(host).take(server, adoption.get().directory());
       adoption.get().mark();
     } else if (existing.isPresent()) {
-      existing.get().take(host, host.path(settings.postgres().dataDirectory()));
+      new FormerServers(host).take(existing.get(), host.path(settings.postgres().dataDirectory()));
     }
     Programs.Result started = new Units(host).run("enable", "--now", Units.MEMBER);
     if (!started.succeeded()) {

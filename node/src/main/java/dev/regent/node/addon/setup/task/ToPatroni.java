@@ -149,18 +149,21 @@ public record ToPatroni(Host host, boolean acceptChanges) {
       pause(settings);
       return;
     }
-    host.say("Withdrawing the votes of the members that do not run, with a short %s.", ABSENCE);
-    Optional<String> before = clusterValue(ABSENCE);
+    String[] reset =
+        clusterValue(ABSENCE)
+            .map(value -> new String[] {"regent", "config", "set", ABSENCE, value})
+            .orElse(new String[] {"regent", "config", "unset", ABSENCE});
+    host.say(
+        "Withdrawing the votes of the members that do not run. If you interrupt this and stay with Regent, run: %s",
+        String.join(" ", reset));
     long millis = Math.max(settings.timing().lease().toMillis(), SHORT_ABSENCE.toMillis());
     host.programs().run("regent", "config", "set", ABSENCE, millis + "ms").orFail();
     try {
       var unused = host.network().await(WITHDRAWAL, () -> isIrreplaceable(settings));
       pause(settings);
     } finally {
-      if (before.isPresent()) {
-        host.programs().run("regent", "config", "set", ABSENCE, before.get());
-      } else {
-        host.programs().run("regent", "config", "unset", ABSENCE);
+      if (!host.programs().run(reset).succeeded()) {
+        host.say("This command has failed: %s", String.join(" ", reset));
       }
     }
   }

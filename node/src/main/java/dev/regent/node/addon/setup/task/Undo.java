@@ -14,8 +14,6 @@ import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SupervisorGuard;
 import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.addon.setup.patroni.PatroniServer;
-import dev.regent.node.addon.setup.patroni.Release;
-import dev.regent.node.addon.setup.unlisted.TakenServer;
 import dev.regent.node.database.directory.AdoptionMark;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.StartGate;
@@ -28,7 +26,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Ends this machine's membership, and returns PostgreSQL to its own unit. No data is deleted. */
 public record Undo(Host host) {
@@ -54,7 +51,7 @@ public record Undo(Host host) {
       host.say("This machine is not a member. %s", Host.UNCHANGED);
       return;
     }
-    Optional<FormerServer> former = formerServer();
+    Optional<FormerServer> former = new FormerServers(host).find();
     PatroniServer.forget(host); // This copy may be outdated by the time that it would return.
     stop(ports);
     release(former);
@@ -90,17 +87,7 @@ public record Undo(Host host) {
 
   /** Whether an earlier setup has taken over a PostgreSQL server of this machine. */
   boolean hasTakenServer() throws IOException {
-    return formerServer().isPresent();
-  }
-
-  /** Returns that server. If Debian lists a server of Patroni, it returns to Debian's unit. */
-  Optional<FormerServer> formerServer() throws IOException {
-    return Stream.of(
-            TakenCluster.find(host),
-            TakenServer.find(host),
-            PatroniServer.recorded(host).map(it -> new Release(host, it)))
-        .<FormerServer>flatMap(Optional::stream)
-        .findFirst();
+    return new FormerServers(host).find().isPresent();
   }
 
   /** Stops the member permanently, and cancels its adoption of a database if that is possible. */

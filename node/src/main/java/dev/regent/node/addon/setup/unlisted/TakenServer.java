@@ -47,7 +47,7 @@ public record TakenServer(Host host, Stored stored) implements FormerServer {
   }
 
   /** Stops the server and blocks its unit. Blocks until PostgreSQL has stopped. */
-  static void take(Host host, UnlistedServer server) throws IOException {
+  public static void take(Host host, UnlistedServer server) throws IOException {
     PostgresUser postgres = new PostgresUser(host);
     Path errors = server.process().file("fd/2");
     Stored taken =

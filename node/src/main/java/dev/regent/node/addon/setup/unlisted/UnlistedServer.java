@@ -112,9 +112,4 @@ public record UnlistedServer(
   public Path program(Host host, String program) {
     return programs.resolve(program);
   }
-
-  @Override
-  public void take(Host host, Path memberData) throws IOException {
-    TakenServer.take(host, this);
-  }
 }

@@ -37,7 +37,8 @@ class HandBackTest {
   }
 
   private void handBack(Path memberData) throws IOException {
-    TakenCluster.find(machine.host()).orElseThrow().handBack(memberData);
+    new HandBack(machine.host(), TakenCluster.find(machine.host()).orElseThrow())
+        .handBack(memberData);
     assertThat(TakenCluster.find(machine.host())).isEmpty();
   }
 
