@@ -9,6 +9,7 @@ import dev.regent.protocol.status.LegacyText;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.status.ReplayStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,6 +24,9 @@ public final class Diagnosis {
    * that restores from the archive is always one segment behind.
    */
   private static final long LAG_WARNING_MEGABYTES = 100;
+
+  /** The primary and a standby read their WAL positions at different times. */
+  private static final long SAMPLING_ERROR_BYTES = 1 << 20;
 
   private final ClusterStatus status;
   private final Optional<MemberRow> primary;
@@ -283,8 +287,10 @@ public final class Diagnosis {
         && member.findings().stream().noneMatch(Causality::endangersFailover)
         && !member.nosync()
         && !member.leaving()) {
+      long unreplayed = member.replay().map(ReplayStatus::bytes).orElse(0L);
+      long unreceived = member.lagBytes().orElse(0L) - unreplayed;
       boolean lagsInReplay =
-          member.replay().filter(it -> 2 * it.bytes() > member.lagBytes().orElse(0L)).isPresent();
+          unreplayed > 0 && unreceived < Math.max(unreplayed, SAMPLING_ERROR_BYTES);
       found.add(
           Finding.of(
                   ProblemCode.STANDBY_NOT_IN_SYNC,

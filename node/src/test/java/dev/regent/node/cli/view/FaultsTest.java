@@ -18,6 +18,7 @@ import dev.regent.core.report.Remedies;
 import dev.regent.node.addresses.PathProbe.Port;
 import dev.regent.node.observation.status.Incident;
 import dev.regent.node.observation.status.RootCauses;
+import dev.regent.node.observation.status.Statuses;
 import dev.regent.protocol.status.BackupStatus;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
@@ -137,6 +138,13 @@ class FaultsTest {
             withoutStandby()
                 .change(
                     S, it -> it.replay(Optional.of(new ReplayStatus(1 << 25, Optional.empty())))),
+            "STANDBY_NOT_IN_SYNC s",
+            "pg_wal_replay_resume()"),
+        new Fault(
+            "replay is paused, and the primary has just resumed its commits",
+            withoutStandby()
+                .change(P, it -> it.standbys(Statuses.primary(true).standbys()))
+                .change(S, it -> it.replay(Optional.of(new ReplayStatus(24, Optional.empty())))),
             "STANDBY_NOT_IN_SYNC s",
             "pg_wal_replay_resume()"),
         new Fault(
