@@ -17,6 +17,7 @@ is_search() { [[ $1 == random-* ]]; }
 # Prints the areas that a name selects. The names of earlier versions select the areas that have their tests now.
 areas_named() { # areas_named NAME
   case $1 in
+    core) echo verify ;;
     manual | alerts) echo lint ;;
     server | replication | adoption) echo postgres ;;
     partitions) echo networks failover ;;

@@ -65,7 +65,7 @@ unit_tests() { # unit_tests MODULES CLASSES [MAVEN-OPTION…]
 }
 
 # This is the README's test command. Do not add options to it.
-area_core() { mvn verify "$@"; }
+area_verify() { mvn verify "$@"; }
 
 area_lint() { src/test/lint "$@"; }
 

@@ -47,10 +47,10 @@ read_results() { # read_results valid|damaged
 
 # Prints "AREA FILE" for each test source that names an area. A class that extends shared cases brings their file with it.
 area_sources() {
-  git grep --untracked -oE '^ *@Area\(("[a-z0-9-]+"|Area\.CORE)\)|^ *@Timed| extends [A-Za-z]+Cases' -- '*/src/*.java' | awk -F : '
+  git grep --untracked -oE '^ *@Area\(("[a-z0-9-]+"|Area\.VERIFY)\)|^ *@Timed| extends [A-Za-z]+Cases' -- '*/src/*.java' | awk -F : '
     $2 ~ /extends/ { sub(/.* /, "", $2); sub(/[^\/]*$/, $2 ".java", $1); print area, $1; next }
-    { area = $2 ~ /CORE/ ? "core" : $2 ~ /Timed/ ? "limits" : $2; gsub(/.*\("|"\)/, "", area); print area, $1 }
-    $2 ~ /^@Area/ { print "not-core", $1 }'
+    { area = $2 ~ /VERIFY/ ? "verify" : $2 ~ /Timed/ ? "limits" : $2; gsub(/.*\("|"\)/, "", area); print area, $1 }
+    $2 ~ /^@Area/ { print "not-verify", $1 }'
 }
 
 # Prints "ADDED REMOVED FILE" for each file that differs from the commit, whether or not the change is committed.
@@ -70,7 +70,7 @@ count_lines() { # count_lines AREA SOURCES CHANGES
       is_test = $3 ~ /^src\/test\/|^[a-z]+\/src\/(test|fixtures|machines|browser)\//
       is_shipped = !is_test && $3 !~ /\.md$|^(docs|bench|\.ci|\.github)\//
       is_own = (area " " $3) in owns || area == "lint" ||
-        (area == "core" && is_test && $3 !~ /\/src\/(machines|browser)\/|\.md$/ && !(("not-core " $3) in owns)) ||
+        (area == "verify" && is_test && $3 !~ /\/src\/(machines|browser)\/|\.md$/ && !(("not-verify " $3) in owns)) ||
         (area ~ /simulation$/ && is_test && $3 ~ /^core\/.*\/simulation\//)
       if (is_shipped || is_own) lines += $1 == "-" ? 1 : $1 + $2
     }
@@ -80,7 +80,7 @@ count_lines() { # count_lines AREA SOURCES CHANGES
 # Prints a note if nothing was fixed between the area's last failure and its pass.
 flakiness() { # flakiness AREA FAILED-COMMIT PASSED-COMMIT
   local ignored=(":!$results")
-  [[ $1 =~ ^(core|lint)$ ]] || ignored+=(':!*.md') # These two areas check the documentation.
+  [[ $1 =~ ^(verify|lint)$ ]] || ignored+=(':!*.md') # These two areas check the documentation.
   if ! is_known "$2"; then
     echo "; it failed before on the unknown commit $2"
   elif git diff --quiet "$2" "$3" -- . "${ignored[@]}"; then

@@ -8,14 +8,14 @@ import java.lang.annotation.Target;
 
 /**
  * Assigns tests to an area of {@code src/test/areas}, which {@code ./regent test AREA} runs. A
- * method's area overrides that of its class. A test without an area belongs to the core.
+ * method's area overrides that of its class. A test without an area belongs to {@code verify}.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
 public @interface Area {
   /** The tests that {@code mvn verify} runs. */
-  String CORE = "core";
+  String VERIFY = "verify";
 
   String value();
 }

@@ -14,7 +14,10 @@ import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 
-/** Keeps the tests of the {@link Area} in the property {@code tests.area}, by default the core. */
+/**
+ * Keeps the tests of the {@link Area} in the property {@code tests.area}, by default {@code
+ * verify}.
+ */
 public final class AreaFilter implements PostDiscoveryFilter {
   /** The property's value for tests that were selected by name. */
   private static final String ANY = "any";
@@ -25,7 +28,7 @@ public final class AreaFilter implements PostDiscoveryFilter {
   private final String selected;
 
   public AreaFilter() {
-    this(System.getProperty("tests.area", Area.CORE));
+    this(System.getProperty("tests.area", Area.VERIFY));
   }
 
   public AreaFilter(String selected) {
@@ -63,7 +66,7 @@ public final class AreaFilter implements PostDiscoveryFilter {
         .map(element -> element.getAnnotation(Area.class))
         .map(Area::value)
         .or(() -> test.getParent().map(AreaFilter::areaOf))
-        .orElse(Area.CORE);
+        .orElse(Area.VERIFY);
   }
 
   private static Optional<AnnotatedElement> element(TestSource source) {

@@ -3,6 +3,8 @@ package dev.regent.docker;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.PlaywrightException;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -54,7 +56,7 @@ final class Browser implements AutoCloseable {
             .newContext(
                 new com.microsoft.playwright.Browser.NewContextOptions().setViewportSize(1000, 560))
             .newPage();
-    page.setDefaultTimeout((double) Cluster.TIMEOUT.toMillis());
+    page.setDefaultTimeout((double) TestCluster.TIMEOUT.toMillis());
     page.navigate(address);
     return page;
   }

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.Timed;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.WriterReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,15 +39,15 @@ final class WebUiIT {
 
   @Test
   @Timed
-  void theWebUiOfAKilledPrimaryShowsItsSuccessor(Cluster cluster) {
+  void theWebUiOfAKilledPrimaryShowsItsSuccessor(ContainerCluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member old = cluster.primary();
     Member next = old.partner();
     List<String> errors = new ArrayList<>();
-    try (Browser browser = Browser.start(cluster.waiting())) {
+    try (Browser browser = Browser.start(new Await())) {
       Page page = browser.open("http://localhost:%d/".formatted(old.managementPort()));
       page.onPageError(errors::add);
-      RunningWriter run = cluster.write().start();
+      RunningWriter run = cluster.write();
       shows(page, "Primary", old + ", accepts clients");
       shows(page, "Commits", "safe, each waits for " + next);
       shows(page, "If it fails", next + " takes over in about 1 s; no commit is lost");
@@ -56,7 +59,7 @@ final class WebUiIT {
       cluster.kill(old);
       shows(page, "Primary", next + ", accepts clients");
       Instant shown = Instant.now();
-      Instant served = cluster.said(next, killed, "accepting client connections");
+      Instant served = cluster.awaitLogLine(next, killed, "accepting client connections");
       Output.measured(
           "failover: from the first client to the page that shows it",
           Duration.between(served, shown),
@@ -66,16 +69,21 @@ final class WebUiIT {
       page.click("#timeline .failover summary");
       page.waitForSelector("#timeline .failover td");
 
-      run.goesOn();
+      run.awaitWrites();
       cluster.start(old);
       cluster.awaitRedundant();
       shows(page, "If it fails", old + " takes over in about 1 s; no commit is lost");
-      Report report = run.finish().assertNothingLost();
-      assertThat(said(page, report.lastAcknowledgedBy(old), report.firstAcknowledgedBy(next)))
+      WriterReport report = run.finish().assertNothingLost();
+      assertThat(
+              output(
+                  page,
+                  report.lastAcknowledgedBy(old.writerAddress()),
+                  report.firstAcknowledgedBy(next.writerAddress())))
           .as("while nobody could write")
           .noneMatch(text -> text.endsWith(", accepts clients"));
-      Optional<Instant> calm = report.firstAcknowledgedBy(next).map(at -> at.plus(CALM));
-      assertThat(said(page, calm, Optional.of(Instant.now())))
+      Optional<Instant> calm =
+          report.firstAcknowledgedBy(next.writerAddress()).map(at -> at.plus(CALM));
+      assertThat(output(page, calm, Optional.of(Instant.now())))
           .as("while clients wrote")
           .isNotEmpty()
           .allMatch(text -> text.endsWith(", accepts clients"));
@@ -102,7 +110,7 @@ final class WebUiIT {
   /**
    * Returns the texts of the first summary line between these times, except in the first second.
    */
-  private static List<String> said(Page page, Optional<Instant> from, Optional<Instant> until) {
+  private static List<String> output(Page page, Optional<Instant> from, Optional<Instant> until) {
     long begin = from.orElseThrow().plus(RIGHT_WITHIN).toEpochMilli();
     long end = until.orElseThrow().toEpochMilli();
     return Stream.of(page.evaluate("window.said"))

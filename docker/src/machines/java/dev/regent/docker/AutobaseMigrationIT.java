@@ -3,7 +3,6 @@ package dev.regent.docker;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.TIMEOUT;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
@@ -90,16 +89,15 @@ final class AutobaseMigrationIT extends LayoutCases {
   @Test
   @Order(22)
   void aFailoverSlotIsCopiedToTheStandby() {
-    sql(FIRST, "select pg_create_logical_replication_slot('cdc', 'pgoutput', false, false, true)");
+    FIRST.sql("select pg_create_logical_replication_slot('cdc', 'pgoutput', false, false, true)");
     String isCopied = "select count(*) from pg_replication_slots where synced and not temporary";
     cluster.await.until(
         "the standby has a copy of the slot",
         TIMEOUT,
         () -> {
-          sql(
-              FIRST,
+          FIRST.sql(
               "select pg_log_standby_snapshot(), pg_replication_slot_advance('cdc', pg_current_wal_lsn())");
-          return sql(SECOND, isCopied).equals("1");
+          return SECOND.sql(isCopied).equals("1");
         });
   }
 }

@@ -3,7 +3,6 @@ package dev.regent.docker;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.TIMEOUT;
-import static dev.regent.docker.MachineCluster.sql;
 
 import dev.regent.testing.Area;
 import java.io.IOException;
@@ -23,7 +22,7 @@ final class DebianMigrationIT extends LayoutCases {
     cluster.await.until(
         "both servers need a restart",
         TIMEOUT,
-        () -> PatroniMachines.DATA.stream().allMatch(it -> sql(it, pending).equals("1")));
+        () -> PatroniMachines.DATA.stream().allMatch(it -> it.sql(pending).equals("1")));
     FIRST.type(PatroniMachines.CONTROL + "restart --force 17-main");
     PatroniMachines.awaitReplica(FIRST, SECOND);
   }

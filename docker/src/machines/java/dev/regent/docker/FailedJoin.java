@@ -1,7 +1,6 @@
 package dev.regent.docker;
 
 import static dev.regent.docker.MachineCluster.FIRST;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -39,6 +38,6 @@ final class FailedJoin {
         .contains("is running again", "have been undone")
         .doesNotContain("failed to start", "read-only");
     assertThat(after).containsExactlyInAnyOrderElementsOf(before);
-    assertThat(sql(FIRST, "select pg_is_in_recovery()")).isEqualTo("f");
+    assertThat(FIRST.sql("select pg_is_in_recovery()")).isEqualTo("f");
   }
 }

@@ -6,6 +6,8 @@ import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +33,7 @@ final class HostsIT {
   private final MemberClient<ClusterStatus> client = MemberClient.forStatus(Duration.ofSeconds(3));
 
   @Test
-  void aMemberOnEachHostFailsOverBesideAnotherCluster(Cluster cluster) {
+  void aMemberOnEachHostFailsOverBesideAnotherCluster(ContainerCluster cluster) {
     cluster.down();
     Host.makeAll(ALL, cluster.image());
     List<Host> second = ALL.stream().map(each -> each.in("second", 8626)).toList();
@@ -86,7 +88,7 @@ final class HostsIT {
   }
 
   private void await(List<Host> members, String what, Predicate<Status> so) {
-    await.until(what, Cluster.TIMEOUT, () -> so.test(status(members)));
+    await.until(what, TestCluster.TIMEOUT, () -> so.test(status(members)));
   }
 
   private Status status(List<Host> members) {

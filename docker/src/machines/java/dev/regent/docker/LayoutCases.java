@@ -4,9 +4,9 @@ import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.TIMEOUT;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.cluster.RunningWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.regex.Matcher;
@@ -35,7 +35,7 @@ abstract class LayoutCases {
 
   final MachineCluster cluster = new MachineCluster();
   private Observations original;
-  private RemoteWriter everywhere;
+  private RunningWriter everywhere;
   private String dryRun = "";
 
   /** Starts the machines and Patroni, which archives its WAL with {@link OwnBackups#ARCHIVE}. */
@@ -90,7 +90,7 @@ abstract class LayoutCases {
       (step.group(1) == null ? FIRST : MachineCluster.named(step.group(1))).type(step.group(2));
     }
 
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     OwnBackups.configure(FIRST, SECOND);
     assertThat(SECOND.type("journalctl --unit=regent"))
         .contains("without a clone")
@@ -115,7 +115,7 @@ abstract class LayoutCases {
   @Test
   @Order(30)
   void theReturnKeepsTheClientsSlotsAndChangesOnlyWhatWasNamed() {
-    sql(FIRST, "select pg_create_physical_replication_slot('walbox', true)");
+    FIRST.sql("select pg_create_physical_replication_slot('walbox', true)");
     FIRST.type("regent config set timing.witness-gone-after 7m");
     ARBITER.type("regent setup --to-patroni");
     String rejection = FIRST.tryToType("regent setup --to-patroni 2>&1").output();
@@ -130,9 +130,8 @@ abstract class LayoutCases {
     OwnBackups.configure(FIRST, SECOND);
 
     assertThat(output).contains("Withdrawing the votes");
-    assertThat(sql(FIRST, "select slot_name from pg_replication_slots")).contains("walbox");
-    assertThat(sql(SECOND, "select count(*) from pg_replication_slots where synced"))
-        .isEqualTo("0");
+    assertThat(FIRST.sql("select slot_name from pg_replication_slots")).contains("walbox");
+    assertThat(SECOND.sql("select count(*) from pg_replication_slots where synced")).isEqualTo("0");
     String announced = rejection + dryRun.substring(dryRun.indexOf(REMAINING));
     assertThat(observe().unannouncedSince(original, announced)).isEmpty();
   }

@@ -127,6 +127,11 @@ public record Machine(String name, int number) {
     return tryToType(script).orFail().output();
   }
 
+  /** Runs statements as the superuser, also on a server that Regent does not manage. */
+  public String sql(String statements) {
+    return type("cd / && runuser -u postgres -- psql -XAtqc \"%s\"".formatted(statements)).strip();
+  }
+
   public Program.Result tryToType(String script) {
     return Program.docker(
         DEADLINE, "", "exec", "--workdir=/root", container(), "bash", "-euc", script);
@@ -135,11 +140,15 @@ public record Machine(String name, int number) {
   /** Starts the script without waiting for it. */
   Process start(String script) {
     Path log = Output.file("logs", container() + ".log");
+    return start(log, log, script);
+  }
+
+  Process start(Path output, Path errors, String script) {
     return Program.start(
         List.of("docker", "exec", "--workdir=/root", container(), "bash", "-euc", script),
         Map.of(),
-        log,
-        log);
+        output,
+        errors);
   }
 
   /** Reboots gracefully: systemd stops every unit. */

@@ -4,7 +4,6 @@ import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.TIMEOUT;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
@@ -66,18 +65,18 @@ final class MachineArmIT {
     FIRST.type(MachineCluster.JOIN_FIRST);
     cluster.await.until(
         "pg-2 is in sync", Duration.ofMinutes(10), () -> cluster.status().canTakeOver("pg-2"));
-    assertThat(sql(SECOND, "select version()")).contains("aarch64");
+    assertThat(SECOND.sql("select version()")).contains("aarch64");
     assertThat(SECOND.type("regent --version; dpkg-query --show regent:arm64")).contains("regent");
 
-    sql(FIRST, "create table kept as select generate_series(1, 1000) as number");
-    assertThat(sql(SECOND, "select count(*) from kept")).isEqualTo("1000");
+    FIRST.sql("create table kept as select generate_series(1, 1000) as number");
+    assertThat(SECOND.sql("select count(*) from kept")).isEqualTo("1000");
     assertThat(ARBITER.tryToType("regent doctor").output()).doesNotContain("ARCHITECTURES_DIFFER");
-    sql(FIRST, "create extension pg_trgm");
-    sql(FIRST, "checkpoint"); // The check reads the catalog's files.
+    FIRST.sql("create extension pg_trgm");
+    FIRST.sql("checkpoint"); // The check reads the catalog's files.
     cluster.await.untilAsserted(
         TIMEOUT,
         () -> {
-          sql(SECOND, "checkpoint");
+          SECOND.sql("checkpoint");
           assertThat(ARBITER.tryToType("regent doctor").output())
               .contains("[ARCHITECTURES_DIFFER]", "aarch64 on pg-2");
         });

@@ -38,7 +38,7 @@ final class MachineBackupIT {
                         lines.replace(
                             "regent setup --data",
                             "regent setup --backup arbiter:/var/lib/pgbackrest --data")));
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     cluster.await.until(
         "the schedule has taken and verified a backup",
         MachineCluster.TIMEOUT,
@@ -48,15 +48,15 @@ final class MachineBackupIT {
     assertThat(standby.type("regent backup")).contains("is complete");
     assertThat(old.type("regent backup --type diff")).contains("is complete");
 
-    MachineCluster.sql(old, "create table sale as select generate_series(1, 1000) as id");
-    String beforeFailover = MachineCluster.sql(old, "select clock_timestamp()");
+    old.sql("create table sale as select generate_series(1, 1000) as id");
+    String beforeFailover = old.sql("select clock_timestamp()");
     old.kill();
     Machine primary = cluster.primary();
     old.start();
-    cluster.awaitRedundant(FIRST, SECOND);
-    MachineCluster.sql(primary, "insert into sale values (1001)");
-    String beforeDrop = MachineCluster.sql(primary, "select clock_timestamp()");
-    MachineCluster.sql(primary, "drop table sale");
+    cluster.awaitRedundant();
+    primary.sql("insert into sale values (1001)");
+    String beforeDrop = primary.sql("select clock_timestamp()");
+    primary.sql("drop table sale");
 
     primary.type(
         "regent restore --time '%s' --table sale --database postgres >sale.sql"
@@ -64,8 +64,8 @@ final class MachineBackupIT {
     assertThat(primary.type("grep -cE '^[0-9]+$' sale.sql").strip()).isEqualTo("1000");
 
     primary.type("regent restore --time '%s' --yes".formatted(beforeDrop));
-    cluster.awaitRedundant(FIRST, SECOND);
-    assertThat(MachineCluster.sql(cluster.primary(), SALES)).isEqualTo("1001");
+    cluster.awaitRedundant();
+    assertThat(cluster.primary().sql(SALES)).isEqualTo("1001");
     assertThat(old.type("regent backup verify")).contains("is verified");
   }
 }

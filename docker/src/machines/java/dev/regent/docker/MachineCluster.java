@@ -3,6 +3,9 @@ package dev.regent.docker;
 import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -12,11 +15,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The machines of {@code docs/install/debian.md}, and the cluster that its commands create. */
-public final class MachineCluster {
+public final class MachineCluster implements TestCluster<Machine> {
   public static final Machine FIRST = new Machine("pg-1", 1);
   public static final Machine SECOND = new Machine("pg-2", 2);
   public static final Machine ARBITER = new Machine("arbiter", 3);
@@ -39,7 +42,7 @@ public final class MachineCluster {
    */
   static final Duration TIMEOUT = Duration.ofMinutes(4);
 
-  final Await await = new Await().every(Duration.ofSeconds(1));
+  final Await await = new Await(Duration.ofSeconds(1));
   private final MemberClient<ClusterStatus> client = MemberClient.forStatus(Duration.ofSeconds(3));
   private final Map<Machine, String> changedAddresses = new HashMap<>();
 
@@ -64,7 +67,7 @@ public final class MachineCluster {
   }
 
   /** Adds the class cache that this package would create to an image, and returns the new name. */
-  private static String withClassCache(String image, Path file) throws IOException {
+  public static String withClassCache(String image, Path file) throws IOException {
     boolean needsJava = file.toString().endsWith("_all.deb");
     Path context = Output.folder("class-cache");
     Files.copy(file, context.resolve("regent.deb"), StandardCopyOption.REPLACE_EXISTING);
@@ -162,10 +165,44 @@ public final class MachineCluster {
     return ALL.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
   }
 
-  public static String sql(Machine machine, String statement) {
-    return machine
-        .type("cd / && runuser -u postgres -- psql -XAtqc \"%s\"".formatted(statement))
-        .strip();
+  @Override
+  public Machine member(String name) {
+    return named(name);
+  }
+
+  @Override
+  public void run(String arguments) {
+    ARBITER.type("regent " + arguments);
+  }
+
+  @Override
+  public String sql(Machine member, String statements) {
+    return member.sql(statements);
+  }
+
+  /** The writer runs on the application server, which needs the package. */
+  @Override
+  public RunningWriter write() {
+    return RemoteWriter.start(WEB, FIRST, SECOND);
+  }
+
+  @Override
+  public void start(Machine member) {
+    if (Machine.running(List.of(member)).findAny().isPresent()) {
+      member.type("systemctl start regent");
+    } else {
+      member.start();
+    }
+  }
+
+  @Override
+  public void stop(Machine member) {
+    member.type("systemctl stop regent");
+  }
+
+  @Override
+  public void kill(Machine member) {
+    member.kill();
   }
 
   String addressOf(Machine machine) {
@@ -177,7 +214,8 @@ public final class MachineCluster {
   }
 
   /** Asks only running machines, because a request to any other would wait for its timeout. */
-  Status status() {
+  @Override
+  public Status status() {
     return Status.ask(client, Machine.running(ALL).map(each -> addressOf(each) + ":7626"));
   }
 
@@ -190,27 +228,24 @@ public final class MachineCluster {
     }
   }
 
-  Machine primary() {
-    return await.present(
-        "a primary that serves",
-        Cluster.TIMEOUT,
-        () -> {
-          Status now = status();
-          return now.primary().filter(now::serves).map(MachineCluster::named);
-        });
+  @Override
+  public Status await(String what, Predicate<Status> condition) {
+    return await.until(what, TIMEOUT, this::status, condition);
   }
 
-  void awaitRedundant(Machine... data) {
-    await.present(
+  @Override
+  public Status awaitRedundant() {
+    return awaitRedundant(FIRST, SECOND);
+  }
+
+  /** Waits for a cluster whose data members are no longer the first two machines. */
+  Status awaitRedundant(Machine... data) {
+    return await(
         "the cluster is redundant",
-        TIMEOUT,
-        () ->
-            Optional.of(status())
-                .filter(now -> now.primary().filter(now::serves).isPresent())
-                .filter(
-                    now ->
-                        Stream.of(data)
-                            .map(Machine::name)
-                            .allMatch(each -> now.serves(each) || now.canTakeOver(each))));
+        now ->
+            now.served()
+                && Stream.of(data)
+                    .map(Machine::name)
+                    .allMatch(each -> now.serves(each) || now.canTakeOver(each)));
   }
 }

@@ -3,7 +3,6 @@ package dev.regent.docker;
 import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
@@ -50,7 +49,7 @@ final class MachineInstallIT {
             + MachineCluster.page("install/ansible.md").lines("Run the playbook");
 
     ARBITER.type(play);
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
 
     assertThat(ARBITER.type(play).lines().filter(line -> line.contains("changed=")))
         .hasSize(3)
@@ -61,7 +60,7 @@ final class MachineInstallIT {
 
   private void theDatabaseThatRegentCreatedOutlivesIt(Debian debian) {
     Machine primary = cluster.primary();
-    sql(primary, "create table kept as select 1");
+    primary.sql("create table kept as select 1");
     (primary.equals(FIRST) ? SECOND : FIRST).type("apt-get remove regent");
     String section = "Keep a database that Debian's unit does not run";
     assertThat(primary.type("apt-get purge regent")).contains(section);
@@ -69,9 +68,9 @@ final class MachineInstallIT {
     primary.type(
         debian.versioned(MachineCluster.page("administration/uninstall.md").lines(section)));
 
-    assertThat(sql(primary, "insert into kept values (2); select count(*) from kept"))
+    assertThat(primary.sql("insert into kept values (2); select count(*) from kept"))
         .isEqualTo("2");
-    assertThat(sql(primary, "select count(*) from pg_replication_slots")).isEqualTo("0");
+    assertThat(primary.sql("select count(*) from pg_replication_slots")).isEqualTo("0");
   }
 
   /**
@@ -101,7 +100,7 @@ final class MachineInstallIT {
 
     createCluster();
     FIRST.type("rpm --verify --nodeps regent; rpm --reinstall --nodeps regent.rpm");
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
 
     assertThat(FIRST.type("cat /etc/regent/application.conf")).contains("/usr/pgsql-15/bin");
     FIRST.type("rpm --erase regent");
@@ -123,12 +122,12 @@ final class MachineInstallIT {
       each.type("apt-get install --no-install-recommends ./released.deb >/dev/null");
     }
     FIRST.type("systemctl start postgresql@17-main");
-    sql(FIRST, "create table kept as select generate_series(1, 1000) as number");
+    FIRST.sql("create table kept as select generate_series(1, 1000) as number");
     createCluster();
 
     cluster.type("upgrades/regent.md", "Rolling upgrade on servers");
 
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     FIRST.type(
         "cmp /proc/$(systemctl show -P MainPID regent)/exe /usr/lib/regent/runtime/bin/java");
     assertThat(FIRST.type("pg_lsclusters")).contains(" online", "managed-by-regent");
@@ -139,7 +138,7 @@ final class MachineInstallIT {
         .contains("/var/lib/postgresql/17/main");
     SECOND.type("apt-get remove regent");
     FIRST.type("apt-get remove regent");
-    assertThat(sql(FIRST, "select count(*) from kept")).isEqualTo("1000");
+    assertThat(FIRST.sql("select count(*) from kept")).isEqualTo("1000");
   }
 
   /** Runs the manual's commands, except for those that install the Debian package. */
@@ -152,6 +151,6 @@ final class MachineInstallIT {
                 MachineCluster.named(machine).type(lines);
               }
             });
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
   }
 }

@@ -3,7 +3,6 @@ package dev.regent.docker;
 import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
@@ -61,7 +60,7 @@ final class MachineLayoutsIT {
 
     adopt("/var/lib/pgsql/17/data");
     FIRST.reboot();
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
 
     for (Machine each : List.of(FIRST, SECOND)) {
       each.type("systemctl start postgresql-17; ! systemctl is-active postgresql-17");
@@ -81,7 +80,7 @@ final class MachineLayoutsIT {
     FIRST.type("test -e /srv/pgdata/pgdata/PG_VERSION");
 
     handBack();
-    assertThat(sql(FIRST, "show data_directory")).isEqualTo("/srv/pgdata");
+    assertThat(FIRST.sql("show data_directory")).isEqualTo("/srv/pgdata");
   }
 
   /** Moves PostgreSQL's programs to this directory, and removes Debian's tools. */
@@ -103,31 +102,31 @@ final class MachineLayoutsIT {
   }
 
   private void adopt(String data) {
-    sql(FIRST, "create table kept as select generate_series(1, 1000) as number");
+    FIRST.sql("create table kept as select generate_series(1, 1000) as number");
     MachineCluster.joinOthers("");
     FailedJoin.leavesTheMachineAsItWas(data);
 
     FIRST.type(MachineCluster.JOIN_FIRST);
 
-    cluster.awaitRedundant(FIRST, SECOND);
-    assertThat(sql(SECOND, "select count(*), current_setting('work_mem') from kept"))
+    cluster.awaitRedundant();
+    assertThat(SECOND.sql("select count(*), current_setting('work_mem') from kept"))
         .isEqualTo("1000|7MB");
-    sql(cluster.primary(), "insert into kept values (1001)");
+    cluster.primary().sql("insert into kept values (1001)");
   }
 
   private void handBack() {
     cluster.makePrimary(FIRST, SECOND);
     SECOND.type("apt-get remove regent");
 
-    String said = FIRST.type("apt-get remove regent");
+    String output = FIRST.type("apt-get remove regent");
     FIRST.type(
         "cd / && runuser -u postgres -- "
-            + said.replaceFirst("(?s).*run as postgres: ([^\r\n]*).*", "$1"));
+            + output.replaceFirst("(?s).*run as postgres: ([^\r\n]*).*", "$1"));
 
-    assertThat(sql(FIRST, "insert into kept values (1002); select count(*) from kept"))
+    assertThat(FIRST.sql("insert into kept values (1002); select count(*) from kept"))
         .isEqualTo("1002");
-    assertThat(sql(FIRST, "select count(*) from pg_file_settings where sourcefile ~ 'regent'"))
+    assertThat(FIRST.sql("select count(*) from pg_file_settings where sourcefile ~ 'regent'"))
         .isEqualTo("0");
-    assertThat(sql(FIRST, "select count(*) from pg_replication_slots")).isEqualTo("0");
+    assertThat(FIRST.sql("select count(*) from pg_replication_slots")).isEqualTo("0");
   }
 }

@@ -4,7 +4,6 @@ import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.TIMEOUT;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
@@ -99,7 +98,7 @@ final class MachineUnitIT {
           ARBITER.type("apt install --no-install-recommends regent");
         });
     FIRST.type(DEBIANS_CLUSTER);
-    sql(FIRST, "create table kept as select generate_series(1, 1000) as number");
+    FIRST.sql("create table kept as select generate_series(1, 1000) as number");
     underDebian = postmaster();
     MachineCluster.joinOthers("");
   }
@@ -120,7 +119,7 @@ final class MachineUnitIT {
   @Order(2)
   void thePostmasterDiffersFromDebiansOnlyAsTheManualSays() {
     joinFirst();
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
 
     Map<String, String> underRegent = postmaster();
 
@@ -172,11 +171,11 @@ final class MachineUnitIT {
   @Order(3)
   void aBackendDoesNotInheritThePostmastersOomScore() {
     Machine primary = cluster.primary();
-    String data = sql(primary, "show data_directory");
+    String data = primary.sql("show data_directory");
     String file = "/proc/$(head -n 1 %s/postmaster.pid)/oom_score_adj".formatted(data);
     primary.type("echo 1 >" + file);
 
-    String score = sql(primary, "select pg_read_file('/proc/self/oom_score_adj')::int");
+    String score = primary.sql("select pg_read_file('/proc/self/oom_score_adj')::int");
 
     primary.type("echo 0 >" + file);
     assertThat(score).isEqualTo("0");
@@ -202,10 +201,10 @@ final class MachineUnitIT {
         echo 7 | tee /tmp/in.csv >/home/dba/in.csv
         install -m 4755 -o nobody /usr/bin/id /usr/local/bin/setuid-id""");
 
-    sql(primary, "create table copied (line text)");
-    sql(primary, "copy copied from '/tmp/in.csv'; copy copied from '/home/dba/in.csv'");
-    sql(primary, "copy copied from program 'setuid-id -un; nft list tables 2>&1 | head -n 1'");
-    sql(primary, "copy copied to '/tmp/out.csv'; copy copied to '/srv/export/out.csv'");
+    primary.sql("create table copied (line text)");
+    primary.sql("copy copied from '/tmp/in.csv'; copy copied from '/home/dba/in.csv'");
+    primary.sql("copy copied from program 'setuid-id -un; nft list tables 2>&1 | head -n 1'");
+    primary.sql("copy copied to '/tmp/out.csv'; copy copied to '/srv/export/out.csv'");
 
     assertThat(primary.type("cmp /tmp/out.csv /srv/export/out.csv; cat /tmp/out.csv"))
         .startsWith("7\n7\nnobody\n")
@@ -233,8 +232,8 @@ final class MachineUnitIT {
         .containsPattern("\nok \\d+ +- tablespace ")
         .containsPattern("# All \\d{3} tests passed");
 
-    cluster.awaitRedundant(FIRST, SECOND);
-    sql(cluster.primary(), "drop database regression");
+    cluster.awaitRedundant();
+    cluster.primary().sql("drop database regression");
   }
 
   @Test
@@ -264,14 +263,14 @@ final class MachineUnitIT {
         TIMEOUT,
         () -> assertThat(ARBITER.tryToType("regent status").output()).contains("last verified"));
     Machine primary = cluster.primary();
-    sql(primary, "insert into kept values (1001)");
-    String beforeDrop = sql(primary, "select clock_timestamp()");
-    sql(primary, "drop table kept");
+    primary.sql("insert into kept values (1001)");
+    String beforeDrop = primary.sql("select clock_timestamp()");
+    primary.sql("drop table kept");
 
     primary.type("regent restore --time '%s' --yes".formatted(beforeDrop));
 
-    cluster.awaitRedundant(FIRST, SECOND);
-    assertThat(sql(cluster.primary(), "select count(*) from kept")).isEqualTo("1001");
+    cluster.awaitRedundant();
+    assertThat(cluster.primary().sql("select count(*) from kept")).isEqualTo("1001");
   }
 
   @Test

@@ -8,6 +8,8 @@ import static dev.regent.docker.MachineCluster.WEB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.WriterReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,19 +59,19 @@ final class MachineUpgradeIT {
   @Test
   void applicationsWaitAtThePoolerAndNothingFails() throws IOException {
     cluster.type("install/debian.md", "Create the cluster");
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     cluster.type("applications/pgbouncer.md", "Install on an application server");
     for (Machine each : List.of(FIRST, SECOND)) {
       install(each, "18");
     }
-    RemoteWriter direct = RemoteWriter.start(WEB, FIRST, SECOND);
-    RemoteWriter pooled = RemoteWriter.start(WEB, FIRST, POOLER, "--socket-timeout", "120");
+    RunningWriter direct = RemoteWriter.start(WEB, FIRST, SECOND);
+    RunningWriter pooled = RemoteWriter.start(WEB, FIRST, POOLER, "--socket-timeout", "120");
 
     assertThat(ARBITER.type("regent upgrade --to 18"))
         .contains("serves clients with PostgreSQL 18");
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
 
-    Report report = pooled.finish().assertNothingLost();
+    WriterReport report = pooled.finish().assertNothingLost();
     Output.measured("PostgreSQL upgraded, through the pooler: longest wait", report.outage());
     assertThat(report.errors()).as("failed or unknown writes: %s", report.json()).isZero();
     direct.finish().assertNothingLost();

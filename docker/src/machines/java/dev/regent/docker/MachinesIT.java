@@ -7,10 +7,12 @@ import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.THIRD;
 import static dev.regent.docker.MachineCluster.TIMEOUT;
 import static dev.regent.docker.MachineCluster.WEB;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.TestCluster;
+import dev.regent.testing.cluster.WriterReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -74,12 +76,12 @@ final class MachinesIT {
         echo 'host all all 10.0.7.0/24 scram-sha-256' >>/etc/postgresql/17/main/pg_hba.conf
         echo "listen_addresses = '*'" >/etc/postgresql/17/main/conf.d/clients.conf
         systemctl restart postgresql@17-main""");
-    sql(FIRST, "create table kept as select generate_series(1, 1000) as number");
+    FIRST.sql("create table kept as select generate_series(1, 1000) as number");
 
     cluster.type("install/debian.md", "Create the cluster");
 
-    cluster.awaitRedundant(FIRST, SECOND);
-    assertThat(sql(SECOND, KEPT)).isEqualTo("1000");
+    cluster.awaitRedundant();
+    assertThat(SECOND.sql(KEPT)).isEqualTo("1000");
     assertThat(FIRST.type("systemctl is-active regent postgresql@17-main || true"))
         .isEqualTo("active\ninactive\n");
     assertThat(ARBITER.type("regent doctor")).startsWith("No problems found");
@@ -100,7 +102,7 @@ final class MachinesIT {
         TIMEOUT,
         () -> !ARBITER.type("systemctl show --property=NRestarts --value regent").equals("0\n"));
     ARBITER.type("cp -p application.conf /etc/regent");
-    String said =
+    String output =
         cluster.await.present(
             "its log says why",
             TIMEOUT,
@@ -110,8 +112,8 @@ final class MachinesIT {
                     .lines()
                     .filter(line -> line.contains("crashed in its last run"))
                     .findFirst());
-    assertThat(said).contains("OutOfMemory", "dev.regent.node.settings");
-    cluster.awaitRedundant(FIRST, SECOND);
+    assertThat(output).contains("OutOfMemory", "dev.regent.node.settings");
+    cluster.awaitRedundant();
   }
 
   /** Checks the privileges that docs/reference/security.md describes. */
@@ -135,8 +137,7 @@ final class MachinesIT {
 
   /** Runs a program as the database superuser, and returns its output. */
   private static String bySuperuser(String program) {
-    return sql(
-        FIRST,
+    return FIRST.sql(
         "create temp table said (line text); copy said from program '%s 2>&1 || true'; table said"
             .formatted(program));
   }
@@ -151,7 +152,7 @@ final class MachinesIT {
   void updateOfALibraryRestartsNoNode() {
     String process = "systemctl show --property=MainPID --value regent";
     String before = ARBITER.type(process);
-    String said =
+    String output =
         ARBITER.type(
             """
             apt-get install needrestart >/dev/null
@@ -159,7 +160,7 @@ final class MachinesIT {
             cp --preserve "$library" next
             mv next "$library"
             needrestart -r a""");
-    assertThat(said).contains("systemctl restart ssh.service", "regent.service");
+    assertThat(output).contains("systemctl restart ssh.service", "regent.service");
     assertThat(ARBITER.type(process)).isEqualTo(before);
   }
 
@@ -266,15 +267,15 @@ final class MachinesIT {
           sed -i 's/^Version: .*/&.next/' next/DEBIAN/control
           dpkg-deb --build -Znone next regent.deb""");
     }
-    RemoteWriter writer = RemoteWriter.start(ARBITER, FIRST, SECOND);
-    RemoteWriter pooled = RemoteWriter.start(WEB, FIRST, POOLER);
+    RunningWriter writer = RemoteWriter.start(ARBITER, FIRST, SECOND);
+    RunningWriter pooled = RemoteWriter.start(WEB, FIRST, POOLER);
 
     cluster.type("upgrades/regent.md", "Rolling upgrade on servers");
 
-    cluster.awaitRedundant(FIRST, SECOND);
-    Report notices = pooled.finish().assertNothingLost();
+    cluster.awaitRedundant();
+    WriterReport notices = pooled.finish().assertNothingLost();
     assertThat(notices.errors()).as("failed or unknown writes: %s", notices.json()).isZero();
-    Report report = writer.finish().assertNothingLost();
+    WriterReport report = writer.finish().assertNothingLost();
     Output.measured("the package upgraded on three machines: outage", report.outage());
     assertThat(FIRST.type("dpkg-query --show --showformat='${Version}' regent")).endsWith(".next");
   }
@@ -290,11 +291,10 @@ final class MachinesIT {
         "the standby has reconnected with its new timeouts",
         TIMEOUT,
         () ->
-            sql(
-                    primary.equals(FIRST) ? SECOND : FIRST,
-                    "select conninfo from pg_stat_wal_receiver where status = 'streaming'")
+            (primary.equals(FIRST) ? SECOND : FIRST)
+                .sql("select conninfo from pg_stat_wal_receiver where status = 'streaming'")
                 .contains("tcp_user_timeout=21000"));
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     long epoch = cluster.status().epoch();
     String printed = ARBITER.type("regent url | awk '$1 == \"libpq\" {print $2}'").strip();
     List<String> urls =
@@ -315,7 +315,7 @@ final class MachinesIT {
     cluster.await.until(
         "all transactions are open",
         TIMEOUT,
-        () -> sql(primary, OPEN_TRANSACTIONS).equals(Integer.toString(sessions.size())));
+        () -> primary.sql(OPEN_TRANSACTIONS).equals(Integer.toString(sessions.size())));
 
     primary.type(BLACKOUT);
 
@@ -332,7 +332,7 @@ final class MachinesIT {
         .isEqualTo(sessions.size() + "\n");
     assertThat(cluster.status().epoch()).isEqualTo(epoch);
     ARBITER.type("regent config unset timing.lease");
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
   }
 
   /** Inserts a row, and then repeats the statement until the file {@code commit} exists. */
@@ -350,15 +350,15 @@ final class MachinesIT {
   @Test
   @Order(5)
   void eachRebootLosesNothing() {
-    RemoteWriter writer = RemoteWriter.start(ARBITER, FIRST, SECOND);
+    RunningWriter writer = RemoteWriter.start(ARBITER, FIRST, SECOND);
     for (Machine each : List.of(SECOND, FIRST)) {
       each.reboot();
-      cluster.awaitRedundant(FIRST, SECOND);
+      cluster.awaitRedundant();
     }
     writer.finish().assertNothingLost();
 
     ARBITER.reboot();
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     cluster.await.until(
         "the arbiter answers",
         TIMEOUT,
@@ -369,7 +369,7 @@ final class MachinesIT {
   @Test
   @Order(5)
   void deathOfThePrimaryLosesNothing() {
-    Map<String, RemoteWriter> writers = new LinkedHashMap<>();
+    Map<String, RunningWriter> writers = new LinkedHashMap<>();
     writers.put("direct", RemoteWriter.start(WEB, FIRST, SECOND));
     writers.put("through the pooler", RemoteWriter.start(WEB, FIRST, POOLER));
     writers.put("through the primary's port", RemoteWriter.start(WEB, FIRST, PRIMARY_PORT));
@@ -379,9 +379,9 @@ final class MachinesIT {
       Machine dead = cluster.primary();
       dead.kill();
       cluster.await.until(
-          "another one is primary", Cluster.TIMEOUT, () -> !cluster.primary().equals(dead));
+          "another one is primary", TestCluster.TIMEOUT, () -> !cluster.primary().equals(dead));
       dead.start();
-      cluster.awaitRedundant(FIRST, SECOND);
+      cluster.awaitRedundant();
     }
     writers.forEach(
         (way, writer) ->
@@ -402,19 +402,19 @@ final class MachinesIT {
     cluster.type("administration/replace-machine.md", "Replace a data member");
 
     cluster.awaitRedundant(FIRST, THIRD);
-    assertThat(sql(THIRD, KEPT)).isEqualTo("1000");
+    assertThat(THIRD.sql(KEPT)).isEqualTo("1000");
   }
 
   @Test
   @Order(7)
   void removalOfThePackageGivesPostgresqlBackWithEveryRow() {
-    sql(FIRST, "insert into kept values (1001)");
+    FIRST.sql("insert into kept values (1001)");
 
     cluster.type("administration/uninstall.md", "Return to plain PostgreSQL");
 
     assertThat(FIRST.type("systemctl is-active postgresql@17-main")).isEqualTo("active\n");
-    assertThat(sql(FIRST, KEPT)).isEqualTo("1001");
-    sql(FIRST, "insert into kept values (1002)");
+    assertThat(FIRST.sql(KEPT)).isEqualTo("1001");
+    FIRST.sql("insert into kept values (1002)");
     String client =
         "PGPASSWORD=$(cat /etc/regent/secrets/app) psql -XAtc 'select 1' --host=pg-1 --username=app postgres";
     assertThat(THIRD.type(client)).isEqualTo("1\n");

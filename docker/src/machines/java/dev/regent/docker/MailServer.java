@@ -2,6 +2,8 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.TestCluster;
 import java.time.Duration;
 import java.util.List;
 
@@ -18,7 +20,7 @@ record MailServer(Machine machine) {
             .formatted(machine.address(), MAILBOX));
     new Await()
         .untilAsserted(
-            Cluster.TIMEOUT,
+            TestCluster.TIMEOUT,
             () ->
                 assertThat(machine.type("ss -Hltn; journalctl --unit=mail"))
                     .contains(machine.address() + ":25 "));
@@ -27,10 +29,9 @@ record MailServer(Machine machine) {
 
   /** Waits for a message that contains all these texts. */
   void awaitMessage(String... texts) {
-    new Await()
-        .every(Duration.ofSeconds(1))
+    new Await(Duration.ofSeconds(1))
         .untilAsserted(
-            Cluster.TIMEOUT,
+            TestCluster.TIMEOUT,
             () -> assertThat(messages()).anySatisfy(each -> assertThat(each).contains(texts)));
   }
 

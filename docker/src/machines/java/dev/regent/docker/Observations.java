@@ -2,8 +2,8 @@ package dev.regent.docker;
 
 import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.WEB;
-import static dev.regent.docker.MachineCluster.sql;
 
+import dev.regent.testing.Await;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +98,7 @@ final class Observations {
   private void addCatalogs(Machine server) {
     QUERIES.forEach(
         (kind, query) -> {
-          for (String row : sql(server, query).lines().toList()) {
+          for (String row : server.sql(query).lines().toList()) {
             String name = row.split("\\|", 2)[0];
             String pattern =
                 kind.equals("slot") ? name.replaceFirst("^regent_.*", "regent_NAME") : name;
@@ -108,14 +108,14 @@ final class Observations {
                 kind.equals("parameter") ? "parameter " + name : pattern);
           }
         });
-    for (String rule : sql(server, RULES).lines().toList()) {
+    for (String rule : server.sql(RULES).lines().toList()) {
       String role = rule.split("\\|", 2)[0];
       add(server.name() + " pg_hba.conf " + rule, "", role.equals("all") ? "all roles" : role);
     }
   }
 
   private void addFiles(Machine server) {
-    String data = sql(server, "show data_directory");
+    String data = server.sql("show data_directory");
     add(server.name() + " path", data, "to " + data);
     // PostgreSQL itself creates and removes these, depending on its last start.
     server
@@ -133,10 +133,10 @@ final class Observations {
                     file.replaceFirst("^regent\\..*", "regent.*")));
 
     String line = UUID.randomUUID().toString();
-    sql(server, "do 'begin raise log ''%s''; end'".formatted(line));
+    server.sql("do 'begin raise log ''%s''; end'".formatted(line));
     String search =
         "cd %s; grep -Rl %s '%s' /var/log/postgresql 2>/dev/null"
-            .formatted(data, line, sql(server, "show log_directory"));
+            .formatted(data, line, server.sql("show log_directory"));
     String files =
         new Await()
             .present(
@@ -152,10 +152,10 @@ final class Observations {
   /** A backup succeeds only if the archiver stores its WAL. */
   private void addBackup(Machine primary) {
     String archived = "select coalesce(last_archived_wal, '') from pg_stat_archiver";
-    String before = sql(primary, archived);
+    String before = primary.sql(archived);
     Program.Result backup = primary.tryToType(BACKREST + "--archive-timeout=120 backup 2>&1");
     add("backup", backup.succeeded() ? "succeeds" : backup.output());
-    add("archiver", sql(primary, archived).equals(before) ? "hangs" : "advances");
+    add("archiver", primary.sql(archived).equals(before) ? "hangs" : "advances");
   }
 
   private void add(String title, String value, String... announcements) {

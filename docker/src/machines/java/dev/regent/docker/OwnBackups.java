@@ -1,9 +1,10 @@
 package dev.regent.docker;
 
 import static dev.regent.docker.MachineCluster.TIMEOUT;
-import static dev.regent.docker.MachineCluster.sql;
 import static dev.regent.docker.Observations.BACKREST;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.testing.Await;
 
 /** An operator's own pgBackRest, with a repository that all machines mount. */
 final class OwnBackups {
@@ -28,13 +29,13 @@ final class OwnBackups {
           """
           chown postgres: /shared
           printf '[global]\\nrepo1-path=/shared\\nstart-fast=y\\n[shop]\\npg1-path=%s\\n' >/etc/pgbackrest.conf"""
-              .formatted(sql(each, "show data_directory")));
+              .formatted(each.sql("show data_directory")));
     }
   }
 
   /** Restores the oldest backup beside the primary, and replays all WAL up to a new table. */
   static void assertRestorable(Machine primary) {
-    sql(primary, "create table last_change as select 'archived' as state");
+    primary.sql("create table last_change as select 'archived' as state");
     primary.type(BACKREST + "check");
     primary.type(RESTORE);
     String query = "runuser -u postgres -- psql -p 5544 -XAtc ";

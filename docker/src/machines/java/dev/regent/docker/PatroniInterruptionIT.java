@@ -4,12 +4,12 @@ import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.TIMEOUT;
-import static dev.regent.docker.MachineCluster.sql;
 import static dev.regent.docker.PatroniMachines.CONTROL;
 import static dev.regent.docker.PatroniMachines.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -75,7 +75,7 @@ final class PatroniInterruptionIT {
 
   private static final String BACK = "regent setup --to-patroni --accept-changes";
   private static final MachineCluster CLUSTER = new MachineCluster();
-  private static RemoteWriter everywhere;
+  private static RunningWriter everywhere;
   private static List<String> inodes;
 
   @BeforeAll
@@ -170,7 +170,7 @@ final class PatroniInterruptionIT {
     ARBITER.type("systemctl start regent");
 
     kill(FIRST, join(FIRST), STARTED);
-    CLUSTER.awaitRedundant(FIRST, SECOND);
+    CLUSTER.awaitRedundant();
     returnAll();
   }
 
@@ -208,8 +208,8 @@ final class PatroniInterruptionIT {
       each.type(join(each));
     }
 
-    CLUSTER.awaitRedundant(FIRST, SECOND);
-    assertThat(sql(FIRST, "select slot_name from pg_replication_slots")).isEqualTo("regent_pg_2");
+    CLUSTER.awaitRedundant();
+    assertThat(FIRST.sql("select slot_name from pg_replication_slots")).isEqualTo("regent_pg_2");
     assertThat(FIRST.type(join(FIRST))).contains("Nothing was changed.");
   }
 

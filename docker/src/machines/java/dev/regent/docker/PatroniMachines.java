@@ -5,8 +5,9 @@ import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.TIMEOUT;
 import static dev.regent.docker.MachineCluster.WEB;
-import static dev.regent.docker.MachineCluster.sql;
 
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.RunningWriter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,7 @@ public final class PatroniMachines {
   static final String PASSWORD = "app-pass";
   static final List<Machine> DATA = List.of(FIRST, SECOND);
 
-  private static final Await AWAIT = new Await().every(Duration.ofSeconds(1));
+  private static final Await AWAIT = new Await(Duration.ofSeconds(1));
 
   /** These are the usual intervals of an HAProxy in front of Patroni. */
   private static final String HAPROXY =
@@ -76,8 +77,8 @@ public final class PatroniMachines {
     for (Machine each : List.of(FIRST, SECOND, ARBITER, WEB)) {
       each.type("dpkg --install regent.deb >/dev/null");
     }
-    sql(FIRST, "create role app login password '%s'".formatted(PASSWORD));
-    sql(FIRST, "create database app owner app");
+    FIRST.sql("create role app login password '%s'".formatted(PASSWORD));
+    FIRST.sql("create database app owner app");
     WEB.type("echo '%s' >/etc/haproxy/haproxy.cfg; systemctl restart haproxy".formatted(HAPROXY));
     awaitReplica(FIRST, SECOND);
   }
@@ -123,8 +124,8 @@ public final class PatroniMachines {
         replica.name() + " is Patroni's replica",
         TIMEOUT,
         () ->
-            sql(leader, "checkpoint").isEmpty()
-                && sql(leader, streams).equals("1")
+            leader.sql("checkpoint").isEmpty()
+                && leader.sql(streams).equals("1")
                 && health(replica, "/replica").equals("200"));
   }
 
@@ -134,7 +135,7 @@ public final class PatroniMachines {
   }
 
   /** Starts a client that knows only the load balancer. */
-  static RemoteWriter throughHaproxy() {
+  static RunningWriter throughHaproxy() {
     return RemoteWriter.start(WEB, PASSWORD, "localhost:5000");
   }
 
@@ -142,7 +143,7 @@ public final class PatroniMachines {
    * Starts a client that writes to every server that lets it. If two did, the rows of one would be
    * missing at the end.
    */
-  static RemoteWriter onEveryServer() {
+  static RunningWriter onEveryServer() {
     String hosts = String.join(",", DATA.stream().map(it -> it.address() + ":5432").toList());
     return RemoteWriter.start(WEB, PASSWORD, hosts, "--pinned", "--connections", "2");
   }

@@ -4,8 +4,6 @@ import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.TIMEOUT;
-import static dev.regent.docker.MachineCluster.WEB;
-import static dev.regent.docker.MachineCluster.sql;
 import static dev.regent.docker.PatroniMachines.CONTROL;
 import static dev.regent.docker.PatroniMachines.DATA;
 import static dev.regent.docker.PatroniMachines.PAGE;
@@ -16,6 +14,8 @@ import dev.regent.protocol.status.PhaseCode;
 import dev.regent.testing.Area;
 import dev.regent.testing.SpeedLimit;
 import dev.regent.testing.Timed;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.WriterReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class PatroniMigrationIT {
       "select string_agg(slot_name, ' ' order by slot_name) from pg_replication_slots";
 
   private static final MachineCluster CLUSTER = new MachineCluster();
-  private static RemoteWriter everywhere;
+  private static RunningWriter everywhere;
 
   @BeforeAll
   static void begin() throws IOException {
@@ -112,16 +112,16 @@ final class PatroniMigrationIT {
   @Order(2)
   void theMigrationLosesNoCommitAndClonesNothing() {
     List<String> inodes = PatroniMachines.inodes();
-    RemoteWriter balanced = PatroniMachines.throughHaproxy();
+    RunningWriter balanced = PatroniMachines.throughHaproxy();
 
     CLUSTER.type(PAGE, "Migrate");
-    CLUSTER.awaitRedundant(FIRST, SECOND);
+    CLUSTER.awaitRedundant();
 
-    List<Duration> outages = finish(balanced).longestOutages(2);
+    List<Duration> outages = balanced.finish().assertNothingLost().longestOutages(2);
     assertThat(PatroniMachines.inodes()).isEqualTo(inodes);
-    assertThat(sql(FIRST, SLOTS)).isEqualTo("barman regent_pg_2");
-    assertThat(sql(SECOND, SLOTS)).doesNotContain("barman").doesNotContainPattern("\\bpg_1");
-    assertThat(sql(SECOND, "show work_mem")).isEqualTo("7MB");
+    assertThat(FIRST.sql(SLOTS)).isEqualTo("barman regent_pg_2");
+    assertThat(SECOND.sql(SLOTS)).doesNotContain("barman").doesNotContainPattern("\\bpg_1");
+    assertThat(SECOND.sql("show work_mem")).isEqualTo("7MB");
     assertThat(PatroniMachines.health(SECOND, "/replica")).isEqualTo("200");
     Duration longest = outages.stream().max(Duration::compareTo).orElseThrow();
     Output.measured("from Patroni to Regent, through HAProxy", longest, Duration.ofSeconds(10));
@@ -153,22 +153,23 @@ final class PatroniMigrationIT {
   @Test
   @Order(4)
   void regentFailsOverOnCommandAndAutomatically() {
-    RemoteWriter balanced = PatroniMachines.throughHaproxy();
+    RunningWriter balanced = PatroniMachines.throughHaproxy();
     FIRST.kill();
     CLUSTER.await.until("the failover awaits a command", TIMEOUT, () -> awaitsCommand(SECOND));
     SECOND.type("regent failover");
     FIRST.start();
-    CLUSTER.awaitRedundant(FIRST, SECOND);
+    CLUSTER.awaitRedundant();
     assertThat(CLUSTER.primary()).isEqualTo(SECOND);
-    finish(balanced);
+    balanced.finish().assertNothingLost();
 
     SECOND.type("regent config set failover automatic");
     balanced = PatroniMachines.throughHaproxy();
     SECOND.kill();
     CLUSTER.await.until("a failover", TIMEOUT, () -> CLUSTER.status().serves(FIRST.name()));
-    Output.measured("power loss under Regent, through HAProxy", finish(balanced).outage());
+    Output.measured(
+        "power loss under Regent, through HAProxy", balanced.finish().assertNothingLost().outage());
     SECOND.start();
-    CLUSTER.awaitRedundant(FIRST, SECOND);
+    CLUSTER.awaitRedundant();
   }
 
   /** The text of the status names the command even while the primary still serves. */
@@ -183,17 +184,18 @@ final class PatroniMigrationIT {
   @Test
   @Order(5)
   void patroniStaysDownWhenEveryMachineReboots() {
-    RemoteWriter balanced = PatroniMachines.throughHaproxy();
+    RunningWriter balanced = PatroniMachines.throughHaproxy();
     for (Machine each : List.of(ARBITER, SECOND, FIRST)) {
       each.reboot();
       CLUSTER.await.until(
           each.name() + " runs its node",
           TIMEOUT,
           () -> each.tryToType("systemctl is-active regent && regent status").succeeded());
-      CLUSTER.awaitRedundant(FIRST, SECOND);
+      CLUSTER.awaitRedundant();
       rejection(each, "systemctl is-active patroni@17-main");
     }
-    Output.measured("reboots under Regent, through HAProxy", finish(balanced).outage());
+    Output.measured(
+        "reboots under Regent, through HAProxy", balanced.finish().assertNothingLost().outage());
   }
 
   /** The primary is the former replica, so the page's names are swapped. */
@@ -202,7 +204,7 @@ final class PatroniMigrationIT {
   void theReturnKeepsAllWritesAndRejectsAnUnsafeOrder() {
     CLUSTER.makePrimary(SECOND, FIRST);
     List<String> inodes = PatroniMachines.inodes();
-    RemoteWriter balanced = PatroniMachines.throughHaproxy();
+    RunningWriter balanced = PatroniMachines.throughHaproxy();
     assertThat(rejection(FIRST, "regent setup --to-patroni")).contains("on the primary first");
     assertThat(rejection(SECOND, "regent setup --to-patroni")).contains("elect a second primary");
 
@@ -213,10 +215,11 @@ final class PatroniMigrationIT {
                 (name.equals("pg-1") ? SECOND : name.equals("pg-2") ? FIRST : ARBITER).type(lines));
     PatroniMachines.awaitReplica(SECOND, FIRST);
 
-    Output.measured("from Regent to Patroni, through HAProxy", finish(balanced).outage());
+    Output.measured(
+        "from Regent to Patroni, through HAProxy", balanced.finish().assertNothingLost().outage());
     assertThat(PatroniMachines.inodes()).isEqualTo(inodes);
     for (Machine each : DATA) {
-      assertThat(sql(each, SLOTS)).doesNotContain("regent");
+      assertThat(each.sql(SLOTS)).doesNotContain("regent");
       assertThat(each.type("pg_lsclusters; ls /var/lib/postgresql/17/main"))
           .contains("patroni")
           .doesNotContain("regent");
@@ -228,22 +231,15 @@ final class PatroniMigrationIT {
   @Order(7)
   void patroniFailsOverAndNoServerEverWroteBesideAnother() {
     PatroniMachines.makeSynchronous(SECOND, FIRST);
-    RemoteWriter balanced = PatroniMachines.throughHaproxy();
+    RunningWriter balanced = PatroniMachines.throughHaproxy();
 
     SECOND.kill();
 
     assertThat(PatroniMachines.awaitLeader()).isEqualTo(FIRST);
-    Output.measured("power loss under Patroni, through HAProxy", finish(balanced).outage());
-    Report report = everywhere.finish().assertNothingLost();
+    Output.measured(
+        "power loss under Patroni, through HAProxy",
+        balanced.finish().assertNothingLost().outage());
+    WriterReport report = everywhere.finish().assertNothingLost();
     assertThat(report.json().path("hosts").findValues("lastAcknowledgedAt")).hasSize(2);
-  }
-
-  /** Waits until writes have resumed, so that the report includes the whole outage. */
-  private static Report finish(RemoteWriter writer) {
-    String count = "grep --count ^a %s/ledger".formatted(writer.folder());
-    long before = Long.parseLong(WEB.type(count).strip());
-    CLUSTER.await.until(
-        "writes resume", TIMEOUT, () -> Long.parseLong(WEB.type(count).strip()) > before + 50);
-    return writer.finish().assertNothingLost();
   }
 }

@@ -3,7 +3,6 @@ package dev.regent.docker;
 import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
@@ -39,8 +38,8 @@ final class PlainAdoptionIT {
       each.type("apt install --no-install-recommends ./regent.deb");
     }
     FIRST.type(SERVER.replace("ARCHIVE", OwnBackups.ARCHIVE));
-    sql(FIRST, "create role shop login password 'one'");
-    sql(FIRST, "create database shop owner shop");
+    FIRST.sql("create role shop login password 'one'");
+    FIRST.sql("create database shop owner shop");
     OwnBackups.configure(FIRST);
     FIRST.type(Observations.BACKREST + "stanza-create");
     Observations original = Observations.of(FIRST);
@@ -52,7 +51,7 @@ final class PlainAdoptionIT {
     SECOND.type("regent setup --join pg-2.bundle");
     ARBITER.type("regent setup --join arbiter.bundle");
     FIRST.type(MachineCluster.JOIN_FIRST);
-    new MachineCluster().awaitRedundant(FIRST, SECOND);
+    new MachineCluster().awaitRedundant();
 
     assertThat(Observations.of(FIRST).unannouncedSince(original, announced)).isEmpty();
     OwnBackups.assertRestorable(FIRST);

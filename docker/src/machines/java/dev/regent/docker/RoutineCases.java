@@ -7,7 +7,6 @@ import static dev.regent.docker.MachineCluster.THIRD;
 import static dev.regent.docker.MachineCluster.TIMEOUT;
 import static dev.regent.docker.MachineCluster.named;
 import static dev.regent.docker.MachineCluster.page;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -50,9 +49,9 @@ abstract class RoutineCases {
             mv /var/lib/postgresql/17/main /var/lib/postgresql/copy
             mv /var/lib/postgresql/copy /var/lib/postgresql/17/main
             systemctl start postgresql@17-main"""));
-    sql(FIRST, "create table kept as select generate_series(1, 1000) as number");
+    FIRST.sql("create table kept as select generate_series(1, 1000) as number");
     cluster.type("install/debian.md", "Create the cluster");
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     // All machines share this host's processors, so a command on one can pause another.
     ARBITER.type("regent config set timing.lease 3s");
   }
@@ -70,10 +69,10 @@ abstract class RoutineCases {
     assertThat(invalid.status()).isEqualTo(1);
     assertThat(invalid.errors()).contains("nothing was changed", "work_mem");
 
-    String said =
+    String output =
         ARBITER.type(page("administration/cluster-settings.md").introduction().getFirst());
 
-    assertThat(said)
+    assertThat(output)
         .contains(
             "stored postgres.settings.work_mem on arbiter, pg-1, pg-2",
             "pg-1, pg-2: postgres.settings.work_mem = 16MB (cluster setting)",
@@ -88,7 +87,7 @@ abstract class RoutineCases {
     cluster.await.until(
         "work_mem is %s on %s".formatted(value, machine.name()),
         TIMEOUT,
-        () -> sql(machine, "show work_mem").equals(value));
+        () -> machine.sql("show work_mem").equals(value));
   }
 
   @Test
@@ -134,12 +133,12 @@ abstract class RoutineCases {
     cluster.makePrimary(SECOND, FIRST);
     FIRST.type(MOUNT_DISK.formatted("/data") + "; systemctl stop regent");
 
-    String said =
+    String output =
         FIRST.type(
             page("administration/data-directory.md")
                 .lines("Move the data directory to another disk"));
 
-    assertThat(said).contains("delete the old copy: " + link + ".old");
+    assertThat(output).contains("delete the old copy: " + link + ".old");
     cluster.makePrimary(FIRST, SECOND);
     FIRST.type("rm -r %s.old".formatted(link));
     // The paused WAL sender makes the primary die with WAL that the standby never gets.
@@ -153,10 +152,10 @@ abstract class RoutineCases {
     cluster.await.until("pg-2 is the primary", TIMEOUT, () -> cluster.status().serves("pg-2"));
     FIRST.type("systemctl start regent");
 
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     assertThat(FIRST.type("journalctl --unit=regent")).contains("rewound this copy");
     assertThat(FIRST.type("readlink " + link)).isEqualTo("/data/pgdata\n");
-    assertThat(sql(FIRST, KEPT)).isEqualTo("1000");
+    assertThat(FIRST.sql(KEPT)).isEqualTo("1000");
     assertThat(FIRST.type("pg_lsclusters")).contains(" online,recovery ");
     awaitNoProblems();
   }
@@ -178,8 +177,8 @@ abstract class RoutineCases {
 
     cluster.type(ADDRESSES, "Change one member's address");
 
-    cluster.awaitRedundant(FIRST, SECOND);
-    assertThat(sql(FIRST, "select client_addr from pg_stat_replication")).isEqualTo("10.0.7.22");
+    cluster.awaitRedundant();
+    assertThat(FIRST.sql("select client_addr from pg_stat_replication")).isEqualTo("10.0.7.22");
     assertThat(ARBITER.type("regent url")).contains("10.0.7.22:5432");
     assertThat(copyOf(SECOND)).as("pg-2 was not cloned").isEqualTo(copy);
     assertThat(cluster.status().epoch()).as("pg-1 stayed the primary").isEqualTo(epoch);
@@ -213,7 +212,7 @@ abstract class RoutineCases {
 
     cluster.type("administration/replace-machine.md", "Replace a data member");
 
-    assertThat(sql(THIRD, KEPT)).as("the removal has waited for the data").isEqualTo("1000");
+    assertThat(THIRD.sql(KEPT)).as("the removal has waited for the data").isEqualTo("1000");
     THIRD.type("test -e /var/lib/regent/data/pgdata/PG_VERSION");
     assertThat(THIRD.type(SECRETS)).isEqualTo(FIRST.type(SECRETS));
     awaitWorkMemory(THIRD, "24MB");
@@ -248,7 +247,7 @@ abstract class RoutineCases {
     members.forEach(each -> each.type("systemctl start regent"));
 
     cluster.awaitRedundant(FIRST, THIRD);
-    sql(cluster.primary(), "insert into kept values (1001)");
+    cluster.primary().sql("insert into kept values (1001)");
     cluster.makePrimary(FIRST, THIRD);
     assertThat(List.of(copyOf(FIRST), copyOf(THIRD))).as("no member was cloned").isEqualTo(copies);
     assertThat(ARBITER.type("regent url")).contains("10.0.8.4:5432").doesNotContain("10.0.7.");
@@ -259,7 +258,7 @@ abstract class RoutineCases {
   @Order(7)
   void uninstallingReturnsTheMovedDatabaseToDebianWithoutSlots() {
     cluster.makePrimary(FIRST, THIRD);
-    assertThat(sql(FIRST, "select slot_name from pg_replication_slots")).isEqualTo("regent_pg_3");
+    assertThat(FIRST.sql("select slot_name from pg_replication_slots")).isEqualTo("regent_pg_3");
 
     page("administration/uninstall.md")
         .type(
@@ -267,9 +266,9 @@ abstract class RoutineCases {
             (machine, lines) -> named(machine).type(debian.versioned(lines)));
 
     FIRST.type(debian.versioned("systemctl restart postgresql@17-main"));
-    assertThat(sql(FIRST, "insert into kept values (1002); " + KEPT)).isEqualTo("1002");
+    assertThat(FIRST.sql("insert into kept values (1002); " + KEPT)).isEqualTo("1002");
     FIRST.type("test -e /data/pgdata/postmaster.pid");
-    assertThat(sql(FIRST, "select count(*) from pg_replication_slots")).isEqualTo("0");
+    assertThat(FIRST.sql("select count(*) from pg_replication_slots")).isEqualTo("0");
     assertThat(THIRD.type("ls /var/lib/regent/data/pgdata/pg_replslot")).isEmpty();
     assertThat(FIRST.type("nft list tables")).doesNotContain("regent");
     assertThat(canLogIn(FIRST, "new-app")).isTrue();

@@ -5,7 +5,6 @@ import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.THIRD;
 import static dev.regent.docker.MachineCluster.WEB;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -72,8 +71,8 @@ abstract class SetupCases {
             chown postgres /etc/ssl/db.key
             printf '%s\\n' "ssl_cert_file = '/etc/ssl/db.crt'" "ssl_key_file = '/etc/ssl/db.key'" >conf.d/20-tls.conf
             systemctl restart postgresql@17-main"""));
-    sql(FIRST, "create role app login password 'first'");
-    sql(FIRST, "create table kept as select generate_series(1, 1000) as number");
+    FIRST.sql("create role app login password 'first'");
+    FIRST.sql("create table kept as select generate_series(1, 1000) as number");
   }
 
   @AfterAll
@@ -108,27 +107,27 @@ abstract class SetupCases {
   @Test
   @Order(3)
   void anEditThatTheServerHasNotLoadedStopsTheAdoption() {
-    String started = sql(FIRST, "select pg_postmaster_start_time()");
+    String started = FIRST.sql("select pg_postmaster_start_time()");
     FIRST.type(
         debian.versioned("echo 'lock_timeout = 2s' >/etc/postgresql/17/main/conf.d/new.conf"));
 
     assertThat(FIRST.tryToType(JOIN).errors())
         .contains("lock_timeout would change from '0' to '2000'");
 
-    assertThat(sql(FIRST, "select pg_postmaster_start_time()")).isEqualTo(started);
+    assertThat(FIRST.sql("select pg_postmaster_start_time()")).isEqualTo(started);
     FIRST.type(debian.versioned("rm /etc/postgresql/17/main/conf.d/new.conf"));
   }
 
   @Test
   @Order(4)
   void theAdoptionKeepsSettingsPasswordAndCertificate() {
-    assertThat(sql(FIRST, SETTINGS)).isEqualTo("64MB|0|1.1|3GB");
+    assertThat(FIRST.sql(SETTINGS)).isEqualTo("64MB|0|1.1|3GB");
 
     assertThat(FIRST.type(JOIN)).contains("pg-1 is running").doesNotContain("nothing was", "would");
 
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     for (Machine each : List.of(FIRST, SECOND)) {
-      assertThat(sql(each, SETTINGS)).isEqualTo("64MB|0|1.1|3GB");
+      assertThat(each.sql(SETTINGS)).isEqualTo("64MB|0|1.1|3GB");
       cluster.await.until(
           "a client that verifies the certificate connects to " + each.name(),
           MachineCluster.TIMEOUT,
@@ -270,7 +269,7 @@ abstract class SetupCases {
         "pg-3 is removed",
         MachineCluster.TIMEOUT,
         () -> FIRST.tryToType("regent remove pg-3").succeeded());
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
 
     FIRST.type(
         debian.versioned(
@@ -282,7 +281,7 @@ abstract class SetupCases {
             cp -a saved/. /etc/postgresql
             systemctl start regent"""));
 
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
   }
 
   @Test
@@ -294,23 +293,24 @@ abstract class SetupCases {
         () ->
             cluster.primary().equals(FIRST)
                 || FIRST.tryToType("regent switchover --to pg-1").succeeded());
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     SECOND.type("apt-get remove regent");
 
-    String said = FIRST.type("apt-get remove regent");
+    String output = FIRST.type("apt-get remove regent");
     FIRST.type(debian.versioned("pg_ctlcluster 17 main promote"));
 
-    assertThat(said).contains("Dropped the members' replication slots", "regent_pg_2");
-    assertThat(sql(FIRST, "select count(*) from pg_replication_slots")).isEqualTo("0");
-    assertThat(sql(FIRST, SETTINGS)).isEqualTo("64MB|0|1.1|3GB");
+    assertThat(output).contains("Dropped the members' replication slots", "regent_pg_2");
+    assertThat(FIRST.sql("select count(*) from pg_replication_slots")).isEqualTo("0");
+    assertThat(FIRST.sql(SETTINGS)).isEqualTo("64MB|0|1.1|3GB");
     assertThat(FIRST.type("pg_lsclusters"))
         .contains(" online ", debian.versioned("/var/lib/postgresql/17/main"));
-    said.lines()
+    output
+        .lines()
         .map(String::strip)
         .filter(line -> line.matches("(alter|drop|reassign) .*;"))
-        .forEach(statement -> sql(FIRST, statement));
-    assertThat(sql(FIRST, "select rolname from pg_roles where rolcanlogin order by 1"))
+        .forEach(statement -> FIRST.sql(statement));
+    assertThat(FIRST.sql("select rolname from pg_roles where rolcanlogin order by 1"))
         .isEqualTo("app\npostgres");
-    assertThat(sql(FIRST, KEPT)).isEqualTo("1000");
+    assertThat(FIRST.sql(KEPT)).isEqualTo("1000");
   }
 }

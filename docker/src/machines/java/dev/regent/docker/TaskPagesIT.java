@@ -8,10 +8,11 @@ import static dev.regent.docker.MachineCluster.THIRD;
 import static dev.regent.docker.MachineCluster.WEB;
 import static dev.regent.docker.MachineCluster.named;
 import static dev.regent.docker.MachineCluster.page;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.TestCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +79,7 @@ final class TaskPagesIT {
               .ifPresent(failure -> failure.addSuppressed(new AssertionError(diagnosis())));
 
   private final MachineCluster cluster = new MachineCluster();
-  private Optional<RemoteWriter> writer = Optional.empty();
+  private Optional<RunningWriter> writer = Optional.empty();
 
   @BeforeAll
   void begin() throws IOException {
@@ -90,7 +91,7 @@ final class TaskPagesIT {
     // All machines share this host's processors, so a command on one can pause another.
     MachineCluster.joinOthers("--lease 5s");
     FIRST.type(MachineCluster.JOIN_FIRST);
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
   }
 
   /** A failed test may have left a member stopped, the cluster paused or failover manual. */
@@ -99,7 +100,7 @@ final class TaskPagesIT {
     writer = Optional.empty();
     MEMBERS.forEach(each -> each.type("systemctl start regent"));
     ARBITER.type("regent resume");
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     // The result is ignored, because the setting is usually not set.
     ARBITER.tryToType("regent config unset failover");
   }
@@ -137,8 +138,7 @@ final class TaskPagesIT {
   @Order(2)
   void theDiskSpaceForWalMatchesTheDefaultSettings() {
     String gigabytes =
-        sql(
-            FIRST,
+        FIRST.sql(
             "select (pg_size_bytes(current_setting('max_wal_size'))"
                 + " + pg_size_bytes(current_setting('max_slot_wal_keep_size')))"
                 + " / pg_size_bytes('1GB') + 1");
@@ -198,7 +198,7 @@ final class TaskPagesIT {
     }
     cluster.makePrimary(SECOND, FIRST);
     ARBITER.type("regent config set failover manual");
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     SECOND.type(CRASH);
 
     mail.awaitMessage("Subject: Regent outage on pg-1", "but failover is manual");
@@ -207,7 +207,7 @@ final class TaskPagesIT {
     mail.awaitMessage("Subject: Regent problem", "pg-2: does not answer [MEMBER_UNREACHABLE]");
     FIRST.type("regent config unset failover");
     SECOND.type("systemctl start regent");
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
   }
 
   /** The writer's table stays in the tablespace through the later reboots and clones. */
@@ -251,7 +251,7 @@ final class TaskPagesIT {
           machine.reboot();
         });
 
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     assertThat(cluster.primary()).isEqualTo(SECOND);
     assertThat(timeline(SECOND)).as("each promotion starts a timeline").isEqualTo(before + 1);
     awaitOutput(ARBITER, PATCHING.code("regent doctor"), "No problems found");
@@ -272,9 +272,9 @@ final class TaskPagesIT {
     ARBITER.type(page.code("regent config set shared_buffers .*"));
     ARBITER.type(page.code("regent restart --pending"));
 
-    cluster.awaitRedundant(FIRST, SECOND);
+    cluster.awaitRedundant();
     for (Machine each : DATA) {
-      assertThat(sql(each, "show shared_buffers")).isEqualTo("6GB");
+      assertThat(each.sql("show shared_buffers")).isEqualTo("6GB");
       String needed = each.type(page.code("sudo -u postgres psql [^\n]*")).strip();
       assertThat(Integer.parseInt(needed)).isBetween(1, reserved);
     }
@@ -311,7 +311,7 @@ final class TaskPagesIT {
     cluster.awaitRedundant(THIRD, FOURTH);
     assertThat(cluster.status().witnesses()).containsExactlyInAnyOrder("pg-3", "pg-4", "arbiter");
     for (Machine each : List.of(THIRD, FOURTH)) {
-      assertThat(sql(each, "show shared_buffers; show effective_cache_size"))
+      assertThat(each.sql("show shared_buffers; show effective_cache_size"))
           .isEqualTo("160MB\n480MB");
     }
     awaitOutput(THIRD, "regent doctor", "No problems found");
@@ -324,13 +324,13 @@ final class TaskPagesIT {
   /** Repeats the script until its output or its errors contain all these texts. */
   private void awaitOutput(Machine machine, String script, String... texts) {
     cluster.await.untilAsserted(
-        Cluster.TIMEOUT, () -> assertThat(outputOf(machine, script)).contains(texts));
+        TestCluster.TIMEOUT, () -> assertThat(outputOf(machine, script)).contains(texts));
   }
 
   /** Waits for the status that the page shows, in which pg-1 is the primary. */
   private void awaitCheckBeforeEachServer(Machine machine) {
     cluster.await.untilAsserted(
-        Cluster.TIMEOUT,
+        TestCluster.TIMEOUT,
         () ->
             assertThat(outputOf(machine, "regent status").replaceFirst("about \\d+ s", "about 1 s"))
                 .startsWith(PATCHING.code("Primary: .*"))
@@ -358,7 +358,7 @@ final class TaskPagesIT {
 
   private static int timeline(Machine primary) {
     return Integer.parseInt(
-        sql(primary, "select left(pg_walfile_name(pg_current_wal_lsn()), 8)"), 16);
+        primary.sql("select left(pg_walfile_name(pg_current_wal_lsn()), 8)"), 16);
   }
 
   private static String outputOf(Machine machine, String script) {

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.TestCluster;
+import dev.regent.testing.cluster.WriterReport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -73,37 +77,37 @@ final class AdministratorIT {
   }
 
   /** Runs the action while clients write, and waits until the cluster is redundant again. */
-  private static Report underLoad(Cluster cluster, Act act) {
+  private static WriterReport underLoad(ContainerCluster cluster, Act act) {
     cluster.redundant(REMOTE_APPLY);
     Member primary = cluster.primary();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
     act.on(primary, primary.partner());
-    run.goesOn();
+    run.awaitWrites();
     cluster.awaitRedundant();
     return run.finish().assertNothingLost();
   }
 
   @Test
-  void routineMaintenanceCausesNoFailover(Cluster cluster) {
+  void routineMaintenanceCausesNoFailover(ContainerCluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
           long epoch = cluster.status().epoch();
-          UPKEEP.forEach(act -> cluster.ask(primary, act));
+          UPKEEP.forEach(act -> cluster.sql(primary, act));
           assertThat(cluster.awaitRedundant().epoch()).isEqualTo(epoch);
         });
   }
 
   @Test
-  void rolesThatAreLockedOutStopNeitherThePrimaryNorItsSuccessor(Cluster cluster) {
+  void rolesThatAreLockedOutStopNeitherThePrimaryNorItsSuccessor(ContainerCluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
           long epoch = cluster.status().epoch();
           Instant begin = Instant.now();
-          String sender = cluster.ask(primary, "select pid from pg_stat_replication");
-          LOCKED_OUT.forEach(act -> cluster.ask(primary, act));
-          cluster.said(primary, begin, "the role replicator had been changed");
+          String sender = cluster.sql(primary, "select pid from pg_stat_replication");
+          LOCKED_OUT.forEach(act -> cluster.sql(primary, act));
+          cluster.awaitLogLine(primary, begin, "the role replicator had been changed");
           until(
               cluster,
               "the standby streams again",
@@ -114,27 +118,27 @@ final class AdministratorIT {
           cluster.stop(primary);
           cluster.start(primary);
           cluster.awaitRedundant();
-          cluster.ask(standby, "alter role root rename to postgres");
-          cluster.ask(standby, "alter role postgres login valid until 'infinity'");
+          cluster.sql(standby, "alter role root rename to postgres");
+          cluster.sql(standby, "alter role postgres login valid until 'infinity'");
           cluster.exec(standby, "regent", "passwords");
         });
   }
 
   /** Such a standby accepts no sessions, but it streams and can be promoted. */
   @Test
-  void seventySubtransactionsDoNotPreventAStandbyFromStarting(Cluster cluster) {
+  void seventySubtransactionsDoNotPreventAStandbyFromStarting(ContainerCluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
-          cluster.ask(primary, "create table many (n int)");
+          cluster.sql(primary, "create table many (n int)");
           cluster.open(primary, "begin", MANY_SUBTRANSACTIONS, "select pg_sleep(600)");
           until(
               cluster,
               "all are open",
               "select count(*) = 1 from pg_stat_activity where query like 'select pg_sleep%'");
           // All servers restart from a checkpoint after that transaction began.
-          cluster.ask(primary, "checkpoint");
-          String end = cluster.ask(primary, "select pg_current_wal_insert_lsn()");
+          cluster.sql(primary, "checkpoint");
+          String end = cluster.sql(primary, "select pg_current_wal_insert_lsn()");
           until(
               cluster,
               "the standby has replayed it",
@@ -146,24 +150,24 @@ final class AdministratorIT {
           cluster.kill(primary, standby); // The power fails.
           cluster.start(primary, standby);
           cluster.awaitRedundant();
-          assertThat(cluster.ask(cluster.primary(), "select count(*) from many")).isEqualTo("0");
-          cluster.ask(cluster.primary(), "drop table many");
+          assertThat(cluster.sql(cluster.primary(), "select count(*) from many")).isEqualTo("0");
+          cluster.sql(cluster.primary(), "drop table many");
         });
   }
 
   @Test
-  void differentLeaseSettingsCauseNoSplitBrain(Cluster cluster) {
+  void differentLeaseSettingsCauseNoSplitBrain(ContainerCluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
           Instant begin = Instant.now();
           cluster.renew(standby, Map.of("timing.lease", "2s"));
           cluster.network().isolate(primary);
-          cluster.said(standby, begin, "now primary");
+          cluster.awaitLogLine(standby, begin, "now primary");
           cluster.network().heal(primary);
           cluster.awaitRedundant();
           cluster.network().isolate(standby); // The primary now has the longer lease.
-          cluster.said(primary, begin, "now primary");
+          cluster.awaitLogLine(primary, begin, "now primary");
           cluster.network().heal(standby);
           cluster.renew(standby);
         });
@@ -171,15 +175,16 @@ final class AdministratorIT {
 
   /** Regent must not touch a copy that an administrator made beside the data directory either. */
   @Test
-  void aMisspelledSettingIsReportedAndTheStandbyKeepsItsCopy(Cluster cluster) {
+  void aMisspelledSettingIsReportedAndTheStandbyKeepsItsCopy(ContainerCluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
-          String copy = cluster.status().row(standby).flatMap(MemberRow::copy).orElseThrow();
+          String copy =
+              cluster.status().row(standby.service()).flatMap(MemberRow::copy).orElseThrow();
           cluster.exec(standby, "mkdir", "-p", "data.old/base");
           Instant begin = Instant.now();
           cluster.replace(standby, Map.of(own("shared_preload_libraries"), "pg_stat_statments"));
-          cluster.said(standby, begin, "could not access file \"pg_stat_statments\"");
+          cluster.awaitLogLine(standby, begin, "could not access file \"pg_stat_statments\"");
           cluster.awaitRedundant();
           assertThat(cluster.exec(primary, "regent", "status").output())
               .contains(standby + ": PostgreSQL runs with the settings of its last start")
@@ -188,7 +193,8 @@ final class AdministratorIT {
               .contains("correct regent.postgres in application.conf, then run regent reload");
 
           cluster.renew(standby);
-          assertThat(cluster.status().row(standby).flatMap(MemberRow::copy)).contains(copy);
+          assertThat(cluster.status().row(standby.service()).flatMap(MemberRow::copy))
+              .contains(copy);
           cluster.exec(standby, "rmdir", "data.old/base", "data.old");
         });
   }
@@ -198,7 +204,7 @@ final class AdministratorIT {
    * standby.
    */
   @Test
-  void changedSettingsAndLeftoverSlotsOrSessionsDoNotPreventAHandover(Cluster cluster) {
+  void changedSettingsAndLeftoverSlotsOrSessionsDoNotPreventAHandover(ContainerCluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
@@ -212,8 +218,8 @@ final class AdministratorIT {
                     own("wal_level"), "logical",
                     own("max_prepared_transactions"), "5"));
           }
-          cluster.ask(standby, "select pg_create_logical_replication_slot('old', 'pgoutput')");
-          cluster.ask(standby, "create table kept as select 1 as n");
+          cluster.sql(standby, "select pg_create_logical_replication_slot('old', 'pgoutput')");
+          cluster.sql(standby, "create table kept as select 1 as n");
           cluster.open(standby, "begin", "delete from kept", "prepare transaction 'old'");
           until(cluster, "it is prepared", "select count(*) = 1 from pg_prepared_xacts");
           cluster.open(
@@ -226,19 +232,19 @@ final class AdministratorIT {
           cluster.start(standby);
           cluster.awaitRedundant();
           assertThat(cluster.primary()).isEqualTo(primary);
-          cluster.ask(primary, "rollback prepared 'old'");
-          assertThat(cluster.ask(primary, "select n from kept")).isEqualTo("1");
-          cluster.ask(primary, END_SLEEPERS); // The reader's session has survived the promotion.
-          cluster.ask(primary, "drop table kept");
-          cluster.exec(standby, Cluster.psql(READ_COMMITTED, DROP_SLOT));
+          cluster.sql(primary, "rollback prepared 'old'");
+          assertThat(cluster.sql(primary, "select n from kept")).isEqualTo("1");
+          cluster.sql(primary, END_SLEEPERS); // The reader's session has survived the promotion.
+          cluster.sql(primary, "drop table kept");
+          cluster.exec(standby, ContainerCluster.psql(READ_COMMITTED, DROP_SLOT));
           cluster.renew(standby);
           cluster.renew(primary);
         });
   }
 
   @Test
-  void neitherASlowArchiveNorASilentClientHoldsUpAHandover(Cluster cluster) {
-    Report report =
+  void neitherASlowArchiveNorASilentClientHoldsUpAHandover(ContainerCluster cluster) {
+    WriterReport report =
         underLoad(
             cluster,
             (primary, standby) -> {
@@ -252,7 +258,7 @@ final class AdministratorIT {
               cluster.stop(primary);
               cluster.start(primary);
               cluster.awaitRedundant();
-              cluster.ask(standby, "select pg_switch_wal()");
+              cluster.sql(standby, "select pg_switch_wal()");
               try (Socket silent =
                   new Socket(InetAddress.getLoopbackAddress(), standby.postgresPort())) {
                 assertThat(silent.isConnected()).isTrue();
@@ -270,51 +276,51 @@ final class AdministratorIT {
   }
 
   @Test
-  void aCopyIsClonedThoughItsOldTablespaceIsStillThere(Cluster cluster) {
+  void aCopyIsClonedThoughItsOldTablespaceIsStillThere(ContainerCluster cluster) {
     underLoad(
         cluster,
         (primary, standby) -> {
           String space = "/var/lib/regent/space";
           cluster.exec(primary, "mkdir", space);
           cluster.exec(standby, "mkdir", space);
-          cluster.ask(primary, "create tablespace far location '%s'".formatted(space));
-          cluster.ask(primary, "create table far tablespace far as select generate_series(1, 9)");
+          cluster.sql(primary, "create tablespace far location '%s'".formatted(space));
+          cluster.sql(primary, "create table far tablespace far as select generate_series(1, 9)");
           cluster.awaitRedundant();
 
           cluster.stop(standby);
           cluster.oneOff().onVolumeOf(standby, "rm -r data");
           cluster.start(standby);
           cluster.awaitRedundant();
-          assertThat(cluster.ask(standby, "select count(*) from far")).isEqualTo("9");
-          cluster.ask(primary, "drop table far");
-          cluster.ask(primary, "drop tablespace far");
+          assertThat(cluster.sql(standby, "select count(*) from far")).isEqualTo("9");
+          cluster.sql(primary, "drop table far");
+          cluster.sql(primary, "drop tablespace far");
         });
   }
 
   @Test
-  void asynchronousCommitsAndUnloggedTablesAreReported(Cluster cluster) {
+  void asynchronousCommitsAndUnloggedTablesAreReported(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member primary = cluster.primary();
     Member standby = primary.partner();
     Instant begin = Instant.now();
-    cluster.ask(primary, "alter role app set synchronous_commit = off");
-    cluster.ask(primary, "create unlogged table cart as select 1 as n");
-    String[] everybody = Cluster.psql("alter system set synchronous_standby_names = ''");
+    cluster.sql(primary, "alter role app set synchronous_commit = off");
+    cluster.sql(primary, "create unlogged table cart as select 1 as n");
+    String[] everybody = ContainerCluster.psql("alter system set synchronous_standby_names = ''");
     assertThat(cluster.tryExec(primary, everybody).errors()).contains("ERROR");
 
     // Table names are read from the files, which the next checkpoint updates.
-    List.of(primary, standby).forEach(each -> cluster.ask(each, "checkpoint"));
+    List.of(primary, standby).forEach(each -> cluster.sql(each, "checkpoint"));
     cluster.stop(primary);
     cluster.start(primary);
     cluster.awaitRedundant();
-    cluster.said(standby, begin, "UNLOGGED tables are empty");
+    cluster.awaitLogLine(standby, begin, "UNLOGGED tables are empty");
 
     assertThat(cluster.exec(primary, "regent", "status").output())
         .contains("synchronous_commit is off for role app instead of remote_apply")
         .contains("app.cart");
-    assertThat(cluster.ask(standby, "select count(*) from cart")).isEqualTo("0");
-    cluster.ask(standby, "drop table cart");
-    cluster.ask(standby, "alter role app reset synchronous_commit");
+    assertThat(cluster.sql(standby, "select count(*) from cart")).isEqualTo("0");
+    cluster.sql(standby, "drop table cart");
+    cluster.sql(standby, "alter role app reset synchronous_commit");
   }
 
   private static String own(String setting) {
@@ -322,9 +328,9 @@ final class AdministratorIT {
   }
 
   /** Waits until the query returns true on the primary. */
-  private static void until(Cluster cluster, String what, String question) {
-    cluster
-        .waiting()
-        .until(what, Cluster.TIMEOUT, () -> cluster.ask(cluster.primary(), question).equals("t"));
+  private static void until(ContainerCluster cluster, String what, String question) {
+    new Await()
+        .until(
+            what, TestCluster.TIMEOUT, () -> cluster.sql(cluster.primary(), question).equals("t"));
   }
 }

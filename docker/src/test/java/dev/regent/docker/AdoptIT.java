@@ -5,7 +5,10 @@ import static dev.regent.docker.Member.PG_MASTER;
 import static dev.regent.docker.Member.PG_SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.playground.cluster.Status;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.WriterReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,13 +70,13 @@ final class AdoptIT {
       """;
 
   /** Works whether or not clients have access. */
-  private static String ask(Cluster cluster, Member member, String question) {
+  private static String ask(ContainerCluster cluster, Member member, String question) {
     return cluster
         .exec(
             member,
             "psql",
             "-h",
-            Cluster.SOCKET,
+            ContainerCluster.SOCKET,
             "-U",
             "postgres",
             "-d",
@@ -85,7 +88,7 @@ final class AdoptIT {
   }
 
   /** Starts the original server, and waits until it accepts sessions. */
-  private static void startFormer(Cluster cluster, String superuser, String network) {
+  private static void startFormer(ContainerCluster cluster, String superuser, String network) {
     Program.docker(
         "run",
         "--detach",
@@ -111,29 +114,29 @@ final class AdoptIT {
 
   @Test
   @Order(1)
-  void volumeOfAnOfficialImageBecomesRedundantAndFailsOver(Cluster cluster) {
+  void volumeOfAnOfficialImageBecomesRedundantAndFailsOver(ContainerCluster cluster) {
     cluster.empty(REMOTE_APPLY);
     startFormer(cluster, "owner", "none");
 
     cluster.begin(Output.folder("move-in"), PAGE.lines("From a Docker volume"));
     assertThat(ask(cluster, PG_MASTER, "select count(*) from sale")).isEqualTo("1000");
     assertThat(ask(cluster, PG_MASTER, "show work_mem")).isEqualTo("7MB");
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
     cluster.kill(PG_MASTER);
-    run.goesOn();
+    run.awaitWrites();
     cluster.start(PG_MASTER);
     Status after = cluster.awaitRedundant();
 
-    Report report = run.finish().assertNothingLost();
+    WriterReport report = run.finish().assertNothingLost();
     Output.measured("adopted database, primary killed: outage", report.outage());
-    assertThat(after.primary()).contains(PG_SLAVE);
+    assertThat(after.primary()).contains(PG_SLAVE.service());
     assertThat(ask(cluster, PG_SLAVE, "select count(*) from sale")).isEqualTo("1000");
     assertThat(ask(cluster, PG_SLAVE, "show work_mem")).isEqualTo("7MB");
   }
 
   @Test
   @Order(2)
-  void aBackupAndADumpAreMigrated(Cluster cluster) throws IOException {
+  void aBackupAndADumpAreMigrated(ContainerCluster cluster) throws IOException {
     cluster.empty(REMOTE_APPLY).oneOff().onVolumeOf(PG_MASTER, BACKUP);
     Path folder = Output.folder("move-in");
     Files.writeString(folder.resolve("old.sql"), "create table dumped as select 1 as n;\n");
@@ -142,12 +145,12 @@ final class AdoptIT {
     cluster.begin(folder, PAGE.lines("From a dump"));
 
     assertThat(ask(cluster, PG_MASTER, "select count(*) from sale")).isEqualTo("1000");
-    assertThat(cluster.ask(PG_MASTER, "select count(*) from dumped")).isEqualTo("1");
+    assertThat(cluster.sql(PG_MASTER, "select count(*) from dumped")).isEqualTo("1");
   }
 
   @Test
   @Order(3)
-  void runningServerIsFollowedUntilItStops(Cluster cluster) {
+  void runningServerIsFollowedUntilItStops(ContainerCluster cluster) {
     cluster.empty(REMOTE_APPLY).makeNetwork();
     startFormer(cluster, "postgres", Compose.NETWORK);
 
@@ -158,14 +161,14 @@ final class AdoptIT {
 
   @Test
   @Order(4)
-  void baseBackupTakesThePlaceOfAClone(Cluster cluster) {
+  void baseBackupTakesThePlaceOfAClone(ContainerCluster cluster) {
     cluster.redundant(
         REMOTE_APPLY); // The standby must not be the first member, which does not adopt a backup.
     Member primary = cluster.primary();
     Member standby = primary.partner();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
     backUp(cluster, primary, standby);
-    run.goesOn();
+    run.awaitWrites();
 
     cluster.stop(standby);
     cluster.oneOff().onVolumeOf(standby, RESTORE);
@@ -179,7 +182,7 @@ final class AdoptIT {
   }
 
   /** Backs up the primary as any backup tool does, while clients write. */
-  private static void backUp(Cluster cluster, Member primary, Member onto) {
+  private static void backUp(ContainerCluster cluster, Member primary, Member onto) {
     cluster.exec(
         onto,
         "sh",

@@ -36,7 +36,7 @@ final class ApplicationFailoverIT {
 
   /** Only Regent's own test suite needs this, because its cluster uses the same ports. */
   @BeforeEach
-  void removeSharedCluster(Cluster shared) {
+  void removeSharedCluster(ContainerCluster shared) {
     shared.down();
   }
 

@@ -19,10 +19,10 @@ class ArchitectureTest {
           .areAssignableTo(ProcessBuilder.class)
           .because("each process needs a deadline");
 
-  /** The other two classes act as an application, which pauses before it retries. */
+  /** These two classes act as an application, which pauses before it retries. */
   @ArchTest
   static final ArchRule onlyAwaitSleeps =
-      SharedRules.sleepsOnlyIn(Await.class, ClientsIT.class, PatientDataSource.class)
+      SharedRules.sleepsOnlyIn(ClientsIT.class, PatientDataSource.class)
           .because("a test waits for what must come, not for a time in which it usually does");
 
   @ArchTest

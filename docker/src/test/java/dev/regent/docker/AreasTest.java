@@ -25,23 +25,23 @@ import org.junit.platform.launcher.core.LauncherFactory;
 class AreasTest {
   @Test
   void aMethodsAreaOverridesThatOfItsClass() {
-    List<String> core = testsOf(PartitionIT.class, Area.CORE);
+    List<String> verify = testsOf(PartitionIT.class, Area.VERIFY);
     List<String> rest = testsOf(PartitionIT.class, "failover");
 
-    assertThat(core).singleElement().asString().startsWith("anIsolatedPrimary");
-    assertThat(Stream.concat(core.stream(), rest.stream()))
+    assertThat(verify).singleElement().asString().startsWith("anIsolatedPrimary");
+    assertThat(Stream.concat(verify.stream(), rest.stream()))
         .containsExactlyInAnyOrderElementsOf(testsOf(PartitionIT.class, "any"));
   }
 
   @Test
   void aTimedTestAlsoRunsInTheBenchmark() {
     assertThat(testsOf(PartitionIT.class, Timed.AREA))
-        .isEqualTo(testsOf(PartitionIT.class, Area.CORE));
+        .isEqualTo(testsOf(PartitionIT.class, Area.VERIFY));
   }
 
   @Test
-  void aClassWithoutAnAreaBelongsToTheCore() {
-    assertThat(testsOf(ShellTest.class, Area.CORE)).isNotEmpty();
+  void aClassWithoutAnAreaBelongsToTheDefaultArea() {
+    assertThat(testsOf(ShellTest.class, Area.VERIFY)).isNotEmpty();
     assertThat(testsOf(ShellTest.class, "failover")).isEmpty();
   }
 
@@ -53,7 +53,7 @@ class AreasTest {
   /** The core does not compile these folders, so the filter cannot check their classes. */
   @ParameterizedTest
   @ValueSource(strings = {"src/machines/java", "src/browser/java"})
-  void everyClassOutsideTheCoresSourcesHasAListedArea(Path folder) throws IOException {
+  void everyClassOutsideTheDefaultAreasSourcesHasAListedArea(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       assertThat(files.filter(file -> file.toString().endsWith("IT.java")))
           .isNotEmpty()

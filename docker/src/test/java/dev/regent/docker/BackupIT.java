@@ -6,6 +6,8 @@ import static dev.regent.docker.Member.PG_SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Order;
@@ -35,9 +37,10 @@ final class BackupIT {
       """;
 
   @Test
-  void aHandWrittenRepositoryIsTakenOverAndRestoresADroppedTableAfterAFailover(Cluster cluster) {
+  void aHandWrittenRepositoryIsTakenOverAndRestoresADroppedTableAfterAFailover(
+      ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY);
-    cluster.spoil();
+    cluster.preventReuse();
     ConfigurationFile.add(HAND_WRITTEN);
     cluster.exec(ARBITER, "regent", "reload");
     cluster.exec(ARBITER, "regent", "restart", "--pending");
@@ -57,30 +60,29 @@ final class BackupIT {
     ConfigurationFile.write(REMOTE_APPLY);
     ConfigurationFile.add("regent.backup.repository = \"/var/lib/pgbackrest\"\n");
     cluster.exec(ARBITER, "regent", "reload");
-    cluster
-        .waiting()
+    new Await()
         .until(
             "the schedule has verified the existing backup",
-            Cluster.TIMEOUT,
+            TestCluster.TIMEOUT,
             () -> cluster.tryExec(ARBITER, "regent", "status").output().contains("last verified"));
     assertThat(cluster.exec(PG_SLAVE, "regent", "backup", "--type=diff").output())
         .contains("is complete");
 
-    cluster.ask(cluster.primary(), "create table sale as select generate_series(1, 1000) as id");
-    String target = cluster.ask(cluster.primary(), "select clock_timestamp()");
+    cluster.sql(cluster.primary(), "create table sale as select generate_series(1, 1000) as id");
+    String target = cluster.sql(cluster.primary(), "select clock_timestamp()");
     Member old = cluster.primary();
     cluster.kill(old);
     cluster.start(old);
     cluster.awaitRedundant();
     Member primary = cluster.primary();
-    cluster.ask(primary, "drop table sale");
+    cluster.sql(primary, "drop table sale");
 
     cluster.type(
         FOLDER,
         "TARGET='%s'\nPRIMARY=%s\n".formatted(target, primary.service())
             + PAGE.lines("Restore a single table"),
         "");
-    assertThat(cluster.ask(primary, "select count(*) from sale")).isEqualTo("1000");
+    assertThat(cluster.sql(primary, "select count(*) from sale")).isEqualTo("1000");
     assertThat(cluster.exec(PG_SLAVE, "regent", "restore", "--time", target, "--keep").output())
         .contains("A read-only PostgreSQL");
     assertThat(cluster.exec(PG_SLAVE, "regent", "restore", "--remove").output())

@@ -1,5 +1,7 @@
 package dev.regent.docker;
 
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,7 @@ public record Beside(String container) implements AutoCloseable {
       exec postgres -D /tmp/data -c listen_addresses=* -c unix_socket_directories=/tmp -c wal_level=logical""";
 
   /** Starts a server from the members' image, and waits until it answers. */
-  public static Beside start(Cluster cluster, String name) {
+  public static Beside start(ContainerCluster cluster, String name) {
     Beside beside = new Beside(Compose.PROJECT + "-" + name);
     beside.close();
     Program.docker(
@@ -32,9 +34,8 @@ public record Beside(String container) implements AutoCloseable {
         cluster.image(),
         "-ec",
         START);
-    cluster
-        .waiting()
-        .until(name + " answers", Cluster.TIMEOUT, () -> beside.tried("select 1").succeeded());
+    new Await()
+        .until(name + " answers", TestCluster.TIMEOUT, () -> beside.tried("select 1").succeeded());
     return beside;
   }
 

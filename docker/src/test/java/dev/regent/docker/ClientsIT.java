@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.Timed;
+import dev.regent.testing.cluster.TestCluster;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -47,11 +49,12 @@ final class ClientsIT {
 
   @Test
   @Timed
-  void everyClientWritesAgainAfterTheNewPrimaryAdmitsClients(Cluster cluster) throws IOException {
+  void everyClientWritesAgainAfterTheNewPrimaryAdmitsClients(ContainerCluster cluster)
+      throws IOException {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
     Member next = old.partner();
-    cluster.exec(old, Cluster.psql(TABLE, "grant insert on written to app"));
+    cluster.exec(old, ContainerCluster.psql(TABLE, "grant insert on written to app"));
     JsonNode url =
         new ObjectMapper()
             .readTree(
@@ -73,7 +76,7 @@ final class ClientsIT {
 
       Instant begin = Instant.now();
       cluster.kill(old);
-      Instant opened = cluster.said(next, begin, "accepting client connections");
+      Instant opened = cluster.awaitLogLine(next, begin, "accepting client connections");
       awaitAll(cluster, next);
       writers.forEach(Thread::interrupt);
       for (String client : CLIENTS) {
@@ -85,7 +88,7 @@ final class ClientsIT {
     } finally {
       Program.docker("rm", "--force", psql);
     }
-    cluster.ask(next, "drop table written");
+    cluster.sql(next, "drop table written");
     cluster.start(old);
     cluster.awaitRedundant();
   }
@@ -126,22 +129,21 @@ final class ClientsIT {
         PSQL);
   }
 
-  private static void awaitAll(Cluster cluster, Member primary) {
+  private static void awaitAll(ContainerCluster cluster, Member primary) {
     String question =
         "select count(distinct client) = %d from written where host(server) = '%s'"
             .formatted(CLIENTS.size(), primary.address());
-    cluster
-        .waiting()
+    new Await()
         .until(
             "all clients write to " + primary,
-            Cluster.TIMEOUT,
-            () -> cluster.ask(primary, question).equals("t"));
+            TestCluster.TIMEOUT,
+            () -> cluster.sql(primary, question).equals("t"));
   }
 
-  private static Instant firstWrite(Cluster cluster, Member primary, String client) {
+  private static Instant firstWrite(ContainerCluster cluster, Member primary, String client) {
     String question =
         "select floor(1000 * extract(epoch from min(at))) from written where host(server) = '%s' and client = '%s'"
             .formatted(primary.address(), client);
-    return Instant.ofEpochMilli(Long.parseLong(cluster.ask(primary, question)));
+    return Instant.ofEpochMilli(Long.parseLong(cluster.sql(primary, question)));
   }
 }

@@ -2,7 +2,12 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.playground.cluster.Status;
+import dev.regent.protocol.status.MemberRow;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.TestCluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,10 +22,10 @@ final class CommandsIT {
   private static final Duration LONG = Duration.ofSeconds(5);
 
   @Test
-  void aPostgresThatExitsDuringAPauseStaysStoppedUntilResumed(Cluster cluster) {
+  void aPostgresThatExitsDuringAPauseStaysStoppedUntilResumed(ContainerCluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
 
     cluster.exec(Member.ARBITER, "regent", "pause");
     awaitPaused(cluster, primary.partner()); // The majority may not include the standby.
@@ -28,29 +33,28 @@ final class CommandsIT {
     for (Member each : List.of(primary, primary.partner())) {
       Instant begin = Instant.now();
       cluster.signalPostmaster(each, "KILL");
-      cluster.said(each, begin, "PostgreSQL exited and stays down");
+      cluster.awaitLogLine(each, begin, "PostgreSQL exited and stays down");
     }
     cluster.never(
         "a PostgreSQL is started, or somebody is elected",
         LONG,
         now ->
             now.epoch() > before.epoch()
-                || now.has(primary, "standby")
-                || now.has(primary.partner(), "standby"));
+                || now.row(primary.service()).filter(MemberRow::isStandby).isPresent()
+                || now.row(primary.partner().service()).filter(MemberRow::isStandby).isPresent());
     cluster.exec(Member.ARBITER, "regent", "resume");
-    run.goesOn();
+    run.awaitWrites();
     cluster.awaitRedundant();
 
     run.finish().assertNothingLost();
   }
 
   /** Reads the member's metrics, because its status also includes what other members know. */
-  private static void awaitPaused(Cluster cluster, Member member) {
-    cluster
-        .waiting()
+  private static void awaitPaused(ContainerCluster cluster, Member member) {
+    new Await()
         .until(
             member + " has recorded the pause",
-            Cluster.TIMEOUT,
+            TestCluster.TIMEOUT,
             () ->
                 cluster
                     .tryExec(member, "curl", "-fs", "http://127.0.0.1:7626/metrics")
@@ -64,12 +68,12 @@ final class CommandsIT {
    * A transaction timeout for clients that is shorter than the clone does not abort it.
    */
   @Test
-  void reinitClonesTheStandbyAgainWhileClientsWrite(Cluster cluster) {
+  void reinitClonesTheStandbyAgainWhileClientsWrite(ContainerCluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     ConfigurationFile.add("regent.postgres.settings.transaction_timeout = 1s\n");
     cluster.exec(Member.ARBITER, "regent", "reload");
     Member standby = cluster.primary().partner();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
 
     String told =
         cluster
@@ -80,7 +84,7 @@ final class CommandsIT {
                 "regent reinit %s --yes --force".formatted(standby.service()),
                 "/dev/null")
             .output();
-    run.goesOn();
+    run.awaitWrites();
     cluster.awaitRedundant();
 
     run.finish().assertNothingLost();
@@ -93,21 +97,21 @@ final class CommandsIT {
 
   /** All passwords are rotated while clients write. No failover happens, and no stream is lost. */
   @Test
-  void aPasswordChangeUnderLoadLosesNoCommit(Cluster cluster) {
+  void aPasswordChangeUnderLoadLosesNoCommit(ContainerCluster cluster) {
     Status before = cluster.redundant(CommitLevel.REMOTE_APPLY).status();
     Member primary = cluster.primary();
     // A member that tests a password also has a WAL sender for a moment.
     String stream =
         "select string_agg(pid::text, ',') from pg_stat_replication where state = 'streaming'";
     Instant begin = Instant.now();
-    String streams = cluster.ask(primary, stream);
-    RunningWriter run = cluster.write().start();
+    String streams = cluster.sql(primary, stream);
+    RunningWriter run = cluster.write();
 
     cluster.oneOff().run("secrets", "secrets", "renew").orFail();
     assertThat(cluster.exec(primary, "regent", "passwords").output())
         .contains("postgres", "app"); // The node may already have renewed the members' passwords.
-    run.goesOn();
-    String streamsAfter = cluster.ask(primary, stream);
+    run.awaitWrites();
+    String streamsAfter = cluster.sql(primary, stream);
     // PostgreSQL measures replication timeouts with the wall clock, so a stream also ends when the
     // test machine is suspended.
     if (Stream.of(primary, primary.partner())
@@ -117,7 +121,7 @@ final class CommandsIT {
     assertThat(cluster.status().epoch()).isEqualTo(before.epoch());
 
     cluster.stop(primary); // All new logins use the new passwords.
-    run.goesOn();
+    run.awaitWrites();
     cluster.start(primary);
     cluster.awaitRedundant();
     run.finish().assertNothingLost();
@@ -125,7 +129,7 @@ final class CommandsIT {
 
   /** `docker compose up` runs that service each time. */
   @Test
-  void anExpiringCertificateIsRenewedByTheNextComposeUp(Cluster cluster) {
+  void anExpiringCertificateIsRenewedByTheNextComposeUp(ContainerCluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     OneOffContainer containers = cluster.oneOff();
     String[] goodForFiveYears =

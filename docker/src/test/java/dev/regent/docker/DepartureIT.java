@@ -5,6 +5,7 @@ import static dev.regent.docker.Member.ARBITER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Order;
@@ -20,21 +21,21 @@ final class DepartureIT {
 
   /** The arbiter and then the standby are lost. The lone primary then crashes and recovers. */
   @Test
-  void theLastMemberKeepsServingAfterTheOthersFailOneByOne(Cluster cluster) {
+  void theLastMemberKeepsServingAfterTheOthersFailOneByOne(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY, GONE);
     Member last = cluster.primary();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
 
     cluster.kill(ARBITER);
-    cluster.await(last + " counts alone", now -> now.witnesses().equals(Set.of(last)));
+    cluster.await(last + " counts alone", now -> now.witnesses().equals(Set.of(last.service())));
     cluster.kill(last.partner());
-    run.goesOn();
+    run.awaitWrites();
     cluster.kill(last);
     cluster.start(last);
-    run.goesOn();
+    run.awaitWrites();
     cluster.start(last.partner(), ARBITER);
     awaitEverybody(cluster);
-    run.goesOn();
+    run.awaitWrites();
 
     run.finish().assertNothingLost();
     assertThat(cluster.primary()).isEqualTo(last);
@@ -45,14 +46,14 @@ final class DepartureIT {
    * confirms that they are off.
    */
   @Test
-  void withoutAMajorityTheStandbyIsPromotedByForceAndTheOthersRejoin(Cluster cluster) {
+  void withoutAMajorityTheStandbyIsPromotedByForceAndTheOthersRejoin(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY, GONE);
     Member old = cluster.primary();
     Member successor = old.partner();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
 
     cluster.kill(ARBITER, old);
-    cluster.never("without a majority", GONE, now -> now.serves(successor));
+    cluster.never("without a majority", GONE, now -> now.serves(successor.service()));
     Program.Result asked =
         cluster.tryExec(successor, "regent", "promote", "--accept-data-loss", successor.service());
     assertThat(asked.status()).as(asked.output()).isEqualTo(NOT_CONFIRMED);
@@ -68,10 +69,10 @@ final class DepartureIT {
                 "--off",
                 off)
             .output();
-    run.goesOn();
+    run.awaitWrites();
     cluster.start(old, ARBITER);
     awaitEverybody(cluster);
-    run.goesOn();
+    run.awaitWrites();
 
     run.finish().assertNothingLost();
     assertThat(told)
@@ -80,7 +81,7 @@ final class DepartureIT {
     assertThat(cluster.primary()).isEqualTo(successor);
   }
 
-  private static void awaitEverybody(Cluster cluster) {
+  private static void awaitEverybody(ContainerCluster cluster) {
     cluster.awaitRedundant();
     cluster.await(
         "everybody counts", now -> now.witnesses().size() == Profile.NONE.members().size());

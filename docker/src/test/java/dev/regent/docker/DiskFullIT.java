@@ -7,9 +7,12 @@ import static dev.regent.docker.Member.PG_SLAVE;
 import static dev.regent.docker.Profile.SMALL_DISK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.WriterReport;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Order;
@@ -24,22 +27,22 @@ final class DiskFullIT {
   private static final int MORE = 100;
 
   @Test
-  void aStandbyWithAFullDiskRejoinsAndAPrimaryWithAFullDiskHandsOver(Cluster cluster) {
+  void aStandbyWithAFullDiskRejoinsAndAPrimaryWithAFullDiskHandsOver(ContainerCluster cluster) {
     cluster.fresh(SMALL_DISK, REMOTE_APPLY);
     Status before = cluster.status();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
 
     fill(cluster);
-    cluster.ask(
+    cluster.sql(
         PG_MASTER,
         "select count(pg_logical_emit_message(false, 'more', repeat('x', 1 << 20)))"
             + " from generate_series(1, %d)".formatted(MORE));
     cluster.await("the standby is dropped", now -> now.inSync().isEmpty());
-    run.goesOn();
+    run.awaitWrites();
     cluster.await(
         "the status says what ails it",
         now ->
-            now.row(PG_SLAVE)
+            now.row(PG_SLAVE.service())
                 .flatMap(MemberRow::trouble)
                 .filter(trouble -> trouble.contains("disk almost full"))
                 .isPresent());
@@ -51,31 +54,31 @@ final class DiskFullIT {
     Output.measured(
         "standby's disk full: from room until redundant", Duration.between(begin, Instant.now()));
 
-    Report report = run.finish().assertNothingLost();
+    WriterReport report = run.finish().assertNothingLost();
     Output.measured("standby's disk full: outage", report.outage());
-    assertThat(after.primary()).contains(PG_MASTER);
+    assertThat(after.primary()).contains(PG_MASTER.service());
     assertThat(after.epoch()).isEqualTo(before.epoch());
-    assertThat(after.row(PG_SLAVE).flatMap(MemberRow::copy))
+    assertThat(after.row(PG_SLAVE.service()).flatMap(MemberRow::copy))
         .as("it streams, and is not cloned")
-        .isEqualTo(before.row(PG_SLAVE).flatMap(MemberRow::copy));
-    assertThat(cluster.ask(PG_MASTER, "select count(*) from pg_replication_slots where active"))
+        .isEqualTo(before.row(PG_SLAVE.service()).flatMap(MemberRow::copy));
+    assertThat(cluster.sql(PG_MASTER, "select count(*) from pg_replication_slots where active"))
         .as("the standby has its slot back")
         .isEqualTo("1");
     primarysDiskFullTheStandbyWithRoomTakesOver(cluster);
   }
 
-  private static void primarysDiskFullTheStandbyWithRoomTakesOver(Cluster cluster) {
+  private static void primarysDiskFullTheStandbyWithRoomTakesOver(ContainerCluster cluster) {
     cluster.exec(ARBITER, "regent", "switchover");
     cluster.awaitRedundant();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
     fill(cluster);
-    cluster.await("who has room takes over", now -> now.serves(PG_MASTER));
-    Report report = run.finish().assertNothingLost();
+    cluster.await("who has room takes over", now -> now.serves(PG_MASTER.service()));
+    WriterReport report = run.finish().assertNothingLost();
     Output.measured("primary's disk full: outage", report.outage());
     cluster.awaitFirstProblem(ProblemCode.DISK_ALMOST_FULL, PG_SLAVE);
   }
 
-  private static void fill(Cluster cluster) {
+  private static void fill(ContainerCluster cluster) {
     cluster.exec(PG_SLAVE, "sh", "-c", "cat /dev/zero >ballast 2>/dev/null || test -s ballast");
   }
 }

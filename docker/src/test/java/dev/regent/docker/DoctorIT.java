@@ -102,7 +102,8 @@ final class DoctorIT {
           Map.entry("a standby far behind", "is not in sync"));
 
   @Test
-  void findsEachFaultAndNothingOnAHealthyCluster(Cluster cluster) throws JsonProcessingException {
+  void findsEachFaultAndNothingOnAHealthyCluster(ContainerCluster cluster)
+      throws JsonProcessingException {
     cluster.fresh(REMOTE_APPLY); // Earlier tests leave findings, such as a lost slot.
     cluster.exec(Member.ARBITER, "regent", "switchover"); // A switchover must leave no findings.
     cluster.awaitRedundant();
@@ -111,7 +112,7 @@ final class DoctorIT {
     Member primary = cluster.primary().partner();
     plant(cluster, primary, primary.partner());
     List<JsonNode> findings = findings(doctor(cluster, primary), 1);
-    cluster.spoil();
+    cluster.preventReuse();
 
     SoftAssertions.assertSoftly(
         softly ->
@@ -154,14 +155,14 @@ final class DoctorIT {
         .toList();
   }
 
-  private static void plant(Cluster cluster, Member primary, Member standby) {
+  private static void plant(ContainerCluster cluster, Member primary, Member standby) {
     cluster.exec(primary, "sh", "-ec", OLDER_POSTGRES);
     cluster.renew(primary, WRONG_SETTINGS);
     cluster.exec(standby, "regent", "switchover", "--to", primary.service());
     cluster.awaitRedundant();
-    IN_THE_DATABASE.forEach(each -> cluster.ask(primary, each));
+    IN_THE_DATABASE.forEach(each -> cluster.sql(primary, each));
     for (int i = 0; i < TIMES; i++) {
-      cluster.ask(primary, WAL);
+      cluster.sql(primary, WAL);
     }
 
     String badMachine = Compose.PROJECT + "-bad-machine";
@@ -172,16 +173,16 @@ final class DoctorIT {
         .run("certificates", "sh", "-ec", SHORT_CERTIFICATE, "sh", standby.service())
         .orFail();
 
-    cluster.ask(standby, "select pg_wal_replay_pause()");
-    cluster.ask(primary, "create table more as select generate_series(1, 1000)");
+    cluster.sql(standby, "select pg_wal_replay_pause()");
+    cluster.sql(primary, "create table more as select generate_series(1, 1000)");
     cluster.await("the standby is dropped", now -> now.inSync().isEmpty());
     cluster.network().cut(standby, Member.ARBITER);
     Instant begin = Instant.now();
     cluster.exec(primary, "sh", "-c", NO_FENCE);
-    cluster.said(primary, begin, "the fence was missing");
+    cluster.awaitLogLine(primary, begin, "the fence was missing");
   }
 
-  private static Program.Result doctor(Cluster cluster, Member by) {
+  private static Program.Result doctor(ContainerCluster cluster, Member by) {
     return cluster.tryExec(by, "regent", "doctor", "--json");
   }
 

@@ -84,11 +84,11 @@ final class Engine
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return parameter.getParameter().getType() == Cluster.class;
+    return parameter.getParameter().getType() == ContainerCluster.class;
   }
 
   @Override
-  public Cluster resolveParameter(ParameterContext parameter, ExtensionContext context) {
+  public ContainerCluster resolveParameter(ParameterContext parameter, ExtensionContext context) {
     return lent(context).cluster();
   }
 
@@ -111,12 +111,12 @@ final class Engine
   private static AssertionError explained(ExtensionContext context, Throwable failure) {
     String name = context.getRequiredTestClass().getSimpleName() + "." + context.getDisplayName();
     Path file = Output.file("logs", name.replaceAll("[^A-Za-z0-9.]+", "-") + ".log");
-    Cluster cluster = lent(context).cluster();
+    ContainerCluster cluster = lent(context).cluster();
     cluster.keepLogs(file);
-    cluster.spoil();
+    cluster.preventReuse();
     return new AssertionError(
         "%s%nall that the members said is in %s%n%s: %s"
-            .formatted(cluster.story(), file, name, failure.getMessage()),
+            .formatted(cluster.lastLines(), file, name, failure.getMessage()),
         failure);
   }
 
@@ -129,11 +129,11 @@ final class Engine
   }
 
   /** The one cluster; it is stopped after the last test. */
-  private record Lent(Cluster cluster) implements AutoCloseable {
+  private record Lent(ContainerCluster cluster) implements AutoCloseable {
     static Lent prepare() {
       // Rebuild the image, so that it has the current source. Without changes this takes seconds.
       new Compose(Profile.NONE, Duration.ZERO).run("", BUILD, "build").orFail();
-      return new Lent(new Cluster());
+      return new Lent(new ContainerCluster());
     }
 
     @Override

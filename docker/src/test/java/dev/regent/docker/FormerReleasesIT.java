@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
 import dev.regent.testing.Timed;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.WriterReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,14 +43,14 @@ final class FormerReleasesIT {
 
   @Test
   @Area("migration")
-  void theVolumesOfTheLastReleaseAreOpenedWithEveryRow(Cluster cluster) {
+  void theVolumesOfTheLastReleaseAreOpenedWithEveryRow(ContainerCluster cluster) {
     theVolumesOfAFormerReleaseAreOpenedWithEveryRow(Release.newest(), cluster);
   }
 
   @Test
   @Area("migration")
   @Timed
-  void aRollingUpdateFromTheLastReleaseAndItsRollbackLoseNoCommit(Cluster cluster) {
+  void aRollingUpdateFromTheLastReleaseAndItsRollbackLoseNoCommit(ContainerCluster cluster) {
     aRollingUpdateAndItsRollbackUnderLoadLoseNoCommit(Release.newest(), cluster);
   }
 
@@ -58,7 +60,7 @@ final class FormerReleasesIT {
    */
   @ParameterizedTest
   @MethodSource("earlierReleases")
-  void theVolumesOfAFormerReleaseAreOpenedWithEveryRow(Release release, Cluster cluster) {
+  void theVolumesOfAFormerReleaseAreOpenedWithEveryRow(Release release, ContainerCluster cluster) {
     cluster.empty(CommitLevel.REMOTE_APPLY);
     Path checkout = release.build();
     release.compose(checkout, "up", "--wait");
@@ -83,29 +85,30 @@ final class FormerReleasesIT {
     release.compose(checkout, "stop");
 
     cluster.begin();
-    Report report = cluster.verify("former.log").assertNothingLost();
-    assertThat(cluster.ask(cluster.primary(), ROWS)).isEqualTo(String.valueOf(report.present()));
-    cluster.write().start().finish().assertNothingLost();
+    WriterReport report = cluster.verify("former.log").assertNothingLost();
+    assertThat(cluster.sql(cluster.primary(), ROWS)).isEqualTo(String.valueOf(report.present()));
+    cluster.write().finish().assertNothingLost();
   }
 
   /** A rolling update with the primary last, followed by a rolling downgrade. */
   @ParameterizedTest
   @MethodSource("earlierReleasesWithTls")
-  void aRollingUpdateAndItsRollbackUnderLoadLoseNoCommit(Release release, Cluster cluster) {
+  void aRollingUpdateAndItsRollbackUnderLoadLoseNoCommit(
+      Release release, ContainerCluster cluster) {
     release.build();
     cluster.fresh(CommitLevel.REMOTE_APPLY, release.image());
-    cluster.spoil(); // The members end with the former image.
-    RunningWriter run = cluster.write().start();
+    cluster.preventReuse(); // The members end with the former image.
+    RunningWriter run = cluster.write();
     for (String image : List.of(cluster.image(), release.image())) {
       Member primary = cluster.primary();
       for (Member each : List.of(primary.partner(), ARBITER, primary)) {
         cluster.renew(each, image);
         cluster.awaitRedundant();
-        run.goesOn();
+        run.awaitWrites();
       }
       assertThat(cluster.primary()).as("the primary after its update").isEqualTo(primary.partner());
     }
-    Report report = run.finish().assertNothingLost();
+    WriterReport report = run.finish().assertNothingLost();
     Output.measured(
         "updated from %s and back: longest outage".formatted(release.image()),
         report.outage(),

@@ -8,8 +8,8 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
- * Suspends all processes of a member with signals. Unlike {@link Cluster#pause}, this is safe at
- * any moment: {@code docker unpause} hangs if the pause has caught a health check that was
+ * Suspends all processes of a member with signals. Unlike {@link ContainerCluster#freeze}, this is
+ * safe at any moment: {@code docker unpause} hangs if the pause has caught a health check that was
  * starting.
  */
 public final class Freeze {

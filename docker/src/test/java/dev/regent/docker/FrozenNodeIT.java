@@ -2,6 +2,9 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.TestCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -18,14 +21,14 @@ final class FrozenNodeIT {
       "! nft list table inet regent_5432 | grep -q owner || nft flush ruleset inet";
 
   @Test
-  void noClientCanReachThePostgresOfAFrozenNode(Cluster cluster) {
+  void noClientCanReachThePostgresOfAFrozenNode(ContainerCluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member old = cluster.primary();
     String password = cluster.exec(old, "cat", "/run/regent/secrets/app").output().strip();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
 
     try (Pooler pooler = Pooler.beside(old, cluster.image(), password)) {
-      cluster.waiting().until("PgBouncer serves", Cluster.TIMEOUT, () -> pooler.answers("app"));
+      new Await().until("PgBouncer serves", TestCluster.TIMEOUT, () -> pooler.answers("app"));
       assertThat(pooler.isBypassed()).isTrue();
       assertThat(pooler.answers("socket")).as("PgBouncer on the node's socket").isFalse();
       assertThat(reaches(cluster, Member.ARBITER, old, password)).isTrue();
@@ -33,7 +36,7 @@ final class FrozenNodeIT {
 
       cluster.exec(old, "sh", "-c", SIGNAL_NODE.formatted("STOP"));
       cluster.exec(old, "sh", "-c", FLUSH);
-      cluster.await("another serves", now -> now.serves(old.partner()));
+      cluster.await("another serves", now -> now.serves(old.partner().service()));
       cluster.never(
           "somebody gets in",
           Duration.ofSeconds(3),
@@ -43,7 +46,7 @@ final class FrozenNodeIT {
                   || pooler.isBypassed()
                   || reaches(cluster, Member.ARBITER, old, password)
                   || reaches(cluster, old.partner(), old, password));
-      assertThat(cluster.ask(old, "select pg_is_in_recovery()"))
+      assertThat(cluster.sql(old, "select pg_is_in_recovery()"))
           .as("the old PostgreSQL runs, and takes itself for the primary")
           .isEqualTo("f");
       cluster.exec(old, "sh", "-c", SIGNAL_NODE.formatted("CONT"));
@@ -52,7 +55,8 @@ final class FrozenNodeIT {
     run.finish().assertNothingLost();
   }
 
-  private static boolean reaches(Cluster cluster, Member from, Member to, String password) {
+  private static boolean reaches(
+      ContainerCluster cluster, Member from, Member to, String password) {
     String address =
         "host=%s user=app dbname=app connect_timeout=2 password=%s"
             .formatted(to.address(), password);

@@ -7,7 +7,10 @@ import static dev.regent.docker.Member.PG_SLAVE_NEW;
 import static dev.regent.docker.Profile.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.playground.cluster.Status;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.WriterReport;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -20,28 +23,29 @@ import org.junit.jupiter.api.Test;
 @Area("administration")
 final class GrowIT {
   @Test
-  void membersAreAddedAndRemovedUnderLoadWithoutLosingACommit(Cluster cluster) {
+  void membersAreAddedAndRemovedUnderLoadWithoutLosingACommit(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Member old = cluster.primary();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
 
     cluster.kill(old.partner());
     cluster.grow(QUORUM);
     add(cluster, ARBITER_NEW, "arbiter");
     add(cluster, PG_SLAVE_NEW, "data");
-    cluster.await("it does not wait for the dead one", now -> now.inSync().contains(PG_SLAVE_NEW));
+    cluster.await(
+        "it does not wait for the dead one", now -> now.inSync().contains(PG_SLAVE_NEW.service()));
     cluster.start(old.partner());
     Status grown = cluster.awaitRedundant();
-    assertThat(grown.inSync()).contains(PG_SLAVE_NEW).hasSize(2);
-    Report growing = run.finish().assertNothingLost();
+    assertThat(grown.inSync()).contains(PG_SLAVE_NEW.service()).hasSize(2);
+    WriterReport growing = run.finish().assertNothingLost();
     Output.measured("two databases become three: outage", growing.outage());
     assertThat(cluster.primary()).isEqualTo(old);
 
-    RunningWriter next = cluster.write().start();
+    RunningWriter next = cluster.write();
     cluster.kill(old);
-    next.goesOn();
+    next.awaitWrites();
     cluster.exec(ARBITER, "regent", "remove", old.service());
-    assertThat(cluster.status().witnesses()).doesNotContain(old).hasSize(4);
+    assertThat(cluster.status().witnesses()).doesNotContain(old.service()).hasSize(4);
 
     cluster.start(old);
     add(cluster, old, "data");
@@ -49,7 +53,7 @@ final class GrowIT {
     next.finish().assertNothingLost();
   }
 
-  private static void add(Cluster cluster, Member member, String role) {
+  private static void add(ContainerCluster cluster, Member member, String role) {
     cluster.exec(
         ARBITER, "regent", "add", member.service(), "--host", member.address(), "--role", role);
   }

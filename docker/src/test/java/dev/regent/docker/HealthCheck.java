@@ -1,5 +1,6 @@
 package dev.regent.docker;
 
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -4,6 +4,8 @@ import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,7 +28,8 @@ final class HeldSessionsIT {
       "do $$ begin loop raise notice 'tick'; perform pg_sleep(0.05); end loop; end $$";
 
   @Test
-  void statementSurvivesAPauseOfTheOtherMembersButGetsNothingAfterAFailover(Cluster cluster) {
+  void statementSurvivesAPauseOfTheOtherMembersButGetsNothingAfterAFailover(
+      ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     ConfigurationFile.add(SETTINGS);
     cluster.exec(Member.ARBITER, "regent", "reload");
@@ -37,23 +40,23 @@ final class HeldSessionsIT {
     awaitMoreTicks(cluster, output);
 
     Instant paused = Instant.now();
-    cluster.pause(Member.ARBITER);
-    cluster.pause(old.partner());
-    cluster.said(old, paused, "established sessions are held");
-    cluster.unpause(old.partner());
-    cluster.unpause(Member.ARBITER);
-    cluster.said(old, paused, "the held sessions continue");
-    assertThat(cluster.awaitRedundant().primary()).contains(old);
+    cluster.freeze(Member.ARBITER);
+    cluster.freeze(old.partner());
+    cluster.awaitLogLine(old, paused, "established sessions are held");
+    cluster.thaw(old.partner());
+    cluster.thaw(Member.ARBITER);
+    cluster.awaitLogLine(old, paused, "the held sessions continue");
+    assertThat(cluster.awaitRedundant().primary()).contains(old.service());
     awaitMoreTicks(cluster, output);
 
     Instant isolated = cluster.network().isolate(old);
-    cluster.said(old.partner(), isolated, "now primary");
-    cluster.said(old, isolated, "established sessions are held");
+    cluster.awaitLogLine(old.partner(), isolated, "now primary");
+    cluster.awaitLogLine(old, isolated, "established sessions are held");
     long ticksAtFailover = ticks(output);
     assertThat(psql.isAlive()).isTrue();
     cluster.network().heal(old);
-    cluster.said(old, isolated, "the held sessions are reset");
-    cluster.waiting().until("psql exits", Cluster.TIMEOUT, () -> !psql.isAlive());
+    cluster.awaitLogLine(old, isolated, "the held sessions are reset");
+    new Await().until("psql exits", TestCluster.TIMEOUT, () -> !psql.isAlive());
     cluster.awaitRedundant();
     cluster.reload(REMOTE_APPLY);
     cluster.awaitReconnection(old, 3000);
@@ -61,16 +64,16 @@ final class HeldSessionsIT {
     assertThat(ticks(output)).isEqualTo(ticksAtFailover);
   }
 
-  private static Process startStatement(Cluster cluster, Member primary, Path output) {
+  private static Process startStatement(ContainerCluster cluster, Member primary, Path output) {
     String password = cluster.exec(primary, "cat", "/run/regent/secrets/app").output().strip();
     String address =
         "host=%s user=app dbname=app password=%s".formatted(primary.address(), password);
     return cluster.start(primary, output, "psql", address, "-Xqc", ENDLESS_STATEMENT);
   }
 
-  private static void awaitMoreTicks(Cluster cluster, Path output) {
+  private static void awaitMoreTicks(ContainerCluster cluster, Path output) {
     long before = ticks(output);
-    cluster.waiting().until("the statement runs", Cluster.TIMEOUT, () -> ticks(output) > before);
+    new Await().until("the statement runs", TestCluster.TIMEOUT, () -> ticks(output) > before);
   }
 
   private static long ticks(Path output) {

@@ -33,13 +33,13 @@ final class ImageIT {
       """;
 
   @Test
-  void commandLineExplainsItself(Cluster cluster) {
+  void commandLineExplainsItself(ContainerCluster cluster) {
     assertThat(says(cluster, "regent", "--help")).contains("node", "status", "url");
   }
 
   @Test
-  @Area(Area.CORE)
-  void labelAndCommandLineShowTheVersion(Cluster cluster) {
+  @Area(Area.VERIFY)
+  void labelAndCommandLineShowTheVersion(ContainerCluster cluster) {
     String label =
         Program.docker(
             "image",
@@ -52,18 +52,18 @@ final class ImageIT {
   }
 
   @Test
-  void aShellCompletesItsCommands(Cluster cluster) {
+  void aShellCompletesItsCommands(ContainerCluster cluster) {
     assertThat(says(cluster, "bash", "-ic", "complete -p regent")).contains("_complete_regent");
   }
 
   @Test
-  @Area(Area.CORE)
-  void nothingRunsAsRoot(Cluster cluster) {
+  @Area(Area.VERIFY)
+  void nothingRunsAsRoot(ContainerCluster cluster) {
     assertThat(says(cluster, "id", "-un").strip()).isEqualTo("postgres");
   }
 
   @Test
-  void theBillsOfMaterialsNameEachLibrary(Cluster cluster) {
+  void theBillsOfMaterialsNameEachLibrary(ContainerCluster cluster) {
     String bills = says(cluster, "sh", "-c", "cat /usr/lib/regent/*.sbom.json");
     assertThat(says(cluster, "ls", "/usr/lib/regent/lib").lines())
         .isNotEmpty()
@@ -75,7 +75,7 @@ final class ImageIT {
 
   /** Follows the manual to add a preloaded extension, an extension with a library, and a locale. */
   @Test
-  void aCustomImageHasExtensionsAndLocales(Cluster cluster) throws IOException {
+  void aCustomImageHasExtensionsAndLocales(ContainerCluster cluster) throws IOException {
     Matcher recipe =
         RECIPE.matcher(Files.readString(Path.of("../docs/administration/extensions.md")));
     assertThat(recipe.find()).isTrue();
@@ -86,7 +86,7 @@ final class ImageIT {
     assertThat(says(OWN, "sh", "-ec", EXTENSIONS)).contains("[1,2]|0|Ä");
   }
 
-  private static String says(Cluster cluster, String... command) {
+  private static String says(ContainerCluster cluster, String... command) {
     return says(cluster.image(), command);
   }
 

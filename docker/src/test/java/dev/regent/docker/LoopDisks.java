@@ -2,6 +2,7 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.cluster.TestCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -41,15 +42,15 @@ public final class LoopDisks implements AutoCloseable {
       xfs_io -x -c shutdown .
       """;
 
-  private final Cluster cluster;
+  private final ContainerCluster cluster;
   private final List<Member> members;
 
-  private LoopDisks(Cluster cluster, List<Member> members) {
+  private LoopDisks(ContainerCluster cluster, List<Member> members) {
     this.cluster = cluster;
     this.members = members;
   }
 
-  static LoopDisks create(Cluster cluster, List<Member> members) {
+  static LoopDisks create(ContainerCluster cluster, List<Member> members) {
     members.forEach(member -> onHost(member, REMOVE + CREATE));
     return new LoopDisks(cluster, members);
   }
@@ -93,7 +94,7 @@ public final class LoopDisks implements AutoCloseable {
                 "container",
                 Compose.container(member)),
             "",
-            Cluster.TIMEOUT)
+            TestCluster.TIMEOUT)
         .orFail();
   }
 

@@ -21,7 +21,7 @@ public enum Member {
     this.postgresPort = postgresPort;
   }
 
-  String service() {
+  public String service() {
     return service;
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class NetworksIT {
   private List<String> addresses = List.of("10.0.1.1", "10.0.2.1");
 
   @BeforeEach
-  void startTheHosts(Cluster cluster, TestInfo test) {
+  void startTheHosts(ContainerCluster cluster, TestInfo test) {
     cluster.down();
     network = new RoutedHosts(cluster.image(), test.getTestMethod().orElseThrow().getName());
   }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -46,16 +49,16 @@ final class ObserveIT {
           .build();
 
   @Test
-  void theHealthCheckOfAHealthyPrimaryAlwaysReturns200(Cluster cluster) {
+  void theHealthCheckOfAHealthyPrimaryAlwaysReturns200(ContainerCluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();
     Instant begin = Instant.now();
     try (HealthCheck check = HealthCheck.begin(primary, "/primary")) {
       cluster.network().cutGossip(primary);
-      cluster.said(primary, begin, "restarting gossip");
+      cluster.awaitLogLine(primary, begin, "restarting gossip");
       cluster.network().heal(primary);
-      cluster.said(primary, begin, "watching the other members by gossip");
-      cluster.ask(primary, NOBODY_CAN_CONNECT);
+      cluster.awaitLogLine(primary, begin, "watching the other members by gossip");
+      cluster.sql(primary, NOBODY_CAN_CONNECT);
 
       assertThat(check.codes()).containsOnly(200);
       Output.measured(
@@ -65,7 +68,8 @@ final class ObserveIT {
   }
 
   @Test
-  void aFailoverShowsInHealthChecksMetricsHooksAndTheHistory(Cluster cluster) throws IOException {
+  void aFailoverShowsInHealthChecksMetricsHooksAndTheHistory(ContainerCluster cluster)
+      throws IOException {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     cluster.startBeside("haproxy", "haproxy");
     cluster.startBeside("observe", "prometheus");
@@ -73,10 +77,12 @@ final class ObserveIT {
     Member next = old.partner();
     cluster.renew(next, HOOKS);
     everyRouteAnswers(old, next);
-    cluster
-        .waiting()
-        .until("HAProxy's reader is on " + next, Cluster.TIMEOUT, () -> isRecovering(cluster, old));
-    cluster.waiting().until("Prometheus sees " + old, Cluster.TIMEOUT, () -> serves(old));
+    new Await()
+        .until(
+            "HAProxy's reader is on " + next,
+            TestCluster.TIMEOUT,
+            () -> isRecovering(cluster, old));
+    new Await().until("Prometheus sees " + old, TestCluster.TIMEOUT, () -> serves(old));
     assertThat(
             cluster
                 .execBeside("observe", "prometheus", metrics(old), "promtool", "check", "metrics")
@@ -84,7 +90,7 @@ final class ObserveIT {
                 .errors())
         .as("names and units by Prometheus' conventions")
         .isEmpty();
-    RunningWriter run = cluster.write().through("haproxy:5000").start();
+    RunningWriter run = cluster.writeTo("haproxy:5000");
     Path events = Output.file("events", "followed.txt");
     Process follower =
         cluster.start(Member.ARBITER, events, "timeout", "600", "regent", "events", "--follow");
@@ -93,24 +99,22 @@ final class ObserveIT {
     try (HealthCheck before = HealthCheck.begin(old, "/primary");
         HealthCheck after = HealthCheck.begin(next, "/primary")) {
       cluster.network().isolate(old); // HAProxy and these checks still reach it.
-      cluster.await("the other takes over", now -> now.serves(next));
-      run.goesOn();
+      cluster.await("the other takes over", now -> now.serves(next.service()));
+      run.awaitWrites();
       assertThat(code("GET", next, "/primary")).isEqualTo(200);
       assertThat(before.endedBefore(after)).as("one /primary at a time").isTrue();
     }
-    cluster.waiting().until("Prometheus sees " + next, Cluster.TIMEOUT, () -> serves(next));
+    new Await().until("Prometheus sees " + next, TestCluster.TIMEOUT, () -> serves(next));
     assertThat(metric("regent_promotions_total{kind=\"failover\"} > 0")).isNotEmpty();
     String told = next + " is primary, ";
-    cluster
-        .waiting()
-        .until("regent events tells it", Cluster.TIMEOUT, () -> read(events).contains(told));
+    new Await()
+        .until("regent events tells it", TestCluster.TIMEOUT, () -> read(events).contains(told));
     follower.destroy();
-    assertThat(streamed).as("/regent/events").succeedsWithin(Cluster.TIMEOUT).isEqualTo(true);
-    cluster
-        .waiting()
+    assertThat(streamed).as("/regent/events").succeedsWithin(TestCluster.TIMEOUT).isEqualTo(true);
+    new Await()
         .until(
             "the hook's command gets it",
-            Cluster.TIMEOUT,
+            TestCluster.TIMEOUT,
             () -> cluster.tryExec(next, "cat", "/tmp/failover.json").output().contains(told));
     cluster.network().heal(old);
     cluster.awaitRedundant();
@@ -150,7 +154,7 @@ final class ObserveIT {
   private static void everyRouteAnswers(Member primary, Member standby) {
     // A standby whose replay has lagged fails this check until commits wait for its replay again.
     Await await = new Await();
-    await.until("/sync succeeds", Cluster.TIMEOUT, () -> code("GET", standby, "/sync") == 200);
+    await.until("/sync succeeds", TestCluster.TIMEOUT, () -> code("GET", standby, "/sync") == 200);
     for (String method : List.of("GET", "HEAD", "OPTIONS")) {
       for (String path : List.of("/", "/primary", "/read-write", "/leader")) {
         assertThat(code(method, primary, path)).as(method + path).isEqualTo(200);
@@ -189,7 +193,7 @@ final class ObserveIT {
   }
 
   /** Whether HAProxy's read-only port leads to a standby. */
-  private static boolean isRecovering(Cluster cluster, Member from) {
+  private static boolean isRecovering(ContainerCluster cluster, Member from) {
     String script =
         "PGPASSWORD=$(cat /run/regent/secrets/app) psql -h haproxy -p 5001 -U app -d app -XAtc"
             + " 'select pg_is_in_recovery()'";
@@ -218,7 +222,7 @@ final class ObserveIT {
     }
   }
 
-  private static List<JsonNode> history(Cluster cluster) throws IOException {
+  private static List<JsonNode> history(ContainerCluster cluster) throws IOException {
     String lines = cluster.exec(Member.ARBITER, "regent", "history", "--json").output();
     return new ObjectMapper().readerFor(JsonNode.class).<JsonNode>readValues(lines).readAll();
   }

@@ -29,7 +29,7 @@ final class Pooler implements AutoCloseable {
       	query_wait_timeout = 2
       END
       exec pgbouncer -q /tmp/pgbouncer.ini"""
-          .formatted(Cluster.SOCKET, PORT);
+          .formatted(ContainerCluster.SOCKET, PORT);
 
   private final Member member;
   private final String container;

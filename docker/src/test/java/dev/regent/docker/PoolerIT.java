@@ -4,7 +4,11 @@ import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.Timed;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.TestCluster;
+import dev.regent.testing.cluster.WriterReport;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -38,8 +42,8 @@ final class PoolerIT {
       "psql -h /run/postgresql -p 6432 -U pgbouncer -d pgbouncer -Xc pause; kill -KILL $(pidof java)";
 
   @Test
-  @Area(Area.CORE)
-  void noWriteThroughThePoolerFailsDuringASwitchover(Cluster cluster) {
+  @Area(Area.VERIFY)
+  void noWriteThroughThePoolerFailsDuringASwitchover(ContainerCluster cluster) {
     RunningWriter run = writeWithLongerLease(cluster);
 
     cluster.exec(Member.ARBITER, "regent", "switchover");
@@ -47,37 +51,39 @@ final class PoolerIT {
     finishWithoutErrors(run);
   }
 
-  private static Report finishWithoutErrors(RunningWriter run) {
-    Report report = run.finish().assertNothingLost();
+  private static WriterReport finishWithoutErrors(RunningWriter run) {
+    WriterReport report = run.finish().assertNothingLost();
     assertThat(report.errors())
-        .as("failed or unknown writes: %s%n%s", report.json(), run.alarms())
+        .as(
+            "failed or unknown writes: %s%n%s",
+            report.json(), run.log().lines().filter(line -> line.contains("lost primary")).toList())
         .isZero();
     return report;
   }
 
-  private static RunningWriter writeWithLongerLease(Cluster cluster) {
+  private static RunningWriter writeWithLongerLease(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY);
-    cluster.spoil(); // Later tests have the default lease.
+    cluster.preventReuse(); // Later tests have the default lease.
     ConfigurationFile.add(LONGER_LEASE);
     cluster.exec(Member.ARBITER, "regent", "reload");
     cluster.awaitReconnection(cluster.primary().partner(), 7000);
     cluster.startBeside(SERVICE, SERVICE);
-    return cluster.write().through(ADDRESS).start();
+    return cluster.writeTo(ADDRESS);
   }
 
   @Test
   @Timed
-  void noWriteThroughThePoolerFailsDuringPlannedChanges(Cluster cluster) {
+  void noWriteThroughThePoolerFailsDuringPlannedChanges(ContainerCluster cluster) {
     RunningWriter run = writeWithLongerLease(cluster);
 
     for (int i = 0; i < SWITCHOVERS; i++) {
       cluster.exec(Member.ARBITER, "regent", "switchover");
-      run.goesOn();
+      run.awaitWrites();
       cluster.awaitRedundant();
     }
     Member stopped = cluster.primary();
     cluster.stop(stopped);
-    run.goesOn();
+    run.awaitWrites();
     cluster.start(stopped);
     cluster.awaitRedundant();
     cluster.exec(Member.ARBITER, "regent", "restart");
@@ -92,18 +98,18 @@ final class PoolerIT {
 
   /** A client whose driver knows both databases runs at the same time, for comparison. */
   @Test
-  void pooledClientsContinueOnTheNewPrimaryAfterAKill(Cluster cluster) {
+  void pooledClientsContinueOnTheNewPrimaryAfterAKill(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     cluster.startBeside(SERVICE, SERVICE);
-    RunningWriter pooled = cluster.write().through(ADDRESS).start();
-    RunningWriter direct = cluster.write().start();
+    RunningWriter pooled = cluster.writeTo(ADDRESS);
+    RunningWriter direct = cluster.write();
 
     for (int i = 0; i < KILLS; i++) {
       Member old = cluster.primary();
       cluster.kill(old);
       cluster.await("another primary", now -> now.primary().filter(now::serves).isPresent());
-      pooled.goesOn();
-      direct.goesOn();
+      pooled.awaitWrites();
+      direct.awaitWrites();
       cluster.start(old);
       cluster.awaitRedundant();
     }
@@ -113,19 +119,19 @@ final class PoolerIT {
   }
 
   @Test
-  void theProxyFollowsASwitchover(Cluster cluster) {
+  void theProxyFollowsASwitchover(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     cluster.startBeside("proxy", "proxy");
-    RunningWriter run = cluster.write().through("proxy:6433").start();
+    RunningWriter run = cluster.writeTo("proxy:6433");
 
     cluster.exec(Member.ARBITER, "regent", "switchover");
-    run.goesOn();
+    run.awaitWrites();
     cluster.awaitRedundant();
 
     run.finish().assertNothingLost();
   }
 
-  private static void measure(String way, Report report) {
+  private static void measure(String way, WriterReport report) {
     report
         .longestOutages(KILLS)
         .forEach(outage -> Output.measured("primary killed, " + way + ": outage", outage));
@@ -133,19 +139,18 @@ final class PoolerIT {
 
   /** Regent's pooler process dies while clients are paused, and its successor resumes them. */
   @Test
-  void aPoolerThatIsKilledWhilePausedDoesNotStayPaused(Cluster cluster) {
+  void aPoolerThatIsKilledWhilePausedDoesNotStayPaused(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     cluster.startBeside(SERVICE, SERVICE);
-    RunningWriter run = cluster.write().through(ADDRESS).start();
+    RunningWriter run = cluster.writeTo(ADDRESS);
     String restarts = restarts();
 
     // The exit status says nothing, because the shell dies with its container.
     Program.Result result = cluster.execBeside(SERVICE, SERVICE, "", "sh", "-ec", PAUSE_AND_KILL);
 
     assertThat(result.output()).as("%s", result).startsWith("PAUSE");
-    cluster
-        .waiting()
-        .until("the pooler restarts", Cluster.TIMEOUT, () -> !restarts().equals(restarts));
+    new Await()
+        .until("the pooler restarts", TestCluster.TIMEOUT, () -> !restarts().equals(restarts));
     run.finish().assertNothingLost();
   }
 

@@ -7,7 +7,11 @@ import static dev.regent.docker.Profile.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.Timed;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.TestCluster;
+import dev.regent.testing.cluster.WriterReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,7 +31,8 @@ final class QuorumIT {
 
   @Test
   @Timed
-  void aQuorumClusterBecomesSynchronousAndSurvivesKillsOfAStandbyAndThePrimary(Cluster cluster) {
+  void aQuorumClusterBecomesSynchronousAndSurvivesKillsOfAStandbyAndThePrimary(
+      ContainerCluster cluster) {
     cluster.fresh(QUORUM, OFF);
     assertThat(commits(cluster)).isEqualTo("off");
     readsMoveToTheStandbys(cluster);
@@ -40,67 +45,66 @@ final class QuorumIT {
   }
 
   /** No server is restarted, and no session ends. */
-  private static void waitsFromNowOn(Cluster cluster) {
+  private static void waitsFromNowOn(ContainerCluster cluster) {
     long epoch = cluster.status().epoch();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
     for (CommitLevel level : List.of(REMOTE_WRITE, REMOTE_APPLY)) {
       assertThat(cluster.reload(level))
           .contains(
               "pg-master, pg-slave, pg-slave-new: replication.synchronous-commit = %s is in force\n"
                   .formatted(level));
       assertThat(commits(cluster)).isEqualTo(level.setting());
-      run.goesOn();
+      run.awaitWrites();
     }
-    Report report = run.finish().assertNothingLost();
+    WriterReport report = run.finish().assertNothingLost();
     assertThat(report.errors()).as("failed writes").isZero();
     assertThat(cluster.status().epoch()).as("epoch").isEqualTo(epoch);
   }
 
   /** Readers with {@code preferSecondary} use the standbys only. */
-  private static void readsMoveToTheStandbys(Cluster cluster) {
+  private static void readsMoveToTheStandbys(ContainerCluster cluster) {
     Member primary = cluster.primary();
-    RunningWriter run = cluster.write().with(READERS).start();
-    cluster
-        .waiting()
+    RunningWriter run = cluster.writeAndRead(READERS);
+    new Await()
         .until(
             "all readers are on the standbys",
-            Cluster.TIMEOUT,
+            TestCluster.TIMEOUT,
             () ->
                 QUORUM.dataBut(primary).stream().mapToInt(each -> readers(cluster, each)).sum()
                     == READERS);
     assertThat(readers(cluster, primary)).as("readers on the primary").isZero();
 
-    Report report = run.finish().assertNothingLost();
+    WriterReport report = run.finish().assertNothingLost();
     assertThat(report.readersServedBy())
         .isNotEmpty()
         .allMatch(served -> served.startsWith("standby "));
   }
 
   /** The number of readers' sessions, as PostgreSQL itself reports it. */
-  private static int readers(Cluster cluster, Member member) {
+  private static int readers(ContainerCluster cluster, Member member) {
     return Integer.parseInt(
-        cluster.ask(
+        cluster.sql(
             member,
             "select count(*) from pg_stat_activity where application_name = 'regent-reader'"));
   }
 
   /** {primary}, {standby} | {standby, both arbiters} => standby promoted. */
-  private static void twoDieOneAfterTheOther(Cluster cluster) {
+  private static void twoDieOneAfterTheOther(ContainerCluster cluster) {
     Member primary = cluster.primary();
     Member replica = QUORUM.dataBut(primary).getFirst();
     Member successor = QUORUM.dataBut(primary).getLast();
-    RunningWriter first = cluster.write().start();
+    RunningWriter first = cluster.write();
     cluster.kill(replica);
-    first.goesOn();
-    Report report = first.finish().assertNothingLost();
+    first.awaitWrites();
+    WriterReport report = first.finish().assertNothingLost();
     Output.measured("one of two standbys killed: outage", report.outage());
     assertThat(100 * report.errors() / report.acknowledged())
         .as("percent of errors: %s in %s writes", report.errors(), report.acknowledged())
         .isZero();
 
-    RunningWriter second = cluster.write().start();
+    RunningWriter second = cluster.write();
     cluster.kill(primary);
-    second.goesOn();
+    second.awaitWrites();
     assertThat(cluster.primary()).isEqualTo(successor);
     cluster.start(replica, primary);
     cluster.awaitRedundant();
@@ -110,12 +114,12 @@ final class QuorumIT {
   }
 
   /** {primary} | {standby, standby, both arbiters} => one promoted, and the other follows it. */
-  private static void primaryDiesTheRemainingStandbyFollowsTheNewOne(Cluster cluster) {
+  private static void primaryDiesTheRemainingStandbyFollowsTheNewOne(ContainerCluster cluster) {
     Member old = cluster.primary();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
     Instant begin = Instant.now();
     cluster.kill(old);
-    run.goesOn();
+    run.awaitWrites();
 
     Member successor = cluster.primary();
     Member remaining =
@@ -124,8 +128,9 @@ final class QuorumIT {
             .findFirst()
             .orElseThrow();
     Instant counted =
-        cluster.said(successor, begin, "in sync: .*%1$s|%1$s is in sync".formatted(remaining));
-    Instant promoted = cluster.said(successor, begin, "PostgreSQL promoted: ");
+        cluster.awaitLogLine(
+            successor, begin, "in sync: .*%1$s|%1$s is in sync".formatted(remaining));
+    Instant promoted = cluster.awaitLogLine(successor, begin, "PostgreSQL promoted: ");
     Duration repointing = Duration.between(promoted, streamingSince(cluster, successor, remaining));
     Output.measured(
         "from a promotion until the other standby streams from it", repointing, REPOINTING_LIMIT);
@@ -134,30 +139,29 @@ final class QuorumIT {
 
     cluster.start(old);
     cluster.awaitRedundant();
-    Report report = run.finish().assertNothingLost();
+    WriterReport report = run.finish().assertNothingLost();
     Output.measured("primary killed, two standbys left: outage", report.outage());
     assertSameRowsEverywhere(cluster);
   }
 
-  private static void assertSameRowsEverywhere(Cluster cluster) {
+  private static void assertSameRowsEverywhere(ContainerCluster cluster) {
     String rows = "select count(*) from regent_writes";
-    String expected = cluster.ask(cluster.primary(), rows);
+    String expected = cluster.sql(cluster.primary(), rows);
     for (Member standby : QUORUM.dataBut(cluster.primary())) {
-      cluster
-          .waiting()
+      new Await()
           .until(
               standby + " has the primary's " + expected + " rows",
-              Cluster.TIMEOUT,
-              () -> cluster.ask(standby, rows).equals(expected));
+              TestCluster.TIMEOUT,
+              () -> cluster.sql(standby, rows).equals(expected));
     }
   }
 
-  private static String commits(Cluster cluster) {
-    return cluster.ask(cluster.primary(), "show synchronous_commit");
+  private static String commits(ContainerCluster cluster) {
+    return cluster.sql(cluster.primary(), "show synchronous_commit");
   }
 
-  private static String standbys(Cluster cluster) {
-    return cluster.ask(
+  private static String standbys(ContainerCluster cluster) {
+    return cluster.sql(
         cluster.primary(),
         """
         select concat_ws(' ', count(*), min(sync_state), 'of',
@@ -165,9 +169,9 @@ final class QuorumIT {
           from pg_stat_replication where sync_state = 'quorum'""");
   }
 
-  private static Instant streamingSince(Cluster cluster, Member primary, Member standby) {
+  private static Instant streamingSince(ContainerCluster cluster, Member primary, Member standby) {
     return Instant.parse(
-        cluster.ask(
+        cluster.sql(
             primary,
             """
             select to_char(backend_start at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')
@@ -176,9 +180,9 @@ final class QuorumIT {
                 .formatted(standby)));
   }
 
-  private static Instant postmasterStart(Cluster cluster, Member member) {
+  private static Instant postmasterStart(ContainerCluster cluster, Member member) {
     return Instant.parse(
-        cluster.ask(
+        cluster.sql(
             member,
             """
             select to_char(pg_postmaster_start_time() at time zone 'UTC',

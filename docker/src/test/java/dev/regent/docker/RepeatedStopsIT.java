@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.testing.Area;
 import dev.regent.testing.SpeedLimit;
 import dev.regent.testing.Timed;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.WriterReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -18,21 +20,23 @@ final class RepeatedStopsIT {
 
   @Test
   @Timed
-  void everyStopOfThePrimaryIsAHandoverThatLosesNoCommit(Cluster cluster) {
+  void everyStopOfThePrimaryIsAHandoverThatLosesNoCommit(ContainerCluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
 
     for (int stop = 0; stop < STOPS; stop++) {
       Member old = cluster.primary();
       Instant begin = Instant.now();
       cluster.stop(old);
-      run.goesOn();
-      cluster.said(old, begin, "exits: handed over");
+      run.awaitWrites();
+      cluster.awaitLogLine(old, begin, "exits: handed over");
       cluster.start(old);
-      assertThat(cluster.awaitRedundant().primary()).as("stop %d", stop).contains(old.partner());
+      assertThat(cluster.awaitRedundant().primary())
+          .as("stop %d", stop)
+          .contains(old.partner().service());
     }
 
-    Report report = run.finish().assertNothingLost();
+    WriterReport report = run.finish().assertNothingLost();
     Output.measured(STOPS + " planned stops of the primary: longest outage", report.outage());
     // A single handover is slower if the successor's node is still starting its gossip.
     SpeedLimit.check("the longest outage", report.outage(), Duration.ofSeconds(2));

@@ -3,8 +3,10 @@ package dev.regent.docker;
 import static dev.regent.docker.CommitLevel.REMOTE_APPLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -17,11 +19,11 @@ final class ReturnIT {
   private static final int MISSED = 1100;
 
   @Test
-  void standbyThatMissedAGigabyteStreamsIt(Cluster cluster) {
+  void standbyThatMissedAGigabyteStreamsIt(ContainerCluster cluster) {
     Status before = cluster.redundant(REMOTE_APPLY).status();
     Member primary = cluster.primary();
     Member standby = primary.partner();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
 
     cluster.kill(standby);
     cluster.await("the standby is dropped", now -> now.inSync().isEmpty());
@@ -34,20 +36,20 @@ final class ReturnIT {
         Duration.between(begin, Instant.now()));
 
     run.finish().assertNothingLost();
-    assertThat(after.row(standby).flatMap(MemberRow::copy))
+    assertThat(after.row(standby.service()).flatMap(MemberRow::copy))
         .as("it streams, and is not cloned")
-        .isEqualTo(before.row(standby).flatMap(MemberRow::copy));
+        .isEqualTo(before.row(standby.service()).flatMap(MemberRow::copy));
     assertThat(cluster.logs().first(standby, begin, "clon|rew")).isEmpty();
   }
 
   /** The limit of the standby's slot is applied at checkpoints only. */
-  private static void writeMissed(Cluster cluster, Member primary) {
+  private static void writeMissed(ContainerCluster cluster, Member primary) {
     long begin = System.nanoTime();
-    cluster.ask(
+    cluster.sql(
         primary,
         "select count(pg_logical_emit_message(false, 'missed', repeat('x', 1 << 20)))"
             + " from generate_series(1, %d)".formatted(MISSED));
-    cluster.ask(primary, "checkpoint");
+    cluster.sql(primary, "checkpoint");
     Output.measured("1.1 GB of WAL written", Duration.ofNanos(System.nanoTime() - begin));
   }
 }

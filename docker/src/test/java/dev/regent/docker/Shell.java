@@ -2,6 +2,7 @@ package dev.regent.docker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.regent.testing.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -32,7 +33,7 @@ public final class Shell implements AutoCloseable {
   public static Shell in(String service) {
     return new Shell(
         List.of("docker", "exec", "--interactive", Compose.container(service), "sh"),
-        Cluster.TIMEOUT);
+        TestCluster.TIMEOUT);
   }
 
   /** Runs a program. Its status is -1 if the container stops or the deadline passes. */

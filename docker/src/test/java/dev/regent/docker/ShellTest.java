@@ -2,6 +2,7 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.cluster.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ final class ShellTest {
 
   @Test
   void keepsOutputStatusAndErrorsApart() {
-    try (Shell shell = new Shell(LOCAL, Cluster.TIMEOUT)) {
+    try (Shell shell = new Shell(LOCAL, TestCluster.TIMEOUT)) {
       assertThat(shell.run("sh", "-c", "cat; echo \"$0\"; echo bad >&2; exit 3", "it's\n$HOME"))
           .returns("it's\n$HOME\n", Program.Result::output)
           .returns(3, Program.Result::status)
@@ -22,7 +23,7 @@ final class ShellTest {
 
   @Test
   void failsAProgramWhoseShellDiesAndOpensAnotherShell() {
-    try (Shell shell = new Shell(LOCAL, Cluster.TIMEOUT)) {
+    try (Shell shell = new Shell(LOCAL, TestCluster.TIMEOUT)) {
       assertThat(shell.run("eval", "kill -KILL $$").status()).isEqualTo(-1);
       assertThat(shell.run("echo", "again").orFail().output()).isEqualTo("again\n");
     }

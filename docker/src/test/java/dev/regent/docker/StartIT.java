@@ -6,8 +6,11 @@ import static dev.regent.docker.Member.PG_MASTER;
 import static dev.regent.docker.Member.PG_SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.playground.cluster.Status;
 import dev.regent.testing.Area;
 import dev.regent.testing.Timed;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.WriterReport;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Order;
@@ -18,21 +21,21 @@ import org.junit.jupiter.api.Test;
 @Order(1) // It creates the cluster that the following classes share.
 final class StartIT {
   @Test
-  void aFreshClusterBecomesRedundant(Cluster cluster) {
+  void aFreshClusterBecomesRedundant(ContainerCluster cluster) {
     Startup startup = cluster.fresh(REMOTE_APPLY);
 
     Output.measured("two databases, out of nothing", startup.redundant());
     assertThat(cluster.primary()).isEqualTo(PG_MASTER);
     assertThat(replication(cluster)).isEqualTo("1 streaming sync");
     assertThat(
-            cluster.ask(
+            cluster.sql(
                 PG_MASTER, "select version from pg_stat_ssl join pg_stat_replication using (pid)"))
         .isEqualTo("TLSv1.3");
   }
 
   /** The streaming standbys and their state, as PostgreSQL itself reports them. */
-  private static String replication(Cluster cluster) {
-    return cluster.ask(
+  private static String replication(ContainerCluster cluster) {
+    return cluster.sql(
         PG_MASTER,
         """
         select concat_ws(' ', count(*), min(state),
@@ -41,7 +44,7 @@ final class StartIT {
   }
 
   @Test
-  void theCommandLinePrintsTheStatusAndTheUrls(Cluster cluster) {
+  void theCommandLinePrintsTheStatusAndTheUrls(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY);
 
     assertThat(cluster.exec(ARBITER, "regent", "status").output())
@@ -55,18 +58,18 @@ final class StartIT {
   @Test
   @Area("failover")
   @Timed
-  void writesContinueWhileTheArbiterIsStopped(Cluster cluster) {
+  void writesContinueWhileTheArbiterIsStopped(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY);
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
     Status before = cluster.status();
 
     cluster.stop(ARBITER);
-    run.goesOn();
+    run.awaitWrites();
     cluster.start(ARBITER);
 
-    Report report = run.finish().assertNothingLost();
+    WriterReport report = run.finish().assertNothingLost();
     Output.measured("arbiter stopped: outage", report.outage(), Duration.ofSeconds(1));
-    cluster.await("the arbiter answers", now -> now.row(ARBITER).isPresent());
+    cluster.await("the arbiter answers", now -> now.row(ARBITER.service()).isPresent());
     assertThat(cluster.awaitRedundant().epoch()).isEqualTo(before.epoch());
   }
 
@@ -76,7 +79,7 @@ final class StartIT {
    */
   @Test
   @Area("failover")
-  void nodeThatRunsOutOfMemoryIsRestartedAndLogsTheCause(Cluster cluster) {
+  void nodeThatRunsOutOfMemoryIsRestartedAndLogsTheCause(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY);
     Instant begin = Instant.now();
 
@@ -84,18 +87,18 @@ final class StartIT {
     cluster.tryExec(ARBITER, "curl", "http://127.0.0.1:7626/regent/command?word=url");
     ConfigurationFile.write(REMOTE_APPLY);
 
-    cluster.said(
+    cluster.awaitLogLine(
         ARBITER, begin, "this node crashed in its last run: OutOfMemory.*dev.regent.node.settings");
-    cluster.await("the arbiter answers", now -> now.row(ARBITER).isPresent());
+    cluster.await("the arbiter answers", now -> now.row(ARBITER.service()).isPresent());
     cluster.awaitRedundant();
   }
 
   @Test
   @Area("failover")
-  void aRestartOfAllMembersKeepsTheDataAndElectsOnePrimary(Cluster cluster) {
+  void aRestartOfAllMembersKeepsTheDataAndElectsOnePrimary(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY);
-    RunningWriter run = cluster.write().start();
-    Report before = run.finish().assertNothingLost();
+    RunningWriter run = cluster.write();
+    WriterReport before = run.finish().assertNothingLost();
 
     cluster.stop(PG_MASTER, PG_SLAVE, ARBITER);
     long begin = System.nanoTime();
@@ -105,7 +108,7 @@ final class StartIT {
         "cold start of all three until redundant", Duration.ofNanos(System.nanoTime() - begin));
 
     assertThat(after.primariesServing()).isOne();
-    Report again = run.verify().assertNothingLost();
+    WriterReport again = cluster.verify(run).assertNothingLost();
     assertThat(again.acknowledged()).isEqualTo(before.acknowledged());
   }
 }

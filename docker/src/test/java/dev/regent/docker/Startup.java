@@ -1,5 +1,6 @@
 package dev.regent.docker;
 
+import dev.regent.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -15,14 +16,15 @@ record Startup(Duration redundant, Duration returned) {
   private static final Duration DEADLINE = Duration.ofMinutes(5);
 
   /** Polls less often, because starting members are busy. */
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /** Starts all members and waits for both conditions. */
   static Startup measure(Compose compose, Await await, BooleanSupplier redundant) {
     Path log = Output.file("logs", "up.log");
     long begin = System.nanoTime();
     Process up = compose.start(log, log, "up", "--wait");
-    await.every(LOOK).until("redundant after the first start", DEADLINE, redundant);
+    new Await(POLL_INTERVAL)
+        .until("redundant after the first start", DEADLINE, redundant::getAsBoolean);
     Startup startup = new Startup(since(begin), ended(up, begin));
     Output.measured("first start until redundant", startup.redundant());
     Output.measured("first start until up --wait returned", startup.returned());

@@ -1,5 +1,6 @@
 package dev.regent.docker;
 
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;

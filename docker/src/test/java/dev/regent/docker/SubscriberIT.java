@@ -3,6 +3,9 @@ package dev.regent.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.TestCluster;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -28,9 +31,9 @@ final class SubscriberIT {
 
   /** The consumers are a subscription and a CDC client that uses the replication protocol. */
   @Test
-  void logicalReplicationConsumersMissNothingAcrossSwitchoversAndKills(Cluster cluster) {
+  void logicalReplicationConsumersMissNothingAcrossSwitchoversAndKills(ContainerCluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
-    cluster.spoil(); // Later tests have another wal_level.
+    cluster.preventReuse(); // Later tests have another wal_level.
     ConfigurationFile.add("regent.postgres.settings.wal_level = logical\n");
     cluster.exec(Member.ARBITER, "regent", "reload");
     cluster.exec(Member.ARBITER, "regent", "restart", "--pending");
@@ -38,16 +41,16 @@ final class SubscriberIT {
 
     try (Beside reader = Beside.start(cluster, "reader")) {
       subscribe(cluster, reader);
-      RunningWriter run = cluster.write().start();
+      RunningWriter run = cluster.write();
       for (int round = 0; round < ROUNDS; round++) {
         awaitCopies(cluster);
         Member old = cluster.primary();
         if (round % 2 == 0) {
           cluster.exec(Member.ARBITER, "regent", "switchover");
-          run.goesOn();
+          run.awaitWrites();
         } else {
           cluster.kill(old);
-          run.goesOn();
+          run.awaitWrites();
           cluster.start(old);
         }
         cluster.awaitRedundant();
@@ -55,19 +58,17 @@ final class SubscriberIT {
       run.finish().assertNothingLost();
 
       Member primary = cluster.primary();
-      String all = cluster.ask(primary, ROWS);
-      cluster
-          .waiting()
+      String all = cluster.sql(primary, ROWS);
+      new Await()
           .until(
               "the subscriber has each row once",
-              Cluster.TIMEOUT,
+              TestCluster.TIMEOUT,
               () -> reader.ask(ROWS).equals(all));
-      String last = cluster.ask(primary, "select count(distinct id) from regent_writes");
-      cluster
-          .waiting()
+      String last = cluster.sql(primary, "select count(distinct id) from regent_writes");
+      new Await()
           .until(
               "each row was captured, once or twice",
-              Cluster.TIMEOUT,
+              TestCluster.TIMEOUT,
               () ->
                   reader
                       .run("grep -o ' id.bigint.:[0-9]*' /tmp/changes | sort -u | wc -l")
@@ -75,11 +76,11 @@ final class SubscriberIT {
     }
   }
 
-  private static void subscribe(Cluster cluster, Beside reader) {
+  private static void subscribe(ContainerCluster cluster, Beside reader) {
     Member primary = cluster.primary();
     cluster.exec(
         primary,
-        Cluster.psql(
+        ContainerCluster.psql(
             WRITES,
             // A CDC client never sees the rows that existed before it started.
             "truncate regent_writes",
@@ -98,16 +99,15 @@ final class SubscriberIT {
   }
 
   /** Waits until the standby has synchronized the slots, which a failover would otherwise lose. */
-  private static void awaitCopies(Cluster cluster) {
+  private static void awaitCopies(ContainerCluster cluster) {
     Member standby = cluster.primary().partner();
-    cluster
-        .waiting()
+    new Await()
         .until(
             "the standby has both slots",
-            Cluster.TIMEOUT,
+            TestCluster.TIMEOUT,
             () ->
                 cluster
-                    .ask(
+                    .sql(
                         standby,
                         "select count(*) from pg_replication_slots where synced and not temporary")
                     .equals("2"));
@@ -117,9 +117,9 @@ final class SubscriberIT {
    * The cluster is the subscriber, and must keep everything that it has confirmed to the publisher.
    */
   @Test
-  void aSubscribingClusterMissesNothingAcrossAPartitionAndAKill(Cluster cluster) {
+  void aSubscribingClusterMissesNothingAcrossAPartitionAndAKill(ContainerCluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
-    cluster.spoil();
+    cluster.preventReuse();
     try (Beside publisher = Beside.start(cluster, "publisher")) {
       publisher.ask(
           "create table event (id int primary key, pad text)",
@@ -127,21 +127,20 @@ final class SubscriberIT {
       Member old = cluster.primary();
       cluster.exec(
           old,
-          Cluster.psql(
+          ContainerCluster.psql(
               "create table event (id int primary key, pad text)",
               "create subscription s connection 'host=%s user=postgres dbname=postgres' publication p"
                   .formatted(publisher.container())));
       // PostgreSQL cannot resume the initial table synchronization on another server.
       String synced = "select count(*) from pg_subscription_rel where srsubstate = 'r'";
-      cluster
-          .waiting()
+      new Await()
           .until(
               "the table is synchronized",
-              Cluster.TIMEOUT,
-              () -> cluster.ask(old.partner(), synced).equals("1"));
+              TestCluster.TIMEOUT,
+              () -> cluster.sql(old.partner(), synced).equals("1"));
 
       cluster.network().isolate(old);
-      cluster.await("the other takes over", now -> now.serves(old.partner()));
+      cluster.await("the other takes over", now -> now.serves(old.partner().service()));
       IntStream.rangeClosed(1, 20)
           .forEach(id -> publisher.ask("insert into event values (%d)".formatted(id)));
       cluster.network().heal(old);
@@ -149,29 +148,27 @@ final class SubscriberIT {
       awaitEvents(cluster, 20);
 
       Member primary = cluster.primary();
-      cluster.pause(primary.partner());
+      cluster.freeze(primary.partner());
       publisher.ask(
           "insert into event select i, repeat(md5(i::text), 1000) from generate_series(21, 520) i");
       cluster.kill(primary);
-      cluster.unpause(primary.partner());
+      cluster.thaw(primary.partner());
       cluster.start(primary);
       cluster.awaitRedundant();
       awaitEvents(cluster, 520);
     }
   }
 
-  private static void awaitEvents(Cluster cluster, int count) {
-    cluster
-        .waiting()
-        .every(Duration.ofMillis(500))
+  private static void awaitEvents(ContainerCluster cluster, int count) {
+    new Await(Duration.ofMillis(500))
         .until(
             count + " events",
-            Cluster.TIMEOUT,
+            TestCluster.TIMEOUT,
             () ->
                 cluster
-                    .ask(cluster.primary(), "select count(*) from event")
+                    .sql(cluster.primary(), "select count(*) from event")
                     .equals(String.valueOf(count)));
-    assertThat(cluster.ask(cluster.primary(), "select max(id) from event"))
+    assertThat(cluster.sql(cluster.primary(), "select max(id) from event"))
         .isEqualTo(String.valueOf(count));
   }
 }

@@ -7,9 +7,14 @@ import static dev.regent.docker.Member.PG_SLAVE;
 import static dev.regent.docker.Member.PG_SLAVE_NEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.TestCluster;
+import dev.regent.testing.cluster.WriterReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,19 +40,19 @@ final class TwoSitesIT {
   private static final Member THERE = PG_SLAVE_NEW;
 
   @Test
-  void theClusterSurvivesTheLossAndReturnOfEachSite(Cluster cluster) {
+  void theClusterSurvivesTheLossAndReturnOfEachSite(ContainerCluster cluster) {
     cluster.redundant(REMOTE_APPLY).addSite();
-    types(cluster, PAGE.lines("Add a remote standby"));
-    assertThat(cluster.status().witnesses()).containsExactlyInAnyOrder(HERE);
-    assertThat(cluster.status().inSync()).doesNotContain(THERE);
+    exec(cluster, PAGE.lines("Add a remote standby"));
+    assertThat(cluster.status().witnesses()).map(Member::named).containsExactlyInAnyOrder(HERE);
+    assertThat(cluster.status().inSync()).doesNotContain(THERE.service());
     cluster.await(
-        "its lag is known", now -> now.row(THERE).flatMap(MemberRow::lagBytes).isPresent());
+        "its lag is known",
+        now -> now.row(THERE.service()).flatMap(MemberRow::lagBytes).isPresent());
     for (String command : List.of("status", "doctor")) {
-      cluster
-          .waiting()
+      new Await()
           .until(
               "regent %s names the lag".formatted(command),
-              Cluster.TIMEOUT,
+              TestCluster.TIMEOUT,
               () -> FOLLOWS.matcher(cluster.tryExec(ARBITER, "regent", command).output()).find());
     }
 
@@ -60,47 +65,48 @@ final class TwoSitesIT {
     cluster.removeSite();
   }
 
-  private static void theOtherSiteDiesAndNobodyNotices(Cluster cluster) {
+  private static void theOtherSiteDiesAndNobodyNotices(ContainerCluster cluster) {
     Status before = cluster.status();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
     cluster.kill(THERE);
-    run.goesOn();
+    run.awaitWrites();
     cluster.start(THERE);
     Status after = cluster.await("it follows again", now -> follows(now, THERE));
-    Report report = run.finish().assertNothingLost();
+    WriterReport report = run.finish().assertNothingLost();
     Output.measured("a copy in another site dies and returns: outage", report.outage());
     assertThat(after.epoch()).as("nobody is elected").isEqualTo(before.epoch());
     assertThat(after.inSync()).as("who confirms commits").isEqualTo(before.inSync());
   }
 
-  private static void aPlannedChangeThereAndBackAndAFailoverHereLoseNothing(Cluster cluster) {
-    RunningWriter run = cluster.write().start();
+  private static void aPlannedChangeThereAndBackAndAFailoverHereLoseNothing(
+      ContainerCluster cluster) {
+    RunningWriter run = cluster.write();
     List<String> lines = PAGE.lines("Planned site switchover").lines().toList();
     assertThat(lines).hasSize(2);
-    assertThat(types(cluster, lines.getFirst())).contains("the old site may be switched off now");
-    assertThat(cluster.status().witnesses()).containsExactly(THERE);
-    run.goesOn();
-    types(cluster, lines.getLast());
-    run.goesOn();
-    cluster.await("a failover is possible", now -> now.inSync().contains(PG_SLAVE));
+    assertThat(exec(cluster, lines.getFirst())).contains("the old site may be switched off now");
+    assertThat(cluster.status().witnesses()).containsExactly(THERE.service());
+    run.awaitWrites();
+    exec(cluster, lines.getLast());
+    run.awaitWrites();
+    cluster.await("a failover is possible", now -> now.inSync().contains(PG_SLAVE.service()));
     cluster.kill(PG_MASTER); // The other site follows the member that takes over in this site.
-    run.goesOn();
+    run.awaitWrites();
     cluster.start(PG_MASTER);
-    Report report = run.finish().assertNothingLost();
-    assertThat(report.firstAcknowledgedBy(THERE)).isPresent();
+    WriterReport report = run.finish().assertNothingLost();
+    assertThat(report.firstAcknowledgedBy(THERE.writerAddress())).isPresent();
     Output.measured(
         "planned change to another site, back, and a failover: outage", report.outage());
     cluster.await("both follow", now -> now.inSync().size() == 1 && follows(now, THERE));
   }
 
-  private static void thisSiteDiesAndTheOtherOneServes(Cluster cluster) {
-    Member primary = cluster.primary();
-    RunningWriter run = cluster.write().start();
+  private static void thisSiteDiesAndTheOtherOneServes(ContainerCluster cluster) {
+    RunningWriter run = cluster.write();
     cluster.network().cut(THERE, HERE);
-    run.goesOn(); // What is written now does not leave this site.
+    run.awaitWrites(); // What is written now does not leave this site.
     cluster.kill(HERE);
     cluster.network().heal(THERE);
-    cluster.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, primary);
+    // All three members explain the lost quorum, so they are listed in their configured order.
+    cluster.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, PG_MASTER);
 
     Instant begin = Instant.now();
     assertThat(
@@ -116,29 +122,36 @@ final class TwoSitesIT {
     assertThat(run.finish().json().path("lost").asLong()).as("rows that never left").isPositive();
   }
 
-  private static void itComesBackServesNobodyAndTakesOverAgain(Cluster cluster) {
-    RunningWriter run = cluster.write().start();
+  private static void itComesBackServesNobodyAndTakesOverAgain(ContainerCluster cluster) {
+    RunningWriter run = cluster.write();
     Instant begin = Instant.now();
-    types(cluster, PAGE.lines("Restart the lost site"));
+    exec(cluster, PAGE.lines("Restart the lost site"));
     cluster.await(
         "both have set the rows that never left aside, and follow",
         now ->
-            Stream.of(PG_MASTER, PG_SLAVE).allMatch(it -> now.keepsData(it) && follows(now, it)));
+            Stream.of(PG_MASTER, PG_SLAVE)
+                .allMatch(it -> now.keepsData(it.service()) && follows(now, it)));
     for (String line : PAGE.lines("Failback").lines().toList()) {
-      types(cluster, line);
-      run.goesOn();
+      exec(cluster, line);
+      run.awaitWrites();
     }
     Output.measured(
         "from the return of a site until it serves", Duration.between(begin, Instant.now()));
-    Report report = run.finish().assertNothingLost().assertOneAfterTheOther(THERE, PG_MASTER);
-    assertThat(report.firstAcknowledgedBy(PG_SLAVE)).isEmpty();
+    WriterReport report =
+        run.finish()
+            .assertNothingLost()
+            .assertOneAfterTheOther(THERE.writerAddress(), PG_MASTER.writerAddress());
+    assertThat(report.firstAcknowledgedBy(PG_SLAVE.writerAddress())).isEmpty();
   }
 
   private static boolean follows(Status now, Member member) {
-    return now.row(member).filter(MemberRow::isStandby).filter(MemberRow::ready).isPresent();
+    return now.row(member.service())
+        .filter(MemberRow::isStandby)
+        .filter(MemberRow::ready)
+        .isPresent();
   }
 
-  private static String types(Cluster cluster, String lines) {
+  private static String exec(ContainerCluster cluster, String lines) {
     return cluster.type(Output.folder("site"), lines, "");
   }
 }

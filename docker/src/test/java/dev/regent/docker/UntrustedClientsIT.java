@@ -2,7 +2,9 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.playground.cluster.Status;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -24,19 +26,19 @@ final class UntrustedClientsIT {
   private static final int MEBI = 1 << 20;
 
   @Test
-  void garbageOnEveryPortCausesNoRestartOrFailover(Cluster cluster) {
+  void garbageOnEveryPortCausesNoRestartOrFailover(ContainerCluster cluster) {
     Status before = cluster.redundant(CommitLevel.REMOTE_APPLY).status();
     List<Member> members = List.of(Member.PG_MASTER, Member.PG_SLAVE, Member.ARBITER);
     List<Double> started = metrics(cluster, members, "process_start_time_seconds");
     List<Double> memory = metrics(cluster, members, "process_resident_memory_bytes");
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
 
     // The members share this machine's processors. Noise at all of them at once would starve each
     // member of CPU time, which cannot happen on separate machines.
     for (Member member : members) {
       CompletableFuture.allOf(atEachPort(member).toArray(CompletableFuture[]::new)).join();
     }
-    run.goesOn();
+    run.awaitWrites();
 
     assertThat(metrics(cluster, members, "process_start_time_seconds")).isEqualTo(started);
     List<Double> then = metrics(cluster, members, "process_resident_memory_bytes");
@@ -72,7 +74,7 @@ final class UntrustedClientsIT {
   }
 
   /** Returns a metric of each node's process. */
-  private static List<Double> metrics(Cluster cluster, List<Member> members, String name) {
+  private static List<Double> metrics(ContainerCluster cluster, List<Member> members, String name) {
     String script = "curl -fs http://127.0.0.1:7626/metrics | sed -n 's/^%s //p'".formatted(name);
     return members.stream()
         .map(each -> Double.valueOf(cluster.exec(each, "sh", "-c", script).output().strip()))
@@ -80,7 +82,7 @@ final class UntrustedClientsIT {
   }
 
   @Test
-  void aCommandWithTheTokenOverPlainHttpIsRejected(Cluster cluster) throws Exception {
+  void aCommandWithTheTokenOverPlainHttpIsRejected(ContainerCluster cluster) throws Exception {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();
     String token =
@@ -98,24 +100,26 @@ final class UntrustedClientsIT {
 
   /** A second cluster of the same name, on the same network, at an address of this one. */
   @Test
-  void aNodeWithAMembersNameButAnotherCertificateAuthorityCannotVote(Cluster cluster) {
+  void aNodeWithAMembersNameButAnotherCertificateAuthorityCannotVote(ContainerCluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     Member primary = cluster.primary();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
     Instant begin = Instant.now();
 
     // A member that is stopped announces it, and no member connects to it any more.
     cluster.kill(Member.ARBITER);
     try (var namesake = cluster.oneOff().namesakeOf(Member.ARBITER)) {
-      cluster.said(primary, begin, "rejected a connection with the certificate of arbiter");
-      run.goesOn();
+      cluster.awaitLogLine(primary, begin, "rejected a connection with the certificate of arbiter");
+      run.awaitWrites();
       cluster.kill(primary);
       cluster.never(
-          "it votes for the standby", Duration.ofSeconds(5), now -> now.serves(primary.partner()));
+          "it votes for the standby",
+          Duration.ofSeconds(5),
+          now -> now.serves(primary.partner().service()));
       assertThat(namesake.runs()).isTrue();
     }
     cluster.start(Member.ARBITER);
-    cluster.await("the standby takes over", now -> now.serves(primary.partner()));
+    cluster.await("the standby takes over", now -> now.serves(primary.partner().service()));
     cluster.start(primary);
 
     cluster.awaitRedundant();

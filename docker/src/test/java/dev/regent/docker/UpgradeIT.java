@@ -2,7 +2,10 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.playground.cluster.Status;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.WriterReport;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,15 +22,15 @@ final class UpgradeIT {
       "readlink /proc/$(head -n 1 /var/lib/regent/data/postmaster.pid)/exe";
 
   @Test
-  void aMinorUpgradeCausesNoFailoverAndTakesEffectAfterARestart(Cluster cluster) {
+  void aMinorUpgradeCausesNoFailoverAndTakesEffectAfterARestart(ContainerCluster cluster) {
     Status before = cluster.redundant(CommitLevel.REMOTE_APPLY).status();
     Member primary = cluster.primary();
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
 
     cluster.asRoot(primary.partner(), REPLACE);
     cluster.asRoot(primary, REPLACE);
     cluster.never("it is replaced", Duration.ofSeconds(5), now -> now.epoch() > before.epoch());
-    run.goesOn();
+    run.awaitWrites();
     assertThat(cluster.exec(Member.ARBITER, "regent", "restart").output())
         .isEqualTo(
             "%1$s: PostgreSQL restarted%n%2$s: PostgreSQL restarted; %1$s is now primary%n"
@@ -36,10 +39,10 @@ final class UpgradeIT {
       assertThat(cluster.exec(each, "sh", "-c", PROGRAM).output().strip())
           .endsWith("/bin/postgres");
     }
-    run.goesOn();
+    run.awaitWrites();
     cluster.awaitRedundant();
 
-    Report report = run.finish().assertNothingLost();
+    WriterReport report = run.finish().assertNothingLost();
     Output.measured("PostgreSQL restarted on both: outage", report.outage());
   }
 }

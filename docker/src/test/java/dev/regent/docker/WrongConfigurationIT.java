@@ -37,14 +37,14 @@ final class WrongConfigurationIT {
   }
 
   @BeforeAll
-  void stopTheStandby(Cluster cluster) {
+  void stopTheStandby(ContainerCluster cluster) {
     standby = cluster.redundant(REMOTE_APPLY).primary().partner();
     cluster.stop(standby);
     before = fingerprint(cluster, ".");
   }
 
   @AfterAll
-  void startTheStandby(Cluster cluster) {
+  void startTheStandby(ContainerCluster cluster) {
     cluster.start(standby);
     cluster.awaitRedundant();
   }
@@ -52,7 +52,7 @@ final class WrongConfigurationIT {
   @ParameterizedTest(name = "{0}")
   @MethodSource("mistakes")
   void aConfigurationMistakeIsReportedInOneLineAndChangesNoFile(
-      String mistake, String line, String named, Cluster cluster) {
+      String mistake, String line, String named, ContainerCluster cluster) {
     Program.Result result = cluster.oneOff().nodeWith(standby, line);
 
     assertThat(result.status()).as("%s: %s", mistake, result).isPositive();
@@ -63,7 +63,7 @@ final class WrongConfigurationIT {
 
   /** S13: the directory is never started, rewound or deleted. */
   @Test
-  void aForeignDataDirectoryIsReportedAndLeftUntouched(Cluster cluster) {
+  void aForeignDataDirectoryIsReportedAndLeftUntouched(ContainerCluster cluster) {
     cluster
         .oneOff()
         .onVolumeOf(
@@ -90,7 +90,7 @@ final class WrongConfigurationIT {
    * it.
    */
   @Test
-  void addingTheQuorumProfileAfterTheFirstStartIsRejectedInOneLine(Cluster cluster) {
+  void addingTheQuorumProfileAfterTheFirstStartIsRejectedInOneLine(ContainerCluster cluster) {
     Program.Result result = cluster.oneOff().run("quorum");
 
     assertThat(result.status()).as("%s", result).isEqualTo(1);
@@ -100,7 +100,7 @@ final class WrongConfigurationIT {
   }
 
   /** A checksum over every file of the folder. */
-  private String fingerprint(Cluster cluster, String folder) {
+  private String fingerprint(ContainerCluster cluster, String folder) {
     return cluster
         .oneOff()
         .onVolumeOf(

@@ -2,8 +2,11 @@ package dev.regent.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.playground.cluster.Status;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.Timed;
+import dev.regent.testing.cluster.RunningWriter;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -23,38 +26,36 @@ final class ZonesIT {
 
   @Test
   @Timed
-  void aHealthyClusterDoesNotChangeAndAnIsolatedPrimaryIsReplaced(Cluster cluster) {
+  void aHealthyClusterDoesNotChangeAndAnIsolatedPrimaryIsReplaced(ContainerCluster cluster) {
     cluster.fresh(Profile.ZONES, CommitLevel.REMOTE_APPLY);
-    RunningWriter run = cluster.write().start();
+    RunningWriter run = cluster.write();
     for (int millis : new int[] {2, 20, 80}) {
       Duration roundTrip = Duration.ofMillis(millis);
       cluster.network().separate(roundTrip, LOSS);
       staysHealthy(cluster);
-      run.goesOn();
+      run.awaitWrites();
       failsOver(cluster, roundTrip);
-      run.goesOn();
+      run.awaitWrites();
     }
     run.finish().assertNothingLost();
   }
 
-  private static void staysHealthy(Cluster cluster) {
+  private static void staysHealthy(ContainerCluster cluster) {
     Status before = cluster.awaitRedundant();
     Instant begin = Instant.now();
-    cluster
-        .waiting()
-        .every(Duration.ofSeconds(2))
+    new Await(Duration.ofSeconds(2))
         .never("an election", HEALTHY, () -> cluster.status().epoch() > before.epoch());
-    Member primary = before.primary().orElseThrow();
+    Member primary = before.primary().map(Member::named).orElseThrow();
     assertThat(cluster.logs().first(primary, begin, "from the in-sync set|lease expired"))
         .as("when the primary lost its synchronous standby or its lease")
         .isEmpty();
   }
 
-  private static void failsOver(Cluster cluster, Duration roundTrip) {
+  private static void failsOver(ContainerCluster cluster, Duration roundTrip) {
     Member old = cluster.primary();
     ConfiguredLease lease = cluster.awaitConfiguredLease(old);
     Instant cut = cluster.network().isolate(old);
-    Instant served = cluster.said(old.partner(), cut, "accepting client connections");
+    Instant served = cluster.awaitLogLine(old.partner(), cut, "accepting client connections");
     Output.measured(
         "failover with a round trip of %d ms and 1 %% loss".formatted(roundTrip.toMillis()),
         Duration.between(cut, served),

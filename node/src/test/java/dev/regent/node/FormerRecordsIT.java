@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.MemberClient;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -114,17 +114,19 @@ class FormerRecordsIT {
             JsonNode.class);
     List<JsonNode> found = new ArrayList<>();
     boolean known =
-        Polling.until(
-            TIMEOUT,
-            Duration.ofMillis(100),
-            () -> {
-              assertThat(node.isAlive()).as("the node runs: %s", Files.readString(log)).isTrue();
-              if (client.ask("127.0.0.1:" + port).join()
-                  instanceof MemberClient.Answer.Received<JsonNode> received) {
-                found.add(received.document().path("clusterState"));
-              }
-              return !found.isEmpty() && found.getLast().isObject();
-            });
+        new Await(Duration.ofMillis(100))
+            .holdsWithin(
+                TIMEOUT,
+                () -> {
+                  assertThat(node.isAlive())
+                      .as("the node runs: %s", Files.readString(log))
+                      .isTrue();
+                  if (client.ask("127.0.0.1:" + port).join()
+                      instanceof MemberClient.Answer.Received<JsonNode> received) {
+                    found.add(received.document().path("clusterState"));
+                  }
+                  return !found.isEmpty() && found.getLast().isObject();
+                });
     assertThat(known).as("it tells the cluster state: %s", Files.readString(log)).isTrue();
     return found.getLast();
   }

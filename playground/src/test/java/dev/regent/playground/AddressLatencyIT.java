@@ -26,18 +26,19 @@ final class AddressLatencyIT {
       Map.of("direct", 1.0, "proxy", 5.0, "pooler", 8.0, "pooler without reset", 3.0);
 
   @Test
-  void noAddressTakesMoreThanItsMultipleOfTheDirectLatency(TestCluster trial) throws Exception {
-    trial.cluster().start();
-    trial.redundant();
-    Path password = trial.cluster().passwordFile();
-    try (ApplicationServer server = new ApplicationServer(trial)) {
+  void noAddressTakesMoreThanItsMultipleOfTheDirectLatency(ProcessCluster cluster)
+      throws Exception {
+    cluster.processes().start();
+    cluster.awaitRedundant();
+    Path password = cluster.processes().passwordFile();
+    try (ApplicationServer server = new ApplicationServer(cluster)) {
       Map<String, Address> addresses = new LinkedHashMap<>();
       Address direct = server.direct();
       addresses.put("direct", direct);
       addresses.put("proxy", server.startProxy());
       addresses.put("pooler", server.startPooler(""));
       addresses.put("pooler without reset", server.startPooler("server_reset_query_always = 0"));
-      try (Client client = Client.by(direct.jdbc(), password)) {
+      try (SqlSession client = SqlSession.by(direct.jdbc(), password)) {
         client.run("create table item (id int)");
       }
 
@@ -66,7 +67,7 @@ final class AddressLatencyIT {
   private static List<Long> measure(Address address, Path password, String sql, int count)
       throws SQLException {
     List<Long> nanos = new ArrayList<>();
-    try (Client client = Client.by(address.jdbc(), password)) {
+    try (SqlSession client = SqlSession.by(address.jdbc(), password)) {
       for (int i = 0; i < count; i++) {
         long start = System.nanoTime();
         client.run(sql);

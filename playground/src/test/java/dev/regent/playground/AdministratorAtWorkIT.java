@@ -3,8 +3,8 @@ package dev.regent.playground;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.load.Load;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,56 +101,56 @@ final class AdministratorAtWorkIT {
           });
 
   @Test
-  void primaryServesAgainAfterPreparedTransactionsAndLockedCatalogs(TestCluster trial)
+  void primaryServesAgainAfterPreparedTransactionsAndLockedCatalogs(ProcessCluster cluster)
       throws Exception {
-    run(trial, SEED, faults -> faults < FIXED_FAULTS);
+    run(cluster, SEED, faults -> faults < FIXED_FAULTS);
   }
 
   @Test
   @Area("random-faults")
-  void primaryServesAgainWhateverTheDatabasesContain(TestCluster trial) throws Exception {
+  void primaryServesAgainWhateverTheDatabasesContain(ProcessCluster cluster) throws Exception {
     long end =
         System.nanoTime() + Duration.ofMinutes(Long.getLong("administrator.minutes", 10)).toNanos();
     run(
-        trial,
+        cluster,
         Long.getLong("administrator.seed", System.nanoTime()),
         faults -> System.nanoTime() - end < 0);
   }
 
-  private static void run(TestCluster trial, long seed, IntPredicate continuesAfter)
+  private static void run(ProcessCluster cluster, long seed, IntPredicate continuesAfter)
       throws Exception {
     SplittableRandom dice = new SplittableRandom(seed);
     int faults = 0;
-    prepare(trial);
-    try (Load load = trial.write()) {
+    prepare(cluster);
+    try (RunningWriter writer = cluster.write()) {
       do {
-        Status before = trial.redundant();
-        Member primary = trial.primary();
+        Status before = cluster.awaitRedundant();
+        Member primary = cluster.primary();
         List<String> done = new ArrayList<>();
-        List<Client> sessions = work(trial, dice, done);
+        List<SqlSession> sessions = work(cluster, dice, done);
         int fault = dice.nextInt(FAULTS.size());
         LOG.info("seed {}, fault {}, after {}", seed, fault, done);
         Runnable over = FAULTS.get(fault).apply(primary);
-        trial.await(
+        cluster.await(
             "a primary serves again: seed %d, fault %d, after %s".formatted(seed, fault, done),
             now -> now.servedAfter(before));
-        trial.goesOn(load);
+        writer.awaitWrites();
         over.run();
-        for (Client session : sessions) {
+        for (SqlSession session : sessions) {
           session.close();
         }
         if (done.lastIndexOf(PREPARE) > done.lastIndexOf(COMMIT)) {
-          trial.await("what was said to be prepared is there", now -> isPrepared(trial));
+          cluster.await("what was said to be prepared is there", now -> isPrepared(cluster));
         }
-        repair(trial);
+        repair(cluster);
       } while (continuesAfter.test(++faults));
-      trial.redundant();
-      trial.nothingLost(load);
+      cluster.awaitRedundant();
+      writer.finish().assertNothingLost();
     }
   }
 
-  private static void prepare(TestCluster trial) throws SQLException {
-    try (Client administrator = administrator(trial)) {
+  private static void prepare(ProcessCluster cluster) throws SQLException {
+    try (SqlSession administrator = administrator(cluster)) {
       administrator.run("create table if not exists work (n int)");
       administrator.run("create table if not exists idle (n int)");
       administrator.run(
@@ -163,12 +163,13 @@ final class AdministratorAtWorkIT {
    * Some statements fail because others block them. All sessions log in first, because a locked
    * catalog prevents logins.
    */
-  private static List<Client> work(TestCluster trial, SplittableRandom dice, List<String> done) {
-    List<Client> sessions = new ArrayList<>();
+  private static List<SqlSession> work(
+      ProcessCluster cluster, SplittableRandom dice, List<String> done) {
+    List<SqlSession> sessions = new ArrayList<>();
     for (int count = dice.nextInt(1, 4); count > 0; count--) {
-      sessions.add(administrator(trial));
+      sessions.add(administrator(cluster));
     }
-    for (Client session : sessions) {
+    for (SqlSession session : sessions) {
       String statement = STATEMENTS.get(dice.nextInt(STATEMENTS.size()));
       try {
         session.run("set lock_timeout = '1s'");
@@ -181,16 +182,16 @@ final class AdministratorAtWorkIT {
     return sessions;
   }
 
-  private static boolean isPrepared(TestCluster trial) {
-    try (Client administrator = administrator(trial)) {
+  private static boolean isPrepared(ProcessCluster cluster) {
+    try (SqlSession administrator = administrator(cluster)) {
       return administrator.text("select count(*) from pg_prepared_xacts").equals("1");
     } catch (SQLException e) {
       return false; // The connection was lost during the statement.
     }
   }
 
-  private static void repair(TestCluster trial) throws SQLException {
-    try (Client administrator = administrator(trial)) {
+  private static void repair(ProcessCluster cluster) throws SQLException {
+    try (SqlSession administrator = administrator(cluster)) {
       for (String statement : REPAIRS) {
         try {
           administrator.run(statement);
@@ -205,14 +206,14 @@ final class AdministratorAtWorkIT {
    * Runs in the writers' database, because a session cannot drop its own. On a busy machine a
    * primary occasionally blocks its clients for a moment.
    */
-  private static Client administrator(TestCluster trial) {
-    List<Client> session = new ArrayList<>();
-    trial.await(
+  private static SqlSession administrator(ProcessCluster cluster) {
+    List<SqlSession> session = new ArrayList<>();
+    cluster.await(
         "an administrator logs in",
         now -> {
           try {
-            Member primary = trial.cluster().member(now.primary().orElseThrow());
-            session.add(Client.superuser(primary, "app", trial.cluster().passwordFile()));
+            Member primary = cluster.member(now.primary().orElseThrow());
+            session.add(SqlSession.superuser(primary, "app", cluster.processes().passwordFile()));
             return true;
           } catch (SQLException | NoSuchElementException e) {
             return false;

@@ -22,61 +22,61 @@ import org.junit.jupiter.api.Test;
 @OnPlayground(patient = true)
 @Area("habits")
 final class AdministratorHabitsIT {
-  private TestCluster trial;
-  private Cluster cluster;
+  private ProcessCluster cluster;
+  private Cluster processes;
   private Operator operator;
   private Member primary;
   private Member standby;
 
   @BeforeEach
-  void begin(TestCluster lent) {
-    trial = lent;
-    cluster = trial.cluster();
-    operator = new Operator(cluster, "arbiter");
-    primary = trial.primary();
-    standby = trial.standby();
+  void begin(ProcessCluster lent) {
+    cluster = lent;
+    processes = cluster.processes();
+    operator = new Operator(processes, "arbiter");
+    primary = cluster.primary();
+    standby = cluster.standby();
   }
 
   @Test
   void theClusterSurvivesAPowerCutAfterOldWalWasDeleted() throws Exception {
-    trial.sql(primary, "checkpoint");
+    cluster.sql(primary, "checkpoint");
     for (int i = 0; i < 3; i++) {
-      trial.sql(primary, "create table wal%d (); select pg_switch_wal()".formatted(i));
+      cluster.sql(primary, "create table wal%d (); select pg_switch_wal()".formatted(i));
     }
-    trial.sql(primary, "create table after_wal ()");
+    cluster.sql(primary, "create table after_wal ()");
     String end = text(primary, "select pg_current_wal_lsn()");
     String old =
         text(
             primary,
             "select pg_walfile_name(redo_lsn + bytes_per_wal_segment) from pg_control_checkpoint(), pg_control_init()");
     for (Member member : List.of(primary, standby)) {
-      Files.delete(trial.file(member, "data/pg_wal/" + old));
+      Files.delete(cluster.file(member, "data/pg_wal/" + old));
     }
 
     for (Member member : List.of(primary, standby)) {
-      trial.awaitResult(
+      cluster.awaitResult(
           member, "select redo_lsn >= '%s' from pg_control_checkpoint()".formatted(end), "t");
     }
     assertThat(output("history")).contains("pg_wal lacks the segment");
     List.of(primary, standby).parallelStream().forEach(Member::kill);
-    cluster.start();
+    processes.start();
 
-    assertThat(text(trial.primary(), "select count(*) from after_wal")).isEqualTo("0");
+    assertThat(text(cluster.primary(), "select count(*) from after_wal")).isEqualTo("0");
   }
 
   @Test
   void thePrintedCommandRestoresServiceAfterTwoMembersWereReinstalled() throws Exception {
-    trial.sql(primary, "create table sale as select 1 id");
-    List<Member> lost = List.of(primary, cluster.member("arbiter"));
+    cluster.sql(primary, "create table sale as select 1 id");
+    List<Member> lost = List.of(primary, processes.member("arbiter"));
     lost.parallelStream().forEach(Member::kill);
     for (Member member : lost) {
-      cluster
+      processes
           .plan()
           .account()
-          .check(List.of("find", trial.file(member, "").toString(), "-mindepth", "1", "-delete"));
+          .check(List.of("find", cluster.file(member, "").toString(), "-mindepth", "1", "-delete"));
     }
-    cluster.start();
-    trial.await(
+    processes.start();
+    cluster.await(
         "both report it",
         now ->
             lost.stream()
@@ -85,29 +85,29 @@ final class AdministratorHabitsIT {
     String status = output("status");
     String command = "promote --accept-data-loss %s --off".formatted(standby.name());
     assertThat(status).contains("have lost their witness records", command + " ''");
-    assertThat(operator.types((command + "=").split(" ")).status()).isZero();
+    assertThat(operator.exec((command + "=").split(" ")).status()).isZero();
 
-    assertThat(trial.primary()).isEqualTo(standby);
-    assertThat(text(trial.standby(), "select id from sale")).isEqualTo("1");
+    assertThat(cluster.primary()).isEqualTo(standby);
+    assertThat(text(cluster.standby(), "select id from sale")).isEqualTo("1");
   }
 
   @Test
   void anEditedFileIsReportedAndKeptWhenItIsReplaced() throws Exception {
     String rule = "host all intern all reject\n";
     for (Member member : List.of(primary, standby)) {
-      Path hba = trial.file(member, "data/pg_hba.conf");
+      Path hba = cluster.file(member, "data/pg_hba.conf");
       Files.writeString(hba, rule + Files.readString(hba));
     }
     assertThat(doctor(POSTGRESQL_CONF_EDITED)).contains("pg_hba.conf", "regent.postgres.hba");
 
     standby.stop();
     standby.start();
-    trial.redundant();
+    cluster.awaitRedundant();
     output("config", "set", "work_mem", "8MB");
 
     for (Member member : List.of(primary, standby)) {
-      assertThat(trial.file(member, "data.kept/files/pg_hba.conf.1")).content().startsWith(rule);
-      assertThat(trial.file(member, "data.kept/files/pg_hba.conf.2")).doesNotExist();
+      assertThat(cluster.file(member, "data.kept/files/pg_hba.conf.1")).content().startsWith(rule);
+      assertThat(cluster.file(member, "data.kept/files/pg_hba.conf.2")).doesNotExist();
     }
     assertThat(output("history")).contains("pg_hba.conf was edited");
     assertThat(output("doctor")).doesNotContain(POSTGRESQL_CONF_EDITED.name());
@@ -116,52 +116,52 @@ final class AdministratorHabitsIT {
   @Test
   @NeedsRoot
   void aFileOfRootIsReportedAndDoesNotPreventAClone() throws Exception {
-    Path stray = trial.file(primary, "data/postgresql.conf.bak");
+    Path stray = cluster.file(primary, "data/postgresql.conf.bak");
     Files.createFile(
         stray, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     assertThat(doctor(FILE_NOT_READABLE)).contains(stray.toString());
 
-    assertThat(operator.types("reinit", standby.name(), "--force", "--yes").status()).isZero();
+    assertThat(operator.exec("reinit", standby.name(), "--force", "--yes").status()).isZero();
 
-    trial.redundant();
-    assertThat(trial.file(primary, "data.kept/files/postgresql.conf.bak.1")).exists();
+    cluster.awaitRedundant();
+    assertThat(cluster.file(primary, "data.kept/files/postgresql.conf.bak.1")).exists();
   }
 
   @Test
   void aReadOnlyPrimaryIsNamedInTheDoctorsFirstLine() throws Exception {
-    assertThat(operator.types("config", "set", "default_transaction_read_only", "on").err())
+    assertThat(operator.exec("config", "set", "default_transaction_read_only", "on").err())
         .contains("target_session_attrs=primary");
     assertThat(doctor(PRIMARY_READ_ONLY))
         .contains("is the primary, but default_transaction_read_only is on");
 
     output("config", "set", "default_transaction_read_only", "off");
-    trial.sql(primary, "alter database app set default_transaction_read_only = on");
+    cluster.sql(primary, "alter database app set default_transaction_read_only = on");
     assertThat(doctor(PRIMARY_READ_ONLY)).contains("ALTER DATABASE app RESET");
-    try (Client client = Client.superuser(primary, "postgres", cluster.passwordFile())) {
+    try (SqlSession client = SqlSession.superuser(primary, "postgres", processes.passwordFile())) {
       client.run("alter database app reset default_transaction_read_only");
     }
   }
 
   @Test
   void autovacuumKnowsTheDeadRowsAfterASwitchover() throws Exception {
-    trial.sql(
+    cluster.sql(
         primary,
         "create table visit with (autovacuum_enabled = off) as select generate_series(1, 10000) id");
-    trial.sql(primary, "delete from visit where id > 1000");
+    cluster.sql(primary, "delete from visit where id > 1000");
 
     output("switchover", "--warm-up=0");
 
-    trial.awaitResult(standby, "select pg_stat_get_dead_tuples('visit'::regclass)", "9000");
+    cluster.awaitResult(standby, "select pg_stat_get_dead_tuples('visit'::regclass)", "9000");
   }
 
   @Test
   void aSwitchoverWaitsForATransactionOrSaysThatItHasEndedIt() throws Exception {
-    try (Client job = Client.of(primary, cluster.passwordFile())) {
+    try (SqlSession job = SqlSession.of(primary, processes.passwordFile())) {
       job.run("begin; create table job (); select pg_sleep(1)");
       String process = "process " + job.text("select pg_backend_pid()");
 
       Operator.Outcome waited =
-          operator.types("switchover", "--warm-up=0", "--wait-for-transactions=2");
+          operator.exec("switchover", "--warm-up=0", "--wait-for-transactions=2");
       assertThat(waited.status()).isEqualTo(1);
       assertThat(waited.err()).contains("1 transaction did not end within 2 s", process);
       assertThat(job.text("select count(*) from job")).isEqualTo("0");
@@ -172,17 +172,17 @@ final class AdministratorHabitsIT {
   }
 
   private String doctor(ProblemCode expected) throws IOException, InterruptedException {
-    String output = operator.types("doctor").out();
+    String output = operator.exec("doctor").out();
     assertThat(output).contains(expected.name());
     return output;
   }
 
   private String output(String... command) throws IOException, InterruptedException {
-    return operator.types(command).out();
+    return operator.exec(command).out();
   }
 
   private String text(Member server, String query) throws Exception {
-    try (Client client = Client.superuser(server, "app", cluster.passwordFile())) {
+    try (SqlSession client = SqlSession.superuser(server, "app", processes.passwordFile())) {
       return client.text(query);
     }
   }

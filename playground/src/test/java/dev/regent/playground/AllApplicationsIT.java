@@ -24,15 +24,15 @@ final class AllApplicationsIT {
       """;
 
   @Test
-  void allApplicationsSurviveASwitchoverAKillAndAPasswordChange(TestCluster trial)
+  void allApplicationsSurviveASwitchoverAKillAndAPasswordChange(ProcessCluster cluster)
       throws Exception {
     Software.install("all");
-    Cluster cluster = trial.cluster();
-    Files.writeString(cluster.configuration(), SETTINGS, APPEND);
-    cluster.start();
-    trial.redundant();
-    try (ApplicationServer server = new ApplicationServer(trial);
-        ApplicationSuite suite = new ApplicationSuite(trial)) {
+    Cluster processes = cluster.processes();
+    Files.writeString(processes.configuration(), SETTINGS, APPEND);
+    processes.start();
+    cluster.awaitRedundant();
+    try (ApplicationServer server = new ApplicationServer(cluster);
+        ApplicationSuite suite = new ApplicationSuite(cluster)) {
       Address direct = server.direct();
       Address proxy = server.startProxy();
       Address pooler = server.startPooler("");
@@ -51,23 +51,23 @@ final class AllApplicationsIT {
         assertThat(suite.errorOf(each, pooler)).contains("needs a session");
       }
       assertThat(suite.errorOf(Software.GITEA, pooler)).contains("prepared statement");
-      checkPatroniAccepts(trial);
+      checkPatroniAccepts(cluster);
       suite.switchOver();
       suite.killPrimary();
       suite.changePassword(pooler);
       suite.worksWithoutErrors("new password");
       suite.hasLostNothing();
-      assertThat(doctor(cluster)).doesNotContain("POOLER_", "SLOT_LOST");
+      assertThat(doctor(processes)).doesNotContain("POOLER_", "SLOT_LOST");
     }
   }
 
-  private static String doctor(Cluster cluster) throws Exception {
-    return new Operator(cluster, "arbiter").types("doctor", "--json").out();
+  private static String doctor(Cluster processes) throws Exception {
+    return new Operator(processes, "arbiter").exec("doctor", "--json").out();
   }
 
-  private static void checkPatroniAccepts(TestCluster trial) throws IOException {
-    Member primary = trial.primary();
-    Member standby = trial.standby();
+  private static void checkPatroniAccepts(ProcessCluster cluster) throws IOException {
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
     for (String check :
         List.of(
             "cluster_has_leader",

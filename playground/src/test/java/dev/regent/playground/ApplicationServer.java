@@ -18,18 +18,18 @@ import java.util.Map;
 final class ApplicationServer implements AutoCloseable {
   private static final Path TOOLS = Path.of("../target/tools/bin").toAbsolutePath().normalize();
 
-  private final TestCluster trial;
-  private final Cluster cluster;
-  private final List<Process> processes = new ArrayList<>();
+  private final ProcessCluster cluster;
+  private final Cluster processes;
+  private final List<Process> started = new ArrayList<>();
 
   /** Skips the test if there is no PgBouncer. */
-  ApplicationServer(TestCluster trial) {
+  ApplicationServer(ProcessCluster cluster) {
     assumeTrue(
         Files.isExecutable(TOOLS.resolve("pgbouncer"))
             || Files.isExecutable(Path.of("/usr/sbin/pgbouncer")),
         "pgbouncer is neither in target/tools/bin nor in /usr/sbin");
-    this.trial = trial;
-    this.cluster = trial.cluster();
+    this.cluster = cluster;
+    this.processes = cluster.processes();
   }
 
   /** Returns the multi-host URLs that {@code regent url} prints. */
@@ -64,7 +64,7 @@ final class ApplicationServer implements AutoCloseable {
   }
 
   private Operator.Outcome url(String where, String format) throws Exception {
-    return new Operator(cluster, "arbiter").types("url", where, format);
+    return new Operator(processes, "arbiter").exec("url", where, format);
   }
 
   /** Starts {@code regent pooler} with these lines as its {@code pgbouncer.ini}. */
@@ -74,12 +74,13 @@ final class ApplicationServer implements AutoCloseable {
     Files.writeString(folder.resolve("pgbouncer.ini"), ini);
     Files.createDirectory(folder.resolve("passwords"));
     for (String role : List.of("app", "regent_pooler")) {
-      Files.copy(cluster.passwordFile().resolveSibling(role), folder.resolve("passwords/" + role));
+      Files.copy(
+          processes.passwordFile().resolveSibling(role), folder.resolve("passwords/" + role));
     }
     Files.copy(
-        cluster.folder().resolve("certificates/authority.crt"),
+        processes.folder().resolve("certificates/authority.crt"),
         Files.createDirectory(folder.resolve("tls")).resolve("authority.crt"));
-    cluster.plan().account().takeOwnership(folder);
+    processes.plan().account().takeOwnership(folder);
     start(port, "pooler", "--folder=" + folder, "--run=" + folder);
     String rest = "127.0.0.1:%d/app?sslmode=disable".formatted(port);
     String url = "postgresql://app@" + rest;
@@ -92,29 +93,29 @@ final class ApplicationServer implements AutoCloseable {
 
   /** The name is short, because the path of a Unix socket may have only 107 characters. */
   Path poolerFolder(int port) {
-    return cluster.folder().resolve("p" + port);
+    return processes.folder().resolve("p" + port);
   }
 
   private void start(int port, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(cluster.installation().program("node", List.of()));
+    List<String> command = new ArrayList<>(processes.installation().program("node", List.of()));
     command.addAll(List.of(arguments));
     command.addAll(List.of("--listen=127.0.0.1", "--port=" + port));
-    cluster
+    processes
         .dataMembers()
         .forEach(
             member ->
                 command.add(
                     member.postgresAddress()
                         + member.managementAddress().replace("127.0.0.1", "")));
-    Path log = cluster.folder().resolve("%s-%d.log".formatted(arguments[0], port));
+    Path log = processes.folder().resolve("%s-%d.log".formatted(arguments[0], port));
     ProcessBuilder builder =
-        new ProcessBuilder(cluster.plan().account().command(command))
-            .directory(cluster.folder().toFile())
+        new ProcessBuilder(processes.plan().account().command(command))
+            .directory(processes.folder().toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     builder.environment().merge("PATH", TOOLS.toString(), (path, tools) -> tools + ":" + path);
-    processes.add(builder.start());
-    trial.await(arguments[0] + " has found the primary", now -> contains(log, "routing clients"));
+    started.add(builder.start());
+    cluster.await(arguments[0] + " has found the primary", now -> contains(log, "routing clients"));
   }
 
   private static boolean contains(Path log, String text) {
@@ -127,7 +128,7 @@ final class ApplicationServer implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.forEach(Process::destroy);
-    processes.forEach(process -> process.onExit().join());
+    started.forEach(Process::destroy);
+    started.forEach(process -> process.onExit().join());
   }
 }

@@ -6,7 +6,7 @@ import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.machine.Pause;
+import dev.regent.testing.Await;
 import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -28,14 +28,14 @@ final class ApplicationSuite implements AutoCloseable {
   /** An application has recovered after this many successful writes in a row. */
   private static final int WRITES = 2;
 
-  private final TestCluster trial;
-  private final Cluster cluster;
+  private final ProcessCluster cluster;
+  private final Cluster processes;
   private final List<ScriptedApplication> applications = new ArrayList<>();
   private final List<String> databases = new ArrayList<>();
 
-  ApplicationSuite(TestCluster trial) {
-    this.trial = trial;
-    this.cluster = trial.cluster();
+  ApplicationSuite(ProcessCluster cluster) {
+    this.cluster = cluster;
+    this.processes = cluster.processes();
   }
 
   /** A step of the test. */
@@ -60,7 +60,7 @@ final class ApplicationSuite implements AutoCloseable {
   }
 
   private ScriptedApplication create(Software software, Address address) throws Exception {
-    ScriptedApplication application = new ScriptedApplication(software, address, cluster);
+    ScriptedApplication application = new ScriptedApplication(software, address, processes);
     List<String> own =
         software == Software.PG_DUMP
             ? List.of(application.database(), application.database() + "_copy")
@@ -71,7 +71,8 @@ final class ApplicationSuite implements AutoCloseable {
   }
 
   void asSuperuser(List<String> statements) throws SQLException {
-    try (Client superuser = Client.superuser(trial.primary(), "postgres", cluster.passwordFile())) {
+    try (SqlSession superuser =
+        SqlSession.superuser(cluster.primary(), "postgres", processes.passwordFile())) {
       for (String statement : statements) {
         superuser.run(statement);
       }
@@ -98,21 +99,22 @@ final class ApplicationSuite implements AutoCloseable {
   }
 
   void switchOver() throws Exception {
-    writeDuring("switchover", () -> succeeds(new Operator(cluster, "arbiter").types("switchover")));
-    trial.redundant();
+    writeDuring(
+        "switchover", () -> succeeds(new Operator(processes, "arbiter").exec("switchover")));
+    cluster.awaitRedundant();
   }
 
   void killPrimary() throws Exception {
-    Status before = trial.redundant();
-    Member primary = trial.primary();
+    Status before = cluster.awaitRedundant();
+    Member primary = cluster.primary();
     writeDuring(
         "kill",
         () -> {
           primary.kill();
-          trial.await("another member serves", now -> now.servedAfter(before));
+          cluster.await("another member serves", now -> now.servedAfter(before));
         });
     primary.start();
-    trial.redundant();
+    cluster.awaitRedundant();
   }
 
   /**
@@ -122,14 +124,14 @@ final class ApplicationSuite implements AutoCloseable {
    * @param beforePoolerKnows runs while the pooler still has the old password
    */
   void changePassword(Address pooler) throws Exception {
-    Files.writeString(cluster.passwordFile(), UUID.randomUUID().toString());
-    succeeds(new Operator(cluster, trial.primary().name()).types("passwords"));
+    Files.writeString(processes.passwordFile(), UUID.randomUUID().toString());
+    succeeds(new Operator(processes, cluster.primary().name()).exec("passwords"));
     applications.forEach(ScriptedApplication::close);
-    trial.await("the pooler accepts the new password", now -> canLogIn(pooler));
+    cluster.await("the pooler accepts the new password", now -> canLogIn(pooler));
   }
 
   private boolean canLogIn(Address address) {
-    try (Client client = Client.by(address.jdbc(), cluster.passwordFile())) {
+    try (SqlSession client = SqlSession.by(address.jdbc(), processes.passwordFile())) {
       return client.text("select 1").equals("1");
     } catch (SQLException e) {
       return false;
@@ -139,11 +141,13 @@ final class ApplicationSuite implements AutoCloseable {
   /** Checks that every application has all the items that it has acknowledged. */
   void hasLostNothing() {
     for (ScriptedApplication application : applications) {
-      long deadline = System.nanoTime() + TIMEOUT.toNanos();
-      while (!application.missing().isEmpty() && System.nanoTime() - deadline < 0) {
-        Pause.of(PAUSE); // Debezium delivers changes asynchronously.
-      }
-      assertThat(application.missing()).as("items that %s has lost", application).isEmpty();
+      // Debezium delivers changes asynchronously.
+      new Await(PAUSE)
+          .until(
+              application + " lacks no item",
+              TIMEOUT,
+              application::missing,
+              missing -> missing.isEmpty());
       LOG.info("{}: has all {} items", application, application.acknowledged());
     }
   }
@@ -170,7 +174,7 @@ final class ApplicationSuite implements AutoCloseable {
   private static List<String> write(ScriptedApplication application, CompletableFuture<Void> end) {
     List<String> errors = new ArrayList<>();
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    for (int successes = 0; successes < WRITES; Pause.of(PAUSE)) {
+    for (int successes = 0; successes < WRITES; Await.elapse(PAUSE)) {
       assertThat(System.nanoTime() - deadline).as("%s fails: %s", application, errors).isNegative();
       boolean counts = end.isDone();
       Optional<String> error = application.write();

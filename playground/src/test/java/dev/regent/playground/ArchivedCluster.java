@@ -21,53 +21,53 @@ import org.slf4j.LoggerFactory;
 final class ArchivedCluster {
   private static final Logger LOG = LoggerFactory.getLogger(ArchivedCluster.class);
 
-  final TestCluster trial;
-  final Cluster cluster;
+  final ProcessCluster cluster;
+  final Cluster processes;
 
-  ArchivedCluster(TestCluster trial) {
-    this.trial = trial;
-    this.cluster = trial.cluster();
+  ArchivedCluster(ProcessCluster cluster) {
+    this.cluster = cluster;
+    this.processes = cluster.processes();
   }
 
   /** Starts a prepared cluster, and takes its first backup. Skips the test without pgBackRest. */
-  static ArchivedCluster start(TestCluster trial) throws IOException, InterruptedException {
+  static ArchivedCluster start(ProcessCluster cluster) throws IOException, InterruptedException {
     assumeTrue(
         Stream.of(System.getenv("PATH").split(":"))
             .anyMatch(folder -> Files.isExecutable(Path.of(folder, "pgbackrest"))),
         "SKIPPED: pgbackrest is not installed");
     assumeTrue(
-        Files.isExecutable(trial.cluster().plan().postgres().folder().resolve("pg_resetwal")),
+        Files.isExecutable(cluster.processes().plan().postgres().folder().resolve("pg_resetwal")),
         "SKIPPED: this PostgreSQL has no pg_resetwal");
-    ArchivedCluster archived = new ArchivedCluster(trial);
-    Path repository = archived.cluster.folder().resolve("repository");
-    archived.cluster.plan().account().makeFolder(repository);
+    ArchivedCluster archived = new ArchivedCluster(cluster);
+    Path repository = archived.processes.folder().resolve("repository");
+    archived.processes.plan().account().makeFolder(repository);
     archived.configure(
         """
         regent.backup {
           repository = "%s", port = 0, verify-interval = off, options.compress-type = lz4
         }"""
             .formatted(repository));
-    ClassArchive.start(archived.cluster, trial::redundant);
+    ClassArchive.start(archived.processes, cluster::awaitRedundant);
     archived.awaitBackups(1);
     return archived;
   }
 
   void configure(String lines) {
-    trial.configure(lines);
+    cluster.configure(lines);
   }
 
   /**
    * Waits until the schedule has taken this many full backups, and the newest one can be restored.
    */
   void awaitBackups(int count) {
-    trial.await("the repository has %d backups".formatted(count), now -> backups() >= count);
+    cluster.await("the repository has %d backups".formatted(count), now -> backups() >= count);
     Instant restorable = Instant.now().plusSeconds(1);
-    trial.await("the backup's last second has passed", now -> Instant.now().isAfter(restorable));
+    cluster.await("the backup's last second has passed", now -> Instant.now().isAfter(restorable));
   }
 
   /** Counts the complete full backups in pgBackRest's list. */
   long backups() {
-    Path folder = cluster.folder().resolve("repository/backup");
+    Path folder = processes.folder().resolve("repository/backup");
     String[] stanzas = folder.toFile().list();
     Path info =
         folder
@@ -89,7 +89,7 @@ final class ArchivedCluster {
   }
 
   Outcome run(Member member, String... words) throws IOException, InterruptedException {
-    Outcome outcome = new Operator(cluster, member.name()).types(words);
+    Outcome outcome = new Operator(processes, member.name()).exec(words);
     LOG.info("regent {} on {}: {}", String.join(" ", words), member.name(), outcome);
     return outcome;
   }
@@ -106,19 +106,19 @@ final class ArchivedCluster {
 
   /** Runs SQL on the primary as the application's role. */
   void sql(String statements) throws SQLException {
-    try (Client client = Client.of(trial.primary(), cluster.passwordFile())) {
+    try (SqlSession client = SqlSession.of(cluster.primary(), processes.passwordFile())) {
       client.run(statements);
     }
   }
 
   /** Runs a query on the primary as the application's role. */
   String query(String query) throws SQLException {
-    try (Client client = Client.of(trial.primary(), cluster.passwordFile())) {
+    try (SqlSession client = SqlSession.of(cluster.primary(), processes.passwordFile())) {
       return client.text(query);
     }
   }
 
   Path file(Member member, String name) {
-    return cluster.folder().resolve(member.name()).resolve(name);
+    return processes.folder().resolve(member.name()).resolve(name);
   }
 }

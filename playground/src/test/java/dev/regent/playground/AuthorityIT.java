@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
-import dev.regent.playground.load.Load;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,48 +23,51 @@ final class AuthorityIT {
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
 
   @Test
-  void theOldAuthorityIsRejectedAfterwardsAndNoRowIsLost(TestCluster trial) throws Exception {
-    Cluster cluster = trial.cluster();
-    Path certificates = cluster.folder().resolve("certificates");
-    Path work = cluster.folder().resolve("authorities");
-    cluster.plan().account().makeFolder(work);
-    shell(cluster, work, "cp -r %s regent".formatted(certificates));
-    trial.redundant(); // A PostgreSQL that starts later loads the new files without a log line.
-    Load load = trial.write();
+  void theOldAuthorityIsRejectedAfterwardsAndNoRowIsLost(ProcessCluster cluster) throws Exception {
+    Cluster processes = cluster.processes();
+    Path certificates = processes.folder().resolve("certificates");
+    Path work = processes.folder().resolve("authorities");
+    processes.plan().account().makeFolder(work);
+    shell(processes, work, "cp -r %s regent".formatted(certificates));
+    cluster
+        .awaitRedundant(); // A PostgreSQL that starts later loads the new files without a log line.
+    RunningWriter writer = cluster.write();
     List<String> steps = steps();
 
     for (String step : steps) {
-      List<Integer> before = reloads(cluster);
-      shell(cluster, work, onThisMachine(step, cluster));
+      List<Integer> before = reloads(processes);
+      shell(processes, work, onThisMachine(step, processes));
       // The manual says to wait half a minute.
-      trial.await(
+      cluster.await(
           "all members have loaded the files",
           now -> {
-            List<Integer> after = reloads(cluster);
+            List<Integer> after = reloads(processes);
             return List.of(0, 1, 2).stream().allMatch(i -> after.get(i) > before.get(i));
           });
-      trial.goesOn(load);
+      writer.awaitWrites();
     }
-    for (Member member : List.of(trial.standby(), cluster.member("arbiter"), trial.primary())) {
+    for (Member member :
+        List.of(cluster.standby(), processes.member("arbiter"), cluster.primary())) {
       member.stop();
       member.start();
-      trial.redundant();
+      cluster.awaitRedundant();
     }
-    trial.nothingLost(load);
+    writer.finish().assertNothingLost();
 
-    connect(trial, work.resolve("regent/authority.crt"));
-    assertThatThrownBy(() -> connect(trial, work.resolve("regent.old/authority.crt")))
+    connect(cluster, work.resolve("regent/authority.crt"));
+    assertThatThrownBy(() -> connect(cluster, work.resolve("regent.old/authority.crt")))
         .hasMessageContaining("PKIX");
-    Member arbiter = cluster.member("arbiter");
+    Member arbiter = processes.member("arbiter");
     arbiter.stop();
     shell(
-        cluster,
+        processes,
         work,
         "cp regent.old/arbiter/member.* %s/arbiter; cp both.crt %1$s/arbiter/authority.crt"
             .formatted(certificates));
     arbiter.start();
-    Member primary = cluster.member(cluster.status().primary().orElseThrow());
-    trial.await("the old certificate is rejected", now -> read(primary.log()).contains("rejected"));
+    Member primary = processes.member(processes.status().primary().orElseThrow());
+    cluster.await(
+        "the old certificate is rejected", now -> read(primary.log()).contains("rejected"));
   }
 
   private static List<String> steps() throws IOException {
@@ -75,21 +78,21 @@ final class AuthorityIT {
   }
 
   /** The members of a playground share one machine and one address. */
-  private static String onThisMachine(String step, Cluster cluster) {
+  private static String onThisMachine(String step, Cluster processes) {
     String regent =
-        cluster.installation().program("node", List.of()).stream()
+        processes.installation().program("node", List.of()).stream()
             .map("'%s'"::formatted)
             .collect(Collectors.joining(" "));
     return "regent() { %s \"$@\"; }\n".formatted(regent)
         + step.replace("cd /root\n", "")
             .replace("scp ", "cp ")
             .replaceAll("10\\.0\\.7\\.\\d", "127.0.0.1")
-            .replace("$m:/etc/regent/tls", cluster.folder() + "/certificates/$m");
+            .replace("$m:/etc/regent/tls", processes.folder() + "/certificates/$m");
   }
 
   /** A data member has loaded the files once its PostgreSQL has, which is later than its node. */
-  private static List<Integer> reloads(Cluster cluster) {
-    return cluster.members().stream()
+  private static List<Integer> reloads(Cluster processes) {
+    return processes.members().stream()
         .map(
             it ->
                 read(it.log())
@@ -99,17 +102,17 @@ final class AuthorityIT {
         .toList();
   }
 
-  private static void connect(TestCluster trial, Path authority) throws SQLException {
+  private static void connect(ProcessCluster cluster, Path authority) throws SQLException {
     String url =
         "jdbc:postgresql://%s/app?sslmode=verify-ca&sslrootcert=%s"
-            .formatted(trial.primary().postgresAddress(), authority);
-    try (Client client = Client.by(url, trial.cluster().passwordFile())) {
+            .formatted(cluster.primary().postgresAddress(), authority);
+    try (SqlSession client = SqlSession.by(url, cluster.processes().passwordFile())) {
       assertThat(client.text("select 1")).isEqualTo("1");
     }
   }
 
-  private static void shell(Cluster cluster, Path folder, String script) {
-    cluster.plan().account().check(List.of("sh", "-ec", "cd " + folder + "\n" + script));
+  private static void shell(Cluster processes, Path folder, String script) {
+    processes.plan().account().check(List.of("sh", "-ec", "cd " + folder + "\n" + script));
   }
 
   private static String read(Path log) {

@@ -23,23 +23,23 @@ import org.junit.jupiter.api.TestInfo;
 @OnPlayground(started = false)
 @Area("diagnosis")
 final class BackupDiagnosisIT {
-  private TestCluster trial;
+  private ProcessCluster cluster;
   private Drill drill;
   private Path repository;
   private Member primary;
   private Member standby;
 
   @BeforeEach
-  void begin(TestCluster lent, TestInfo test) throws Exception {
-    trial = lent;
-    if (trial.cluster().members().stream().noneMatch(Member::runs)) {
-      trial.configure("regent.replication.drop-after = 10s");
-      ArchivedCluster.start(trial);
+  void begin(ProcessCluster lent, TestInfo test) throws Exception {
+    cluster = lent;
+    if (cluster.processes().members().stream().noneMatch(Member::runs)) {
+      cluster.configure("regent.replication.drop-after = 10s");
+      ArchivedCluster.start(cluster);
     }
-    repository = trial.cluster().folder().resolve("repository");
-    primary = trial.primary();
-    standby = trial.standby();
-    drill = new Drill(trial, test);
+    repository = cluster.processes().folder().resolve("repository");
+    primary = cluster.primary();
+    standby = cluster.standby();
+    drill = new Drill(cluster, test);
   }
 
   @AfterEach
@@ -50,7 +50,7 @@ final class BackupDiagnosisIT {
   @Test
   void theRepositoryIsNotMounted() throws Exception {
     Path unmounted = Files.move(repository, repository.resolveSibling("unmounted"));
-    trial.cluster().plan().account().makeFolder(repository);
+    cluster.processes().plan().account().makeFolder(repository);
     switchWal();
     drill.expectFromDoctor(BACKUP_REPOSITORY_UNAVAILABLE, "mount or reconnect", primary, standby);
     Files.delete(repository);
@@ -69,13 +69,13 @@ final class BackupDiagnosisIT {
 
   @Test
   void aBackupIsDamaged() throws Exception {
-    Operator operator = new Operator(trial.cluster(), standby.name());
+    Operator operator = new Operator(cluster.processes(), standby.name());
     try (Stream<Path> files = Files.walk(repository.resolve("backup"))) {
       for (Path bundle : files.filter(it -> it.toString().matches(".*/bundle/\\d+")).toList()) {
         Files.write(bundle, new byte[1000]);
       }
     }
-    assertThat(operator.types("backup", "verify").status()).isOne();
+    assertThat(operator.exec("backup", "verify").status()).isOne();
     drill.expect(BACKUP_VERIFICATION_FAILED, "take and test a new backup", primary);
     drill.runPrintedCommands("regent backup", "regent backup verify");
     drill.expectHealthy();
@@ -84,24 +84,24 @@ final class BackupDiagnosisIT {
   @Test
   void theRepositoryIsLost() throws Exception {
     Files.move(repository, repository.resolveSibling("lost"));
-    trial.cluster().plan().account().makeFolder(repository);
+    cluster.processes().plan().account().makeFolder(repository);
     switchWal();
     drill.expectFromDoctor(BACKUP_REPOSITORY_UNAVAILABLE, "permanently lost", primary, standby);
-    new Operator(trial.cluster(), standby.name())
+    new Operator(cluster.processes(), standby.name())
         .runs(List.of(drill.printed("regent backup init")));
-    new ArchivedCluster(trial).awaitBackups(1);
+    new ArchivedCluster(cluster).awaitBackups(1);
     drill.expectHealthy();
   }
 
   @Test
   void anOptionOfPgBackRestIsMisspelled() throws Exception {
-    Operator operator = new Operator(trial.cluster(), standby.name());
-    String configuration = Files.readString(trial.cluster().configuration());
-    trial.configure("regent.backup.options.proces-max = 4");
-    assertThat(operator.types("reload").status()).isZero();
+    Operator operator = new Operator(cluster.processes(), standby.name());
+    String configuration = Files.readString(cluster.processes().configuration());
+    cluster.configure("regent.backup.options.proces-max = 4");
+    assertThat(operator.exec("reload").status()).isZero();
     drill.expectFromDoctor(CONFIG_INVALID, "proces-max", primary, standby);
-    Files.writeString(trial.cluster().configuration(), configuration);
-    assertThat(operator.types("reload").status()).isZero();
+    Files.writeString(cluster.processes().configuration(), configuration);
+    assertThat(operator.exec("reload").status()).isZero();
     drill.expectHealthy();
   }
 
@@ -109,16 +109,17 @@ final class BackupDiagnosisIT {
   void aRestoreIsNotFinished(TestInfo test) throws Exception {
     drill.expectHealthy(); // The restore would discard the rows that are written meanwhile.
     Operator.Outcome restore =
-        new Operator(trial.cluster(), standby.name()).types("restore", "--latest", "--yes");
+        new Operator(cluster.processes(), standby.name()).exec("restore", "--latest", "--yes");
     assertThat(restore.status()).as("%s", restore).isZero();
-    drill = new Drill(trial, test);
+    drill = new Drill(cluster, test);
     drill.expect(RESTORE_NOT_FINISHED, "", primary, standby);
     drill.runPrintedCommands("regent restore --finish");
     drill.expectHealthy();
   }
 
   private void switchWal() throws SQLException {
-    try (Client client = Client.superuser(primary, "app", trial.cluster().passwordFile())) {
+    try (SqlSession client =
+        SqlSession.superuser(primary, "app", cluster.processes().passwordFile())) {
       client.run("select pg_switch_wal()");
     }
   }

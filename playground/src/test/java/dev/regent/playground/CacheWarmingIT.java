@@ -19,22 +19,22 @@ final class CacheWarmingIT {
   private static final long TABLE_BYTES = 60_000_000;
 
   @Test
-  void theStandbyLearnsTheHotSetUntilWarmingIsTurnedOff(TestCluster trial) throws Exception {
-    try (Client client = Client.of(trial.primary(), trial.cluster().passwordFile())) {
+  void theStandbyLearnsTheHotSetUntilWarmingIsTurnedOff(ProcessCluster cluster) throws Exception {
+    try (SqlSession client = SqlSession.of(cluster.primary(), cluster.processes().passwordFile())) {
       client.run("create table hot as select repeat('x', 1000) from generate_series(1, 60000)");
     }
-    String primary = trial.primary().name();
-    String standby = trial.standby().name();
-    trial.await("the primary publishes", now -> cache(now, primary).isPresent());
-    trial.await(
+    String primary = cluster.primary().name();
+    String standby = cluster.standby().name();
+    cluster.await("the primary publishes", now -> cache(now, primary).isPresent());
+    cluster.await(
         "the standby is warm",
         now ->
             cache(now, standby)
                 .filter(it -> it.state().equals(CacheStatus.WARM) && it.cachedBytes() > TABLE_BYTES)
                 .isPresent());
-    Operator operator = new Operator(trial.cluster(), standby);
-    assertThat(operator.types("status").out()).contains("cache of " + standby + ": warm");
-    URI metrics = URI.create("http://%s/metrics".formatted(trial.standby().managementAddress()));
+    Operator operator = new Operator(cluster.processes(), standby);
+    assertThat(operator.exec("status").out()).contains("cache of " + standby + ": warm");
+    URI metrics = URI.create("http://%s/metrics".formatted(cluster.standby().managementAddress()));
     try (InputStream in = metrics.toURL().openStream()) {
       assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8))
           .contains(
@@ -43,15 +43,15 @@ final class CacheWarmingIT {
               "\nregent_cache_cached_bytes ");
     }
 
-    assertThat(operator.types("config", "set", "cache.read-rate", "0").err())
+    assertThat(operator.exec("config", "set", "cache.read-rate", "0").err())
         .containsOnlyOnce("at least")
         .contains("must be at least 1MB");
-    trial.configure("regent.cache.read-rate = 60MB");
-    assertThat(operator.types("reload").out())
+    cluster.configure("regent.cache.read-rate = 60MB");
+    assertThat(operator.exec("reload").out())
         .contains("cache.read-rate = 60MB is in force")
         .doesNotContain("restart");
-    assertThat(operator.types("config", "set", "cache.warming", "false").status()).isZero();
-    trial.await(
+    assertThat(operator.exec("config", "set", "cache.warming", "false").status()).isZero();
+    cluster.await(
         "warming is off",
         now ->
             now.members().size() == 3

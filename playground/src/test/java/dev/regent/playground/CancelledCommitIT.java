@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 final class CancelledCommitIT {
 
   @Test
-  void theStatusAndTheHistoryNameTheSavedCommitWithoutReportingAProblem(TestCluster trial)
+  void theStatusAndTheHistoryNameTheSavedCommitWithoutReportingAProblem(ProcessCluster cluster)
       throws Exception {
-    Member primary = trial.primary();
-    Member standby = trial.standby();
-    Path password = trial.cluster().passwordFile();
-    trial.run("config set autovacuum off"); // The commit of an analyze would be counted too.
-    try (Client client = Client.of(primary, password)) {
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
+    Path password = cluster.processes().passwordFile();
+    cluster.run("config set autovacuum off"); // The commit of an analyze would be counted too.
+    try (SqlSession client = SqlSession.of(primary, password)) {
       client.run("create table paid (id int)");
       Members.holdBackWal(primary);
       assertThat(client.runUntil(2, "insert into paid values (1)").orElseThrow().getMessage())
@@ -34,27 +34,27 @@ final class CancelledCommitIT {
     }
 
     primary.kill();
-    trial.await("the standby serves", now -> now.serves(standby.name()));
+    cluster.await("the standby serves", now -> now.serves(standby.name()));
     primary.start();
-    MemberRow former = trial.redundant().row(primary.name()).orElseThrow();
+    MemberRow former = cluster.awaitRedundant().row(primary.name()).orElseThrow();
 
-    try (Client client = Client.of(standby, password)) {
+    try (SqlSession client = SqlSession.of(standby, password)) {
       assertThat(client.text("select count(*) from paid")).isEqualTo("0");
     }
     assertThat(former.savedWal()).hasSize(1);
     SavedWalFolder saved = former.savedWal().getFirst();
     assertThat(saved.folder()).contains("data.kept/unconfirmed-");
     assertThat(Path.of(saved.folder(), "README")).content().contains("contains 1 commit ");
-    Operator operator = new Operator(trial.cluster(), "arbiter");
+    Operator operator = new Operator(cluster.processes(), "arbiter");
     for (String command : List.of("status", "history", "doctor")) {
-      assertThat(operator.types(command).out())
+      assertThat(operator.exec(command).out())
           .as(command)
           .contains("1 commit that the primary lacks in " + saved.folder())
           .doesNotContain("discarded");
     }
-    assertThat(operator.types("doctor", "--json").json().path("findings").toString())
+    assertThat(operator.exec("doctor", "--json").json().path("findings").toString())
         .doesNotContain("WAL_KEPT");
-    assertThat(operator.types("status", "--json").json().path("findings").toString())
+    assertThat(operator.exec("status", "--json").json().path("findings").toString())
         .doesNotContain("WAL_KEPT");
   }
 }

@@ -19,76 +19,76 @@ import org.junit.jupiter.api.Test;
 @Area("habits")
 final class ClientHabitsIT {
   @Test
-  void thePoolerFollowsNewRolesPasswordsAndNologin(TestCluster trial) throws Exception {
-    Member primary = trial.primary();
-    String original = Files.readString(trial.cluster().passwordFile()).strip();
-    try (ApplicationServer server = new ApplicationServer(trial)) {
+  void thePoolerFollowsNewRolesPasswordsAndNologin(ProcessCluster cluster) throws Exception {
+    Member primary = cluster.primary();
+    String original = Files.readString(cluster.processes().passwordFile()).strip();
+    try (ApplicationServer server = new ApplicationServer(cluster)) {
       int port = server.startPooler("").port();
 
-      trial.sql(primary, "create role shop login password 'first'");
-      trial.await("shop logs in", now -> isInRecovery(port, "shop", "first").isPresent());
+      cluster.sql(primary, "create role shop login password 'first'");
+      cluster.await("shop logs in", now -> isInRecovery(port, "shop", "first").isPresent());
 
       // Unlike shop, app has a password file.
       for (String role : new String[] {"shop", "app"}) {
-        trial.sql(primary, "alter role %s password 'second'".formatted(role));
-        trial.await("the password is new", now -> isInRecovery(port, role, "second").isPresent());
+        cluster.sql(primary, "alter role %s password 'second'".formatted(role));
+        cluster.await("the password is new", now -> isInRecovery(port, role, "second").isPresent());
         assertThat(isInRecovery(port, role, role.equals("app") ? original : "first")).isEmpty();
 
-        trial.sql(primary, "alter role %s nologin".formatted(role));
-        trial.await("the role is rejected", now -> isInRecovery(port, role, "second").isEmpty());
+        cluster.sql(primary, "alter role %s nologin".formatted(role));
+        cluster.await("the role is rejected", now -> isInRecovery(port, role, "second").isEmpty());
       }
-      assertThat(new Operator(trial.cluster(), "arbiter").types("doctor").out())
+      assertThat(new Operator(cluster.processes(), "arbiter").exec("doctor").out())
           .contains("Clients can write")
           .doesNotContain("POOLER_LOGIN_FAILED");
     } finally {
-      trial.sql(primary, "alter role app login password '%s'".formatted(original));
+      cluster.sql(primary, "alter role app login password '%s'".formatted(original));
     }
   }
 
   @Test
-  void anEditOfThePoolersFileIsReportedAndEntersTheHistoryWhenItIsReplaced(TestCluster trial)
+  void anEditOfThePoolersFileIsReportedAndEntersTheHistoryWhenItIsReplaced(ProcessCluster cluster)
       throws Exception {
-    try (ApplicationServer server = new ApplicationServer(trial)) {
+    try (ApplicationServer server = new ApplicationServer(cluster)) {
       int port = server.startPooler("").port();
       Path folder = server.poolerFolder(port);
       String name = "regent-pooler.%d.ini".formatted(port);
       // The first list of roles replaces the files too.
-      trial.sql(trial.primary(), "create role editor login password 'first'");
-      trial.await("editor logs in", now -> isInRecovery(port, "editor", "first").isPresent());
+      cluster.sql(cluster.primary(), "create role editor login password 'first'");
+      cluster.await("editor logs in", now -> isInRecovery(port, "editor", "first").isPresent());
 
       Files.writeString(folder.resolve(name), "max_client_conn = 7\n", StandardOpenOption.APPEND);
-      trial.await("the doctor names the edit", now -> output(trial, "doctor").contains(name));
+      cluster.await("the doctor names the edit", now -> output(cluster, "doctor").contains(name));
 
       Files.writeString(folder.resolve("pgbouncer.ini"), "[pgbouncer]\nmax_client_conn = 8\n");
-      trial.await(
+      cluster.await(
           "the history names the copy",
-          now -> output(trial, "history").contains(name + ".edited-1"));
+          now -> output(cluster, "history").contains(name + ".edited-1"));
       assertThat(folder.resolve(name + ".edited-1")).content().endsWith("max_client_conn = 7\n");
-      assertThat(output(trial, "doctor")).doesNotContain("POSTGRESQL_CONF_EDITED");
+      assertThat(output(cluster, "doctor")).doesNotContain("POSTGRESQL_CONF_EDITED");
     }
   }
 
-  private static String output(TestCluster trial, String command) {
+  private static String output(ProcessCluster cluster, String command) {
     try {
-      return new Operator(trial.cluster(), "arbiter").types(command).out();
+      return new Operator(cluster.processes(), "arbiter").exec(command).out();
     } catch (Exception e) {
       throw new AssertionError(e);
     }
   }
 
   @Test
-  void theReadPortAvoidsAStandbyWithOldData(TestCluster trial) throws Exception {
-    Member standby = trial.standby();
-    String password = Files.readString(trial.cluster().passwordFile()).strip();
-    try (ApplicationServer server = new ApplicationServer(trial)) {
+  void theReadPortAvoidsAStandbyWithOldData(ProcessCluster cluster) throws Exception {
+    Member standby = cluster.standby();
+    String password = Files.readString(cluster.processes().passwordFile()).strip();
+    try (ApplicationServer server = new ApplicationServer(cluster)) {
       int port = server.startReadProxy();
-      trial.await("the standby reads", now -> isInRecovery(port, "app", password).orElse(false));
+      cluster.await("the standby reads", now -> isInRecovery(port, "app", password).orElse(false));
 
-      trial.sql(standby, "select pg_wal_replay_pause()");
-      trial.await("the primary reads", now -> !isInRecovery(port, "app", password).orElse(true));
+      cluster.sql(standby, "select pg_wal_replay_pause()");
+      cluster.await("the primary reads", now -> !isInRecovery(port, "app", password).orElse(true));
 
-      trial.sql(standby, "select pg_wal_replay_resume()");
-      trial.await("the standby reads", now -> isInRecovery(port, "app", password).orElse(false));
+      cluster.sql(standby, "select pg_wal_replay_resume()");
+      cluster.await("the standby reads", now -> isInRecovery(port, "app", password).orElse(false));
     }
   }
 

@@ -26,7 +26,8 @@ final class ClusterPool
     if (System.getProperty(PROPERTY, "true").equals("false")) {
       return ConditionEvaluationResult.disabled("SKIPPED: " + PROPERTY + "=false");
     }
-    if (wanted(context).older() && !Files.isExecutable(TestCluster.OLDER.resolve("pg_upgrade"))) {
+    if (wanted(context).older()
+        && !Files.isExecutable(ProcessCluster.OLDER.resolve("pg_upgrade"))) {
       return ConditionEvaluationResult.disabled(
           "SKIPPED: no two versions of PostgreSQL; ./regent test AREA installs them");
     }
@@ -35,18 +36,18 @@ final class ClusterPool
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return parameter.getParameter().getType() == TestCluster.class;
+    return parameter.getParameter().getType() == ProcessCluster.class;
   }
 
   @Override
-  public TestCluster resolveParameter(ParameterContext parameter, ExtensionContext context) {
+  public ProcessCluster resolveParameter(ParameterContext parameter, ExtensionContext context) {
     OnPlayground wanted = wanted(context);
     if (lent(context).filter(lent -> !lent.suits(wanted)).isPresent()) {
       takeBack(context);
     }
     return store(context)
         .getOrComputeIfAbsent(Lent.class, key -> Lent.fresh(wanted), Lent.class)
-        .trial();
+        .cluster();
   }
 
   @Override
@@ -56,7 +57,7 @@ final class ClusterPool
           .ifPresent(
               failed -> {
                 store(context).remove(Lent.class);
-                failed.trial().keepEvidence();
+                failed.cluster().keepEvidence();
               });
     }
   }
@@ -92,18 +93,18 @@ final class ClusterPool
   }
 
   /** The running cluster, and the annotation that configured it. */
-  private record Lent(OnPlayground wanted, TestCluster trial) implements AutoCloseable {
+  private record Lent(OnPlayground wanted, ProcessCluster cluster) implements AutoCloseable {
     static Lent fresh(OnPlayground wanted) {
-      return new Lent(wanted, TestCluster.open(wanted));
+      return new Lent(wanted, ProcessCluster.open(wanted));
     }
 
     boolean suits(OnPlayground other) {
-      return wanted.equals(other) && !wanted.fresh() && !trial.isGrown();
+      return wanted.equals(other) && !wanted.fresh() && !cluster.isGrown();
     }
 
     @Override
     public void close() {
-      trial.close();
+      cluster.close();
     }
   }
 }

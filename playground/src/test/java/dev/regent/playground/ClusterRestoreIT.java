@@ -15,12 +15,12 @@ final class ClusterRestoreIT {
   private static final String ROWS = "select string_agg(id::text, ',' order by id) from sale";
 
   @Test
-  void aRestoreRemovesLaterCommitsAndAnUndoBringsThemBack(TestCluster trial) throws Exception {
-    ArchivedCluster archived = ArchivedCluster.start(trial);
+  void aRestoreRemovesLaterCommitsAndAnUndoBringsThemBack(ProcessCluster cluster) throws Exception {
+    ArchivedCluster archived = ArchivedCluster.start(cluster);
     archived.sql("create table sale (id int); insert into sale values (1)");
     Instant time = ArchivedCluster.now();
     archived.sql("insert into sale values (2)");
-    Member standby = trial.standby();
+    Member standby = cluster.standby();
 
     Outcome unconfirmed = archived.run(standby, "restore", "--time", time.toString(), "--json");
     assertThat(unconfirmed.status()).isEqualTo(1);
@@ -33,7 +33,7 @@ final class ClusterRestoreIT {
     assertThat(restored.err()).as("the first command's work is reused").doesNotContain("Replaying");
     assertThat(archived.query(ROWS)).isEqualTo("1");
     assertThat(archived.backups()).as("one full backup of each database system").isEqualTo(2);
-    for (Member member : trial.cluster().dataMembers()) {
+    for (Member member : cluster.processes().dataMembers()) {
       assertThat(archived.file(member, "data.former")).isDirectory();
     }
 

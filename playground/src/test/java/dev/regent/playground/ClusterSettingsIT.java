@@ -21,70 +21,73 @@ final class ClusterSettingsIT {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterSettingsIT.class);
 
   @Test
-  void aSettingReachesAMemberThatWasDownAndSurvivesAFailoverAndARestart(TestCluster trial)
+  void aSettingReachesAMemberThatWasDownAndSurvivesAFailoverAndARestart(ProcessCluster cluster)
       throws Exception {
-    trial.redundant();
-    Member primary = trial.primary();
-    Member standby = trial.standby();
-    Path file = trial.cluster().configuration();
+    cluster.awaitRedundant();
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
+    Path file = cluster.processes().configuration();
     Files.writeString(file, "regent.postgres.settings.work_mem = 5MB\n", StandardOpenOption.APPEND);
-    assertThat(types(trial, 0, "reload").out()).contains("work_mem = 5MB is in force");
-    assertThat(types(trial, 1, "config", "set", "work_mem", "much").err())
+    assertThat(exec(cluster, 0, "reload").out()).contains("work_mem = 5MB is in force");
+    assertThat(exec(cluster, 1, "config", "set", "work_mem", "much").err())
         .contains("nothing was changed: pg-1, pg-2: PostgreSQL reports: invalid value");
 
     standby.stop();
     Files.writeString(file, "regent.postgres.settings.jit = off\n", StandardOpenOption.APPEND);
-    assertThat(types(trial, 0, "config", "set", "work_mem", "7MB").out())
+    assertThat(exec(cluster, 0, "config", "set", "work_mem", "7MB").out())
         .contains("= 7MB (cluster setting); it overrides 5MB", standby.name() + ": it does not");
-    assertThat(shown(trial, primary, "select current_setting('work_mem')")).isEqualTo("7MB");
-    assertThat(shown(trial, primary, "select source from pg_settings where name = 'jit'"))
+    assertThat(shown(cluster, primary, "select current_setting('work_mem')")).isEqualTo("7MB");
+    assertThat(shown(cluster, primary, "select source from pg_settings where name = 'jit'"))
         .as("an edit of the file waits for regent reload")
         .isEqualTo("default");
 
     standby.start();
-    Status before = trial.redundant();
-    trial.await("the standby has it", now -> shown(trial, standby, "show work_mem").equals("7MB"));
-    Member killed = trial.primary();
+    Status before = cluster.awaitRedundant();
+    cluster.await(
+        "the standby has it", now -> shown(cluster, standby, "show work_mem").equals("7MB"));
+    Member killed = cluster.primary();
     killed.kill();
-    trial.await("the standby serves", now -> now.servedAfter(before));
+    cluster.await("the standby serves", now -> now.servedAfter(before));
     killed.start();
-    trial.redundant();
+    cluster.awaitRedundant();
 
-    assertThat(types(trial, 0, "config", "set", "max_worker_processes", "9").out())
+    assertThat(exec(cluster, 0, "config", "set", "max_worker_processes", "9").out())
         .contains("needs a restart of PostgreSQL; now 8");
-    assertThat(types(trial, 0, "config", "set", "timing.lease", "9s").out())
+    assertThat(exec(cluster, 0, "config", "set", "timing.lease", "9s").out())
         .contains("arbiter, pg-1, pg-2: timing.lease = 9s (cluster setting)")
         .doesNotContain("needs");
-    assertThat(types(trial, 0, "config", "show").out())
+    assertThat(exec(cluster, 0, "config", "show").out())
         .contains(
             "pg-1, pg-2: postgres.settings.work_mem = 7MB (cluster setting); it overrides 5MB",
             "pg-1, pg-2: postgres.settings.max_worker_processes = 9 (cluster setting) needs a");
-    String history = types(trial, 0, "history").out();
+    String history = exec(cluster, 0, "history").out();
     assertThat(history).contains("command: config set postgres.settings.work_mem");
     assertThat(history.lines())
         .filteredOn(line -> line.contains("postgres.settings.work_mem is stored as \"7MB\""))
         .map(line -> line.split(" +", -1)[2])
         .containsExactlyInAnyOrder("pg-1", "pg-2", "arbiter");
-    assertThat(types(trial, 0, "reload").out()).contains("7MB is set by regent config set");
+    assertThat(exec(cluster, 0, "reload").out()).contains("7MB is set by regent config set");
 
-    assertThat(new Operator(trial.cluster(), "arbiter").types("doctor", "--json").out())
+    assertThat(new Operator(cluster.processes(), "arbiter").exec("doctor", "--json").out())
         .contains("findings")
         .doesNotContain("CLUSTER_SETTING_NOT_APPLIED", "PASSWORDS_DIFFER", "SETTINGS_DIFFER");
 
-    types(trial, 0, "config", "unset", "work_mem");
-    assertThat(shown(trial, trial.primary(), "show work_mem")).isEqualTo("5MB");
+    exec(cluster, 0, "config", "unset", "work_mem");
+    assertThat(shown(cluster, cluster.primary(), "show work_mem")).isEqualTo("5MB");
   }
 
-  private static Outcome types(TestCluster trial, int status, String... words) throws Exception {
-    Outcome outcome = new Operator(trial.cluster(), "arbiter").types(words);
+  private static Outcome exec(ProcessCluster cluster, int status, String... words)
+      throws Exception {
+    Outcome outcome = new Operator(cluster.processes(), "arbiter").exec(words);
     LOG.info("regent {}:\n{}{}", String.join(" ", words), outcome.out(), outcome.err());
     assertThat(outcome.status()).as("%s", outcome).isEqualTo(status);
     return outcome;
   }
 
   /** Returns the query's result, or the error if the member accepts no connections yet. */
-  private static String shown(TestCluster trial, Member member, String query) {
-    try (Client client = Client.superuser(member, "postgres", trial.cluster().passwordFile())) {
+  private static String shown(ProcessCluster cluster, Member member, String query) {
+    try (SqlSession client =
+        SqlSession.superuser(member, "postgres", cluster.processes().passwordFile())) {
       return client.text(query);
     } catch (SQLException e) {
       return e.toString();

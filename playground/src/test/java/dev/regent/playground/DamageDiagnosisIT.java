@@ -26,19 +26,19 @@ import org.junit.jupiter.api.TestInfo;
 @OnPlayground(patient = true, shared = true)
 @Area("diagnosis")
 final class DamageDiagnosisIT {
-  private TestCluster trial;
-  private Cluster cluster;
+  private ProcessCluster cluster;
+  private Cluster processes;
   private Drill drill;
   private Member primary;
   private Member standby;
 
   @BeforeEach
-  void begin(TestCluster lent, TestInfo test) {
-    trial = lent;
-    cluster = trial.cluster();
-    drill = new Drill(trial, test);
-    primary = trial.primary();
-    standby = trial.standby();
+  void begin(ProcessCluster lent, TestInfo test) {
+    cluster = lent;
+    processes = cluster.processes();
+    drill = new Drill(cluster, test);
+    primary = cluster.primary();
+    standby = cluster.standby();
   }
 
   @AfterEach
@@ -63,49 +63,49 @@ final class DamageDiagnosisIT {
   @Test
   void theStandbyHasADamagedControlFile() throws Exception {
     standby.kill();
-    Files.write(trial.file(standby, "data/global/pg_control"), new byte[8192]);
+    Files.write(cluster.file(standby, "data/global/pg_control"), new byte[8192]);
     standby.start();
     deleteTheDataThatIsSetAside();
   }
 
   @Test
   void aPowerCutDestroysTheWalOfTheStandby() throws Exception {
-    List.of(cluster.member("arbiter"), primary, standby).forEach(Member::kill);
-    try (Stream<Path> files = Files.list(trial.file(standby, "data/pg_wal"))) {
+    List.of(processes.member("arbiter"), primary, standby).forEach(Member::kill);
+    try (Stream<Path> files = Files.list(cluster.file(standby, "data/pg_wal"))) {
       for (Path segment : files.filter(it -> it.toString().matches(".*/[0-9A-F]{24}")).toList()) {
         Files.delete(segment);
       }
     }
-    cluster.start();
+    processes.start();
     deleteTheDataThatIsSetAside();
   }
 
   @Test
   void thePrimaryRemovesWalThatTheStandbyNeeds() throws Exception {
-    trial.run("config set max_slot_wal_keep_size 1MB");
-    trial.run("config set wal_keep_size 0");
-    trial.stopStandby(standby);
+    cluster.run("config set max_slot_wal_keep_size 1MB");
+    cluster.run("config set wal_keep_size 0");
+    cluster.stopStandby(standby);
     for (int i = 0; i < 4; i++) {
-      trial.sql(primary, "select pg_create_restore_point('filler'), pg_switch_wal(); checkpoint");
+      cluster.sql(primary, "select pg_create_restore_point('filler'), pg_switch_wal(); checkpoint");
     }
     standby.start();
     drill.expectInStatus(STANDBY_NOT_STREAMING, "no longer has the WAL", standby);
-    trial.run("config unset max_slot_wal_keep_size");
-    trial.run("config unset wal_keep_size");
+    cluster.run("config unset max_slot_wal_keep_size");
+    cluster.run("config unset wal_keep_size");
     drill.expectHealthy();
   }
 
   @Test
   void thePrimaryIsKilledWithAnAsynchronousCommit(TestInfo test) throws Exception {
     drill.expectHealthy(); // The client's rows would be lost with this commit level.
-    trial.run("config set replication.synchronous-commit local");
+    cluster.run("config set replication.synchronous-commit local");
     Members.holdBackWal(primary);
-    trial.sql(primary, "set synchronous_commit = local; create table only_there ()");
+    cluster.sql(primary, "set synchronous_commit = local; create table only_there ()");
     primary.kill();
-    trial.await("the standby serves", now -> now.serves(standby.name()));
-    trial.run("config unset replication.synchronous-commit");
+    cluster.await("the standby serves", now -> now.serves(standby.name()));
+    cluster.run("config unset replication.synchronous-commit");
     primary.start();
-    drill = new Drill(trial, test);
+    drill = new Drill(cluster, test);
     drill.expect(WAL_KEPT, "rm -r", primary);
     deletePrintedFolder();
     drill.expectHealthy();
@@ -113,45 +113,45 @@ final class DamageDiagnosisIT {
 
   @Test
   void thePrimaryReturnsWithTheDataOfTheStoppedStandby() throws Exception {
-    FormerServer directory = new FormerServer(cluster, primary);
-    trial.stopStandby(standby);
+    UnmanagedServer directory = new UnmanagedServer(processes, primary);
+    cluster.stopStandby(standby);
     primary.stop();
     directory.putAside();
-    directory.copyFrom(new FormerServer(cluster, standby));
+    directory.copyFrom(new UnmanagedServer(processes, standby));
     primary.start();
     drill.expect(PRIMARY_DATA_MISSING, "data disk is mounted", primary);
     primary.stop();
     directory.putBack();
-    cluster.start();
+    processes.start();
     drill.expectHealthy();
   }
 
   @Test
   void theKeyOfTheStandbyIsEmpty() throws Exception {
-    Path key = cluster.folder().resolve("certificates/%s/member.key".formatted(standby.name()));
+    Path key = processes.folder().resolve("certificates/%s/member.key".formatted(standby.name()));
     Files.write(key, new byte[0]);
     drill.expectFromDoctor(CERTIFICATE_INVALID, "with regent certificates", standby);
-    certify(standby, cluster.folder().resolve("certificates"));
+    certify(standby, processes.folder().resolve("certificates"));
     drill.expectHealthy();
   }
 
   @Test
   void theArbiterHasACertificateOfAnotherAuthority() throws Exception {
-    Member arbiter = cluster.member("arbiter");
-    Path own = cluster.folder().resolve("certificates");
-    Path foreign = trial.file(arbiter, "foreign");
+    Member arbiter = processes.member("arbiter");
+    Path own = processes.folder().resolve("certificates");
+    Path foreign = cluster.file(arbiter, "foreign");
     certify(arbiter, foreign);
     arbiter.kill();
     run("cp", "-a", foreign.resolve("arbiter").toString(), own.toString());
     arbiter.start();
-    trial.await("the arbiter runs", now -> now.row("arbiter").isPresent());
+    cluster.await("the arbiter runs", now -> now.row("arbiter").isPresent());
     drill.expectFromDoctor(CERTIFICATE_INVALID, "another certificate authority", arbiter);
     certify(arbiter, own);
     drill.expectHealthy();
   }
 
   private void deleteSharedMemory(Member member) throws IOException {
-    for (Path segment : new DamageTargets(cluster, member, "").sharedMemory()) {
+    for (Path segment : new DamageTargets(processes, member, "").sharedMemory()) {
       Files.delete(segment);
     }
   }
@@ -164,15 +164,16 @@ final class DamageDiagnosisIT {
   }
 
   private void deletePrintedFolder() {
-    run("rm", "-r", drill.printed(Pattern.quote(cluster.folder().toString()) + "/[^;\\s]+"));
+    run("rm", "-r", drill.printed(Pattern.quote(processes.folder().toString()) + "/[^;\\s]+"));
   }
 
   /** Only the operator knows the folder that has the authority's key. */
   private void certify(Member member, Path authority) throws Exception {
-    trial.run("certificates --folder=%s --member=%s=127.0.0.1".formatted(authority, member.name()));
+    cluster.run(
+        "certificates --folder=%s --member=%s=127.0.0.1".formatted(authority, member.name()));
   }
 
   private void run(String... command) {
-    cluster.plan().account().check(List.of(command));
+    processes.plan().account().check(List.of(command));
   }
 }

@@ -7,9 +7,9 @@ import dev.regent.playground.DamageTargets.Group;
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.machine.Pause;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -108,8 +108,8 @@ final class DamageTrial implements AutoCloseable {
     BROKEN
   }
 
-  private final TestCluster trial;
-  private final Cluster cluster;
+  private final ProcessCluster cluster;
+  private final Cluster processes;
   private String database = "";
   private String table = "";
   private final Set<Integer> acknowledged = new HashSet<>();
@@ -117,17 +117,17 @@ final class DamageTrial implements AutoCloseable {
   private String lastFailure = "";
 
   DamageTrial(OnPlayground wanted) {
-    trial = TestCluster.open(wanted);
-    cluster = trial.cluster();
+    cluster = ProcessCluster.open(wanted);
+    processes = cluster.processes();
   }
 
   /** Waits for the cluster, and creates the table. */
   void prepare() throws SQLException, IOException, InterruptedException {
-    cluster.start();
-    trial.redundant();
+    processes.start();
+    cluster.awaitRedundant();
     // This creates the file of the cluster settings.
-    new Operator(cluster, "arbiter").types("config", "set", "work_mem", "5MB");
-    try (Client client = Client.of(trial.primary(), cluster.passwordFile())) {
+    new Operator(processes, "arbiter").exec("config", "set", "work_mem", "5MB");
+    try (SqlSession client = SqlSession.of(cluster.primary(), processes.passwordFile())) {
       client.run("create table numbers (number int primary key, note text default 'acknowledged')");
       client.run(
           "insert into numbers select generate_series(1, %d); analyze numbers"
@@ -147,23 +147,23 @@ final class DamageTrial implements AutoCloseable {
     if (reach != Reach.ONE_MEMBER) {
       return runWithSecondCopy(reach, random);
     }
-    long epoch = trial.redundant().epoch();
+    long epoch = cluster.awaitRedundant().epoch();
     boolean primary = random.nextBoolean();
-    Member victim = primary ? trial.primary() : trial.standby();
+    Member victim = primary ? cluster.primary() : cluster.standby();
     String copy = copyOf(victim);
     switch (moment) {
       case RUNNING -> {}
       case STOPPED -> victim.stop();
       case KILLED -> victim.kill();
-      case POWER_CUT -> cluster.members().parallelStream().forEach(Member::kill);
+      case POWER_CUT -> processes.members().parallelStream().forEach(Member::kill);
     }
     int serverLog = read(victim.postgresLog()).length();
     int nodeLog = read(victim.log()).length();
-    DamageTargets targets = new DamageTargets(cluster, victim, database);
+    DamageTargets targets = new DamageTargets(processes, victim, database);
     Path file = targets.draw(random);
     FileDamage damage = FileDamage.inflict(file, targets.home(), random);
     Set<Integer> stored = storedRows();
-    cluster.start();
+    processes.start();
     Health health = awaitIntact();
     Optional<String> error =
         SERVER_ERROR
@@ -202,17 +202,20 @@ final class DamageTrial implements AutoCloseable {
             && ((health != Health.ROWS_MISSING
                     && cleanUp(damage, targets.group(file), cloned, victim))
                 || replace(victim))
-            && (!primary || error.isEmpty() || cluster.status().epoch() == epoch || restartBoth());
-    return new Result(outcome, description.replace(cluster.folder() + "/", ""), isReusable);
+            && (!primary
+                || error.isEmpty()
+                || processes.status().epoch() == epoch
+                || restartBoth());
+    return new Result(outcome, description.replace(processes.folder() + "/", ""), isReusable);
   }
 
   /** Damages the primary and the standby, or the primary from which the standby is then cloned. */
   private Result runWithSecondCopy(Reach reach, Random random)
       throws IOException, InterruptedException {
-    Member primary = trial.primary();
-    Member standby = trial.standby();
-    DamageTargets first = new DamageTargets(cluster, primary, database);
-    DamageTargets second = new DamageTargets(cluster, standby, database);
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
+    DamageTargets first = new DamageTargets(processes, primary, database);
+    DamageTargets second = new DamageTargets(processes, standby, database);
     String copy = copyOf(primary);
     boolean isRunning = random.nextBoolean();
     if (!isRunning) {
@@ -231,10 +234,10 @@ final class DamageTrial implements AutoCloseable {
       damages.add(FileDamage.inflict(other, second.home(), random));
     }
     Set<Integer> stored = storedRows();
-    cluster.start();
+    processes.start();
     if (reach == Reach.SOURCE_OF_A_CLONE) {
-      new Operator(cluster, standby.name())
-          .types("reinit", standby.name(), "--force", "--yes", "--timeout=30");
+      new Operator(processes, standby.name())
+          .exec("reinit", standby.name(), "--force", "--yes", "--timeout=30");
     }
     Health health = awaitIntact(SHARED_DAMAGE_TIMEOUT);
     boolean isNoticed = SERVER_ERROR.matcher(after(primary.postgresLog(), logged)).find();
@@ -250,7 +253,7 @@ final class DamageTrial implements AutoCloseable {
     boolean isReusable =
         isKept
             && outcome == Outcome.UNNOTICED
-            && trial.primary().equals(primary)
+            && cluster.primary().equals(primary)
             && copyOf(primary).equals(copy)
             && cleanUp(damages.getFirst(), first.group(file), false, primary)
             && replace(standby);
@@ -263,14 +266,14 @@ final class DamageTrial implements AutoCloseable {
                 health == Health.INTACT && isKept ? "" : " | " + lastFailure);
     return new Result(
         isKept ? outcome : Outcome.NEITHER,
-        description.replace(cluster.folder() + "/", ""),
+        description.replace(processes.folder() + "/", ""),
         isReusable);
   }
 
   private Set<Integer> storedRows() throws IOException {
     Set<Integer> rows =
         StoredRows.of(
-            cluster.members().stream().map(it -> cluster.folder().resolve(it.name())).toList(),
+            processes.members().stream().map(it -> processes.folder().resolve(it.name())).toList(),
             table);
     rows.retainAll(acknowledged);
     return rows;
@@ -287,7 +290,7 @@ final class DamageTrial implements AutoCloseable {
   }
 
   private Stream<Finding> findings() {
-    return cluster.status().members().values().stream().flatMap(row -> row.findings().stream());
+    return processes.status().members().values().stream().flatMap(row -> row.findings().stream());
   }
 
   private boolean isReported() {
@@ -299,19 +302,19 @@ final class DamageTrial implements AutoCloseable {
 
   /** Makes the nodes forget their last switchover, which would delay the next repair. */
   private boolean restartBoth() throws IOException {
-    List<Member> both = List.of(trial.standby(), trial.primary());
+    List<Member> both = List.of(cluster.standby(), cluster.primary());
     for (Member member : both) {
       member.stop();
-      Files.deleteIfExists(trial.file(member, "data/regent.switched-over"));
+      Files.deleteIfExists(cluster.file(member, "data/regent.switched-over"));
     }
-    cluster.start();
+    processes.start();
     return awaitIntact() == Health.INTACT;
   }
 
   /** Removes what is left of a damage, so that the next one is the only one. */
   private boolean cleanUp(FileDamage damage, Group group, boolean cloned, Member victim)
       throws IOException {
-    Path home = cluster.folder().resolve(victim.name());
+    Path home = processes.folder().resolve(victim.name());
     delete(home.resolve("data.kept"));
     if (cloned && damage.path.startsWith(home.resolve("data"))) {
       return true;
@@ -326,8 +329,8 @@ final class DamageTrial implements AutoCloseable {
   /** Lets the member clone the other one, which is faster than creating a new cluster. */
   private boolean replace(Member member) throws IOException {
     member.stop();
-    delete(cluster.folder().resolve(member.name()).resolve("data"));
-    delete(cluster.folder().resolve(member.name()).resolve("data.kept"));
+    delete(processes.folder().resolve(member.name()).resolve("data"));
+    delete(processes.folder().resolve(member.name()).resolve("data.kept"));
     member.start();
     return awaitIntact() == Health.INTACT;
   }
@@ -347,7 +350,7 @@ final class DamageTrial implements AutoCloseable {
   }
 
   private String copyOf(Member member) {
-    return read(cluster.folder().resolve(member.name()).resolve("data/regent.copy"))
+    return read(processes.folder().resolve(member.name()).resolve("data/regent.copy"))
         .lines()
         .findFirst()
         .orElse("");
@@ -357,8 +360,8 @@ final class DamageTrial implements AutoCloseable {
    * Runs the first command in the doctor's finding about this file, and returns whether it helped.
    */
   private boolean followsAdvice(Member victim, Path file) throws IOException, InterruptedException {
-    Operator operator = new Operator(cluster, victim.name());
-    Operator.Outcome doctor = operator.types("doctor", "--json");
+    Operator operator = new Operator(processes, victim.name());
+    Operator.Outcome doctor = operator.exec("doctor", "--json");
     lastFailure += " | " + (doctor.out() + doctor.err()).replaceAll("\\s+", " ");
     for (JsonNode finding : doctor.json().path("findings")) {
       Matcher command = COMMAND.matcher(finding.path("remedy").asText());
@@ -366,11 +369,11 @@ final class DamageTrial implements AutoCloseable {
         List<String> words = new ArrayList<>(List.of(command.group(1).split(" ", -1)));
         if (words.contains(
             "certificates")) { // Only the operator knows where the authority's key is.
-          words.add("--folder=" + cluster.folder().resolve("certificates"));
+          words.add("--folder=" + processes.folder().resolve("certificates"));
           words.add("--member=%s=127.0.0.1".formatted(victim.name()));
         }
-        operator.types(words.toArray(String[]::new));
-        cluster.start();
+        operator.exec(words.toArray(String[]::new));
+        processes.start();
         return awaitIntact() == Health.INTACT;
       }
     }
@@ -385,16 +388,16 @@ final class DamageTrial implements AutoCloseable {
   private Health awaitIntact(Duration timeout) {
     long end = System.nanoTime() + timeout.toNanos();
     long lagEnd = Long.MAX_VALUE;
-    while (System.nanoTime() < end && cluster.members().stream().allMatch(Member::runs)) {
+    while (System.nanoTime() < end && processes.members().stream().allMatch(Member::runs)) {
       if (findings().anyMatch(it -> it.meaning().contains("no repair would help"))) {
         break;
       }
       try {
-        Status status = cluster.status();
+        Status status = processes.status();
         lastFailure = "the cluster is not redundant";
-        Optional<Member> primary = status.primary().filter(status::serves).map(cluster::member);
+        Optional<Member> primary = status.primary().filter(status::serves).map(processes::member);
         Optional<Member> standby =
-            status.inSync().stream().filter(status::canTakeOver).map(cluster::member).findFirst();
+            status.inSync().stream().filter(status::canTakeOver).map(processes::member).findFirst();
         if (primary.isPresent() && standby.isPresent() && status.members().size() == 3) {
           if (!hasAllRows(primary.get())) {
             return Health.ROWS_MISSING;
@@ -407,7 +410,7 @@ final class DamageTrial implements AutoCloseable {
             }
           } else {
             checkpoint(primary.get(), standby.get());
-            if (isHealthy(cluster.status(), status)) {
+            if (isHealthy(processes.status(), status)) {
               return Health.INTACT;
             }
           }
@@ -415,7 +418,7 @@ final class DamageTrial implements AutoCloseable {
       } catch (SQLException e) {
         lastFailure = String.valueOf(e.getMessage());
       }
-      Pause.of(POLL_INTERVAL);
+      Await.elapse(POLL_INTERVAL);
     }
     return Health.BROKEN;
   }
@@ -431,7 +434,7 @@ final class DamageTrial implements AutoCloseable {
 
   /** Reads the table directly and through its index. */
   private boolean hasAllRows(Member member) throws SQLException {
-    try (Client client = Client.of(member, cluster.passwordFile())) {
+    try (SqlSession client = SqlSession.of(member, processes.passwordFile())) {
       for (String off : List.of("enable_indexscan", "enable_seqscan")) {
         client.run("reset all; set enable_bitmapscan = off; set %s = off".formatted(off));
         String all =
@@ -450,7 +453,7 @@ final class DamageTrial implements AutoCloseable {
   }
 
   private void write(Member primary) throws SQLException {
-    try (Client client = Client.of(primary, cluster.passwordFile())) {
+    try (SqlSession client = SqlSession.of(primary, processes.passwordFile())) {
       client.run("insert into numbers values (%d)".formatted(++lastRow));
       acknowledged.add(lastRow);
     }
@@ -459,7 +462,7 @@ final class DamageTrial implements AutoCloseable {
   /** Makes both servers write their files. A commit follows, which only the next damage can hit. */
   private void checkpoint(Member primary, Member standby) throws SQLException {
     for (Member member : List.of(primary, standby)) {
-      try (Client client = Client.superuser(member, "postgres", cluster.passwordFile())) {
+      try (SqlSession client = SqlSession.superuser(member, "postgres", processes.passwordFile())) {
         client.run("checkpoint");
       }
       write(primary);
@@ -481,11 +484,11 @@ final class DamageTrial implements AutoCloseable {
   }
 
   void keepEvidence() {
-    trial.keepEvidence();
+    cluster.keepEvidence();
   }
 
   @Override
   public void close() {
-    trial.close();
+    cluster.close();
   }
 }

@@ -33,19 +33,19 @@ import org.junit.jupiter.api.TestInfo;
 @OnPlayground(patient = true, shared = true)
 @Area("diagnosis")
 final class DatabaseDiagnosisIT {
-  private TestCluster trial;
-  private Cluster cluster;
+  private ProcessCluster cluster;
+  private Cluster processes;
   private Drill drill;
   private Member primary;
   private Member standby;
 
   @BeforeEach
-  void begin(TestCluster lent, TestInfo test) {
-    trial = lent;
-    cluster = trial.cluster();
-    drill = new Drill(trial, test);
-    primary = trial.primary();
-    standby = trial.standby();
+  void begin(ProcessCluster lent, TestInfo test) {
+    cluster = lent;
+    processes = cluster.processes();
+    drill = new Drill(cluster, test);
+    primary = cluster.primary();
+    standby = cluster.standby();
   }
 
   @AfterEach
@@ -55,14 +55,14 @@ final class DatabaseDiagnosisIT {
 
   @Test
   void aTransactionLocksTheCatalogsThatLoginsRead() throws Exception {
-    try (Client session = Client.superuser(primary, "app", cluster.passwordFile())) {
+    try (SqlSession session = SqlSession.superuser(primary, "app", processes.passwordFile())) {
       long pid = Long.parseLong(session.text("select pg_backend_pid()"));
       session.run("begin; lock table pg_authid, pg_database, pg_proc in access exclusive mode");
       drill.expect(LOGIN_FAILED, "locked a system catalog", primary);
       assertThat(Path.of("/proc/%d/cmdline".formatted(pid)))
           .content()
           .contains(drill.printed("idle in transaction"));
-      cluster
+      processes
           .plan()
           .account()
           .check(List.of("sh", "-c", drill.printed("kill PID").replace("PID", "" + pid)));
@@ -72,8 +72,8 @@ final class DatabaseDiagnosisIT {
 
   @Test
   void aReplicationSlotIsForgotten() throws Exception {
-    trial.sql(primary, "select pg_create_physical_replication_slot('forgotten', true)");
-    trial.sql(
+    cluster.sql(primary, "select pg_create_physical_replication_slot('forgotten', true)");
+    cluster.sql(
         primary,
         "select pg_logical_emit_message(false, 'x', repeat('x', 16 << 20)) from generate_series(1, 7)");
     drill.expectFromDoctor(SLOT_RETAINS_WAL, "no consumer is connected", primary);
@@ -83,29 +83,29 @@ final class DatabaseDiagnosisIT {
 
   @Test
   void aTableIsUnlogged() throws Exception {
-    Path psql = cluster.plan().postgres().folder().resolve("psql");
+    Path psql = processes.plan().postgres().folder().resolve("psql");
     assumeTrue(Files.isExecutable(psql), "SKIPPED: this PostgreSQL has no psql");
-    trial.sql(primary, "create unlogged table \"Cart\" as select 1 as item; checkpoint");
+    cluster.sql(primary, "create unlogged table \"Cart\" as select 1 as item; checkpoint");
     drill.expectFromDoctor(UNLOGGED_TABLES, "in psql on the primary", primary);
     String paste =
         "printf '%%s\\n' \"$1\" | PGPASSWORD=$(cat %s) %s -X -v ON_ERROR_STOP=1 postgresql://postgres@%s/postgres"
             .formatted(
-                cluster.passwordFile().resolveSibling("superuser"),
+                processes.passwordFile().resolveSibling("superuser"),
                 psql,
                 primary.postgresAddress());
-    cluster
+    processes
         .plan()
         .account()
         .check(List.of("sh", "-c", paste, "sh", drill.printed("\\\\connect .*")));
     drill.expectHealthy();
-    try (Client client = Client.superuser(standby, "app", cluster.passwordFile())) {
+    try (SqlSession client = SqlSession.superuser(standby, "app", processes.passwordFile())) {
       assertThat(client.text("select item from \"Cart\"")).isEqualTo("1");
     }
   }
 
   @Test
   void aPasswordExpiresSoon() throws Exception {
-    trial.sql(
+    cluster.sql(
         primary,
         "create role \"Report\" login valid until '%s'"
             .formatted(Instant.now().plus(Duration.ofDays(5))));
@@ -116,8 +116,8 @@ final class DatabaseDiagnosisIT {
 
   @Test
   void databasesRejectConnections() throws Exception {
-    trial.sql(primary, "create database \"Shop\" connection limit 0");
-    trial.sql(primary, "alter database postgres allow_connections false");
+    cluster.sql(primary, "create database \"Shop\" connection limit 0");
+    cluster.sql(primary, "alter database postgres allow_connections false");
     drill.expectFromDoctor(DATABASE_REJECTS_CONNECTIONS, "", primary);
     drill.runPrintedSql(primary, "ALTER DATABASE .*");
     drill.expectHealthy();
@@ -125,7 +125,7 @@ final class DatabaseDiagnosisIT {
 
   @Test
   void theRolesOfRegentAreLockedOut() throws Exception {
-    trial.sql(
+    cluster.sql(
         primary,
         """
         alter role regent nologin; alter role replicator nologin password 'another';
@@ -137,19 +137,19 @@ final class DatabaseDiagnosisIT {
 
   @Test
   void commitsNeedMoreConfirmationsThanThereAreStandbys() throws Exception {
-    String configuration = Files.readString(cluster.configuration());
-    trial.configure("regent.replication.confirmations = 2");
-    trial.run("reload");
+    String configuration = Files.readString(processes.configuration());
+    cluster.configure("regent.replication.confirmations = 2");
+    cluster.run("reload");
     drill.expectFromDoctor(
         TOO_MANY_CONFIRMATIONS, "lower replication.confirmations", primary, standby);
-    Files.writeString(cluster.configuration(), configuration);
-    trial.run("reload");
+    Files.writeString(processes.configuration(), configuration);
+    cluster.run("reload");
     drill.expectHealthy();
   }
 
   @Test
   void aShortPauseIdleConnectionsAndOrdinaryAdministrationAreNoProblem() throws Exception {
-    long epoch = trial.redundant().epoch();
+    long epoch = cluster.awaitRedundant().epoch();
     List<Socket> sockets = new ArrayList<>();
     try {
       for (String address : List.of(primary.postgresAddress(), primary.managementAddress())) {
@@ -159,7 +159,7 @@ final class DatabaseDiagnosisIT {
         }
         sockets.getLast().getOutputStream().write(new byte[] {-1, -1, -1, -1, '\n'});
       }
-      trial.sql(primary, "create role passing; reindex table pg_class; drop role passing");
+      cluster.sql(primary, "create role passing; reindex table pg_class; drop role passing");
       primary.freeze();
       primary.thaw();
       drill.expectHealthy();
@@ -168,16 +168,16 @@ final class DatabaseDiagnosisIT {
         socket.close();
       }
     }
-    assertThat(trial.redundant().epoch()).isEqualTo(epoch);
+    assertThat(cluster.awaitRedundant().epoch()).isEqualTo(epoch);
   }
 
   @Test
   void aLongLeaseOutlastsItsSetting() throws Exception {
-    trial.run("config set timing.lease 40s");
-    trial.await(
+    cluster.run("config set timing.lease 40s");
+    cluster.await(
         "the primary has the long lease",
         now -> now.row(primary.name()).flatMap(MemberRow::leaseLeftMillis).orElse(0L) > 30_000);
-    trial.run("config unset timing.lease");
+    cluster.run("config unset timing.lease");
     drill.expectInStatus(FAILOVER_SLOW, "");
     drill.expectHealthy();
   }

@@ -46,20 +46,20 @@ final class DebianToolsIT {
   }
 
   @Test
-  void barmanRestoresAndPgBadgerReportsWhatHappenedOnBothPrimariesWhilePgCronRuns(TestCluster trial)
-      throws Exception {
-    Cluster cluster = trial.cluster();
-    Path binaries = cluster.plan().postgres().folder();
+  void barmanRestoresAndPgBadgerReportsWhatHappenedOnBothPrimariesWhilePgCronRuns(
+      ProcessCluster cluster) throws Exception {
+    Cluster processes = cluster.processes();
+    Path binaries = processes.plan().postgres().folder();
     assumeTrue(
         Files.isExecutable(Path.of("/usr/bin/barman"))
             && Files.isExecutable(Path.of("/usr/bin/pgbadger"))
             && Files.exists(binaries.resolveSibling("lib").resolve("pg_cron.so")),
         "SKIPPED: needs Debian's barman, pgbadger and postgresql-VERSION-cron");
-    Files.writeString(cluster.configuration(), SETTINGS, StandardOpenOption.APPEND);
-    cluster.start();
-    Member first = trial.primary();
-    Member second = trial.standby();
-    try (Client admin = superuser(trial, first)) {
+    Files.writeString(processes.configuration(), SETTINGS, StandardOpenOption.APPEND);
+    processes.start();
+    Member first = cluster.primary();
+    Member second = cluster.standby();
+    try (SqlSession admin = superuser(cluster, first)) {
       admin.run("create role barman login superuser replication password 'secret'");
       admin.run(
           "create extension pg_cron; create table tick (port int); create table sale (name text)");
@@ -68,39 +68,41 @@ final class DebianToolsIT {
               + " current_setting('port')::int$$)");
       admin.run("select pg_sleep(0.2) as slow_before");
     }
-    configureBarman(cluster, binaries);
+    configureBarman(processes, binaries);
 
-    Process receiver = receiveWal(trial, first);
-    archiveWal(cluster);
-    barman(cluster, "backup", "regent");
-    archiveWal(cluster);
-    assertThat(barman(cluster, "check", "regent")).doesNotContain("FAILED");
-    Status before = trial.redundant();
-    try (Client admin = superuser(trial, first)) {
+    Process receiver = receiveWal(cluster, first);
+    archiveWal(processes);
+    barman(processes, "backup", "regent");
+    archiveWal(processes);
+    assertThat(barman(processes, "check", "regent")).doesNotContain("FAILED");
+    Status before = cluster.awaitRedundant();
+    try (SqlSession admin = superuser(cluster, first)) {
       assertThat(admin.text("select sync_state from pg_stat_replication where usename = 'barman'"))
           .isEqualTo("async");
       admin.run("insert into sale values ('before')");
     }
     first.kill();
 
-    trial.await("the standby serves", now -> now.servedAfter(before));
+    cluster.await("the standby serves", now -> now.servedAfter(before));
     assertThat(receiver.waitFor(1, TimeUnit.MINUTES)).isTrue();
-    receiveWal(trial, second); // In production, barman cron restarts it within a minute.
-    try (Client admin = superuser(trial, second)) {
+    receiveWal(cluster, second); // In production, barman cron restarts it within a minute.
+    try (SqlSession admin = superuser(cluster, second)) {
       admin.run("insert into sale select 'after' as slow_after from pg_sleep(0.2)");
     }
     await(
-        trial, second, "select exists(select from tick where port = current_setting('port')::int)");
-    archiveWal(cluster);
+        cluster,
+        second,
+        "select exists(select from tick where port = current_setting('port')::int)");
+    archiveWal(processes);
 
-    assertThat(restoredRows(cluster, binaries)).isEqualTo("after,before");
+    assertThat(restoredRows(processes, binaries)).isEqualTo("after,before");
     assertThat(
             run(
-                cluster,
+                processes,
                 "pgbadger",
                 "--quiet",
                 "--pid-dir",
-                home(cluster).toString(),
+                home(processes).toString(),
                 "--format",
                 "stderr",
                 "--extension",
@@ -113,16 +115,16 @@ final class DebianToolsIT {
   }
 
   /** Writes the configuration that the manual shows. */
-  private static void configureBarman(Cluster cluster, Path binaries) throws IOException {
+  private static void configureBarman(Cluster processes, Path binaries) throws IOException {
     String hosts =
         "host=127.0.0.1,127.0.0.1 port=%s user=barman password=secret target_session_attrs=primary"
             .formatted(
-                cluster.dataMembers().stream()
+                processes.dataMembers().stream()
                     .map(member -> member.postgresAddress().split(":", -1)[1])
                     .collect(Collectors.joining(",")));
-    cluster.plan().account().makeFolder(home(cluster));
+    processes.plan().account().makeFolder(home(processes));
     Files.writeString(
-        home(cluster).resolve("barman.conf"),
+        home(processes).resolve("barman.conf"),
         """
         [barman]
         barman_user = %s
@@ -138,34 +140,34 @@ final class DebianToolsIT {
         slot_name = barman
         create_slot = auto
         """
-            .formatted(cluster.plan().account().name(), home(cluster), binaries, hosts));
+            .formatted(processes.plan().account().name(), home(processes), binaries, hosts));
   }
 
-  private Process receiveWal(TestCluster trial, Member primary) throws IOException {
+  private Process receiveWal(ProcessCluster cluster, Member primary) throws IOException {
     Process receiver =
         start(
-            trial.cluster(),
-            home(trial.cluster()).resolve("receive-wal.log"),
-            barmanCommand(trial.cluster(), "receive-wal", "regent"));
+            cluster.processes(),
+            home(cluster.processes()).resolve("receive-wal.log"),
+            barmanCommand(cluster.processes(), "receive-wal", "regent"));
     await(
-        trial,
+        cluster,
         primary,
         "select exists(select from pg_stat_replication where usename = 'barman' and state"
             + " = 'streaming')");
     return receiver;
   }
 
-  private void archiveWal(Cluster cluster) throws Exception {
-    barman(cluster, "switch-wal", "--force", "--archive", "--archive-timeout", "60", "regent");
+  private void archiveWal(Cluster processes) throws Exception {
+    barman(processes, "switch-wal", "--force", "--archive", "--archive-timeout", "60", "regent");
   }
 
   /** Restores the backup, replays all archived WAL in single-user mode, and reads the table. */
-  private String restoredRows(Cluster cluster, Path binaries) throws Exception {
-    Path restored = home(cluster).resolve("restored");
-    barman(cluster, "recover", "--target-tli", "latest", "regent", "latest", restored.toString());
+  private String restoredRows(Cluster processes, Path binaries) throws Exception {
+    Path restored = home(processes).resolve("restored");
+    barman(processes, "recover", "--target-tli", "latest", "regent", "latest", restored.toString());
     String output =
         run(
-            cluster,
+            processes,
             "sh",
             "-c",
             "echo \"select string_agg(name, ',' order by name) as sales from sale\" |"
@@ -175,11 +177,11 @@ final class DebianToolsIT {
     return output.replaceFirst("(?s).*sales = \"(.*?)\".*", "$1");
   }
 
-  private static void await(TestCluster trial, Member member, String condition) {
-    trial.await(
+  private static void await(ProcessCluster cluster, Member member, String condition) {
+    cluster.await(
         condition,
         now -> {
-          try (Client admin = superuser(trial, member)) {
+          try (SqlSession admin = superuser(cluster, member)) {
             return admin.text(condition).equals("t");
           } catch (SQLException e) {
             throw new IllegalStateException(e);
@@ -187,41 +189,41 @@ final class DebianToolsIT {
         });
   }
 
-  private static Client superuser(TestCluster trial, Member member) throws SQLException {
-    return Client.superuser(member, "app", trial.cluster().passwordFile());
+  private static SqlSession superuser(ProcessCluster cluster, Member member) throws SQLException {
+    return SqlSession.superuser(member, "app", cluster.processes().passwordFile());
   }
 
-  private static Path home(Cluster cluster) {
-    return cluster.folder().resolve("barman");
+  private static Path home(Cluster processes) {
+    return processes.folder().resolve("barman");
   }
 
-  private String barman(Cluster cluster, String... arguments) throws Exception {
-    return run(cluster, barmanCommand(cluster, arguments));
+  private String barman(Cluster processes, String... arguments) throws Exception {
+    return run(processes, barmanCommand(processes, arguments));
   }
 
-  private static String[] barmanCommand(Cluster cluster, String... arguments) {
+  private static String[] barmanCommand(Cluster processes, String... arguments) {
     return Stream.concat(
-            Stream.of("barman", "--config", home(cluster).resolve("barman.conf").toString()),
+            Stream.of("barman", "--config", home(processes).resolve("barman.conf").toString()),
             Stream.of(arguments))
         .toArray(String[]::new);
   }
 
-  private String run(Cluster cluster, String... command) throws Exception {
-    Path output = home(cluster).resolve("output-%d.log".formatted(started.size()));
-    Process process = start(cluster, output, command);
+  private String run(Cluster processes, String... command) throws Exception {
+    Path output = home(processes).resolve("output-%d.log".formatted(started.size()));
+    Process process = start(processes, output, command);
     assertThat(process.waitFor(3, TimeUnit.MINUTES)).as("%s ends", List.of(command)).isTrue();
     String text = Files.readString(output);
     assertThat(process.exitValue()).as("%s: %s", List.of(command), text).isZero();
     return text;
   }
 
-  private Process start(Cluster cluster, Path output, String... command) throws IOException {
+  private Process start(Cluster processes, Path output, String... command) throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(cluster.plan().account().command(List.of(command)))
-            .directory(home(cluster).toFile())
+        new ProcessBuilder(processes.plan().account().command(List.of(command)))
+            .directory(home(processes).toFile())
             .redirectErrorStream(true)
             .redirectOutput(Redirect.appendTo(output.toFile()));
-    builder.environment().put("HOME", home(cluster).toString());
+    builder.environment().put("HOME", home(processes).toString());
     Process process = builder.start();
     started.add(process);
     return process;

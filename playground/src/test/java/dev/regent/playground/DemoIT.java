@@ -2,9 +2,9 @@ package dev.regent.playground;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.playground.machine.Pause;
 import dev.regent.playground.machine.Signals;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,8 +45,8 @@ final class DemoIT {
   @Test
   void aKeptClusterSurvivesCtrlCInASecondDemo() throws Exception {
     Process kept = demo("kept", "--keep", "--json", "--commit", "off", "--fault", "stop");
-    assertThat(ended(kept)).as(said("kept")).isZero();
-    assertThat(said("kept")).contains("\"lost\" : 0");
+    assertThat(ended(kept)).as(output("kept")).isZero();
+    assertThat(output("kept")).contains("\"lost\" : 0");
     List<ProcessHandle> clusters = processes();
     assertThat(clusters).isNotEmpty();
 
@@ -55,7 +55,7 @@ final class DemoIT {
     assertThat(processes()).hasSizeGreaterThan(clusters.size());
     Signals.send("INT", second.pid());
 
-    assertThat(ended(second)).as(said("second")).isEqualTo(130);
+    assertThat(ended(second)).as(output("second")).isEqualTo(130);
     assertThat(processes()).as(logs()).containsExactlyInAnyOrderElementsOf(clusters);
   }
 
@@ -95,16 +95,12 @@ final class DemoIT {
     return demo.exitValue();
   }
 
-  private String said(String name) throws IOException {
+  private String output(String name) throws IOException {
     return Files.readString(temporary.resolve(name));
   }
 
   private void awaitSaid(String name, String words) throws IOException {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (!said(name).contains(words)) {
-      assertThat(System.nanoTime() - end).as(said(name)).isNegative();
-      Pause.of(Duration.ofMillis(100));
-    }
+    new Await().until(words, TIMEOUT, () -> output(name), text -> text.contains(words));
   }
 
   /** Members, guards and servers that name this test's folder. */

@@ -47,26 +47,26 @@ import org.junit.jupiter.api.TestInfo;
 final class DiagnosisIT {
   private static final String STOPPED = "so its node is stopped";
 
-  private TestCluster trial;
-  private Cluster cluster;
+  private ProcessCluster cluster;
+  private Cluster processes;
   private Drill drill;
   private Member primary;
   private Member standby;
   private Member arbiter;
 
   @BeforeEach
-  void begin(TestCluster lent, TestInfo test) throws IOException {
-    trial = lent;
-    cluster = trial.cluster();
-    if (cluster.members().stream().noneMatch(Member::runs)) {
+  void begin(ProcessCluster lent, TestInfo test) throws IOException {
+    cluster = lent;
+    processes = cluster.processes();
+    if (processes.members().stream().noneMatch(Member::runs)) {
       giveEachMemberItsOwnSecrets();
-      trial.configure("regent.hooks.failover = \"cat >%s\"".formatted(lastFailover()));
-      ClassArchive.start(cluster, trial::redundant);
+      cluster.configure("regent.hooks.failover = \"cat >%s\"".formatted(lastFailover()));
+      ClassArchive.start(processes, cluster::awaitRedundant);
     }
-    drill = new Drill(trial, test);
-    primary = trial.primary();
-    standby = trial.standby();
-    arbiter = cluster.member("arbiter");
+    drill = new Drill(cluster, test);
+    primary = cluster.primary();
+    standby = cluster.standby();
+    arbiter = processes.member("arbiter");
   }
 
   @AfterEach
@@ -102,21 +102,21 @@ final class DiagnosisIT {
     arbiter.kill();
     primary.kill();
     assertThat(drill.expect(MEMBER_UNREACHABLE, STOPPED, primary)).contains("[NO_QUORUM]");
-    cluster.start();
+    processes.start();
     drill.expectHealthy();
   }
 
   @Test
   void theOnlyMemberWithEveryCommitIsKilledAndReturnsWithoutItsData() throws Exception {
-    trial.stopStandby(standby);
+    cluster.stopStandby(standby);
     primary.kill();
     standby.start();
-    trial.await("the standby answers", now -> now.row(standby.name()).isPresent());
+    cluster.await("the standby answers", now -> now.row(standby.name()).isPresent());
     assertThat(drill.expect(MEMBER_UNREACHABLE, STOPPED, primary))
         .contains("[NO_ELIGIBLE_CANDIDATE]");
 
-    Path data = trial.file(primary, "data");
-    Path unmounted = Files.move(data, trial.file(primary, "unmounted"));
+    Path data = cluster.file(primary, "data");
+    Path unmounted = Files.move(data, cluster.file(primary, "unmounted"));
     primary.start();
     drill.expect(PRIMARY_DATA_MISSING, "data disk is mounted", primary);
     primary.stop();
@@ -130,15 +130,15 @@ final class DiagnosisIT {
   void thePrimaryReturnsWithAForeignDirectoryAndItsVoteElectsTheStandby() throws Exception {
     arbiter.kill();
     primary.kill();
-    Path data = trial.file(primary, "data");
-    Path own = Files.move(data, trial.file(primary, "own"));
+    Path data = cluster.file(primary, "data");
+    Path own = Files.move(data, cluster.file(primary, "own"));
     Files.setOwner(Files.createDirectory(data), Files.getOwner(own));
     Path foreign = Files.writeString(data.resolve("notes"), "not a database");
     primary.start();
-    trial.await("the standby serves", now -> now.serves(standby.name()));
+    cluster.await("the standby serves", now -> now.serves(standby.name()));
 
     arbiter.start();
-    trial.await("the arbiter answers", now -> now.row(arbiter.name()).isPresent());
+    cluster.await("the arbiter answers", now -> now.row(arbiter.name()).isPresent());
     drill.expect(POSTGRES_START_FAILED, "move the data directory away", primary);
     assertThat(data.toFile().list()).containsExactly("notes");
     primary.stop();
@@ -150,28 +150,28 @@ final class DiagnosisIT {
 
   @Test
   void allMembersLosePowerAndThePrimaryStaysOff() throws Exception {
-    cluster.members().parallelStream().forEach(Member::kill);
+    processes.members().parallelStream().forEach(Member::kill);
     standby.start();
     arbiter.start();
-    trial.await("the standby serves", now -> now.serves(standby.name()));
+    cluster.await("the standby serves", now -> now.serves(standby.name()));
     drill.expect(MEMBER_UNREACHABLE, STOPPED, primary);
     primary.start();
-    trial.redundant();
+    cluster.awaitRedundant();
     // After a restart of all members, Regent reports a commit that was still waiting for the
     // standby.
-    DamageTrial.delete(trial.file(primary, "data.kept"));
+    DamageTrial.delete(cluster.file(primary, "data.kept"));
     drill.expectHealthy();
   }
 
   @Test
   void thePrimaryIsKilledDuringAPause() throws Exception {
-    trial.run("pause");
+    cluster.run("pause");
     drill.expectInStatus(FAILOVER_PAUSED, "regent resume");
     Files.deleteIfExists(lastFailover());
     primary.kill();
     assertThat(drill.expect(FAILOVER_PAUSED, "")).contains(primary.name() + ": does not answer");
     drill.runPrintedCommands("regent resume");
-    trial.await("the standby serves", now -> now.serves(standby.name()));
+    cluster.await("the standby serves", now -> now.serves(standby.name()));
     drill.expect(MEMBER_UNREACHABLE, STOPPED, primary);
     primary.start();
     drill.expectHealthy();
@@ -180,9 +180,9 @@ final class DiagnosisIT {
 
   @Test
   void postgresIsKilledDuringAPause() throws Exception {
-    trial.run("pause");
+    cluster.run("pause");
     primary.crashPostgres();
-    trial.await("no member serves", now -> now.primariesServing() == 0);
+    cluster.await("no member serves", now -> now.primariesServing() == 0);
     assertThat(drill.expect(FAILOVER_PAUSED, "")).contains("PostgreSQL has exited on");
     drill.runPrintedCommands("regent resume");
     drill.expectHealthy();
@@ -190,41 +190,41 @@ final class DiagnosisIT {
 
   @Test
   void thePrimaryIsKilledWhileFailoverIsManual() throws Exception {
-    trial.run("config set failover manual");
+    cluster.run("config set failover manual");
     primary.kill();
     drill.expect(MEMBER_UNREACHABLE, STOPPED, primary);
     drill.runPrintedCommands("regent failover");
     primary.start();
-    trial.redundant();
-    trial.run("config unset failover");
+    cluster.awaitRedundant();
+    cluster.run("config unset failover");
     drill.expectHealthy();
   }
 
   @Test
   void theArbiterCannotWriteItsRecord() throws Exception {
-    chmod(trial.file(arbiter, "witness"), "r-x------");
-    trial.run("pause");
-    trial.run("resume");
+    chmod(cluster.file(arbiter, "witness"), "r-x------");
+    cluster.run("pause");
+    cluster.run("resume");
     drill.expect(WITNESS_WRITE_FAILED, "correct its owner and mode", arbiter);
-    chmod(trial.file(arbiter, "witness"), "rwx------");
+    chmod(cluster.file(arbiter, "witness"), "rwx------");
     drill.expectHealthy();
   }
 
   @Test
   void theStandbyHasAnotherReplicationPassword() throws Exception {
-    Path password = trial.file(standby, "secrets/replicator");
-    trial.stopStandby(standby);
+    Path password = cluster.file(standby, "secrets/replicator");
+    cluster.stopStandby(standby);
     Files.writeString(password, "a-password-of-another-cluster");
     standby.start();
     drill.expectInStatus(STANDBY_NOT_STREAMING, "another password", standby);
     drill.expectFromDoctor(PASSWORDS_DIFFER, "copy the current files", standby);
-    Files.writeString(password, Files.readString(trial.file(primary, "secrets/replicator")));
+    Files.writeString(password, Files.readString(cluster.file(primary, "secrets/replicator")));
     drill.expectHealthy();
   }
 
   @Test
   void replayIsPaused() throws Exception {
-    trial.sql(standby, "select pg_wal_replay_pause()");
+    cluster.sql(standby, "select pg_wal_replay_pause()");
     drill.expect(STANDBY_NOT_IN_SYNC, "has not replayed", standby);
     drill.runPrintedSql(standby, "select pg_wal_replay_resume\\(\\)");
     drill.expectHealthy();
@@ -232,31 +232,31 @@ final class DiagnosisIT {
 
   @Test
   void aQueryBlocksReplay() throws Exception {
-    trial.run("config set replication.max-standby-delay 1h");
-    trial.sql(primary, "create table sale as select 1 as amount");
-    try (Client report = Client.superuser(standby, "app", cluster.passwordFile())) {
+    cluster.run("config set replication.max-standby-delay 1h");
+    cluster.sql(primary, "create table sale as select 1 as amount");
+    try (SqlSession report = SqlSession.superuser(standby, "app", processes.passwordFile())) {
       report.run("begin");
       report.run("select count(*) from sale");
-      trial.sql(primary, "drop table sale");
+      cluster.sql(primary, "drop table sale");
       drill.expect(REPLAY_BLOCKED, "pg_terminate_backend", standby);
       drill.runPrintedSql(standby, "select pg_terminate_backend\\(\\d+\\)");
     }
-    trial.run("config unset replication.max-standby-delay");
+    cluster.run("config unset replication.max-standby-delay");
     drill.expectHealthy();
   }
 
   @Test
   void allConnectionsAreInUse() throws Exception {
-    List<Client> crowd = new ArrayList<>();
+    List<SqlSession> crowd = new ArrayList<>();
     try {
       while (crowd.size() < 1000) {
-        crowd.add(Client.of(primary, cluster.passwordFile()));
+        crowd.add(SqlSession.of(primary, processes.passwordFile()));
       }
     } catch (SQLException e) {
       assertThat(e.getSQLState()).isEqualTo("53300");
     }
     drill.expectFromDoctor(CONNECTION_LIMIT_REACHED, "end unused sessions", primary);
-    for (Client each : crowd) {
+    for (SqlSession each : crowd) {
       each.close();
     }
     drill.expectHealthy();
@@ -264,47 +264,47 @@ final class DiagnosisIT {
 
   @Test
   void commitsAreAsynchronous() throws Exception {
-    trial.run("config set replication.synchronous-commit local");
+    cluster.run("config set replication.synchronous-commit local");
     drill.expect(ASYNCHRONOUS_COMMIT, "");
     drill.runPrintedCommands("regent config set replication.synchronous-commit on");
-    trial.run("config unset replication.synchronous-commit");
+    cluster.run("config unset replication.synchronous-commit");
     drill.expectHealthy();
   }
 
   @Test
   void aSettingWaitsForARestart() throws Exception {
-    trial.run("config set shared_buffers 48MB");
-    drill.expectInStatus(RESTART_PENDING, "", cluster.dataMembers().getFirst());
+    cluster.run("config set shared_buffers 48MB");
+    drill.expectInStatus(RESTART_PENDING, "", processes.dataMembers().getFirst());
     drill.expectFromDoctor(RESTART_PENDING, "", primary, standby);
     drill.runPrintedCommands("regent restart --pending");
-    assertThat(trial.primary()).isNotEqualTo(primary);
+    assertThat(cluster.primary()).isNotEqualTo(primary);
     drill.expectHealthy();
   }
 
   @Test
   void aPreloadedLibraryIsMisspelled() throws Exception {
-    String configuration = Files.readString(cluster.configuration());
+    String configuration = Files.readString(processes.configuration());
     standby.stop();
-    trial.configure("regent.postgres.settings.shared_preload_libraries = pg_stat_statments");
+    cluster.configure("regent.postgres.settings.shared_preload_libraries = pg_stat_statments");
     standby.start();
     drill.expect(SETTINGS_REJECTED, "correct regent.postgres in application.conf", standby);
-    Files.writeString(cluster.configuration(), configuration);
-    trial.run("reload");
+    Files.writeString(processes.configuration(), configuration);
+    cluster.run("reload");
     drill.expectHealthy();
   }
 
   @Test
   void theConfigurationFileHasAMistake() throws Exception {
-    String configuration = Files.readString(cluster.configuration());
-    trial.configure("regent.timing.leese = 1s");
+    String configuration = Files.readString(processes.configuration());
+    cluster.configure("regent.timing.leese = 1s");
     drill.expectFromDoctor(CONFIG_INVALID, "correct application.conf", primary, standby, arbiter);
-    Files.writeString(cluster.configuration(), configuration);
+    Files.writeString(processes.configuration(), configuration);
     drill.expectHealthy();
   }
 
   @Test
   void aRoleCommitsAsynchronously() throws Exception {
-    trial.sql(primary, "create role batch; alter role batch set synchronous_commit = off");
+    cluster.sql(primary, "create role batch; alter role batch set synchronous_commit = off");
     drill.expectFromDoctor(SYNCHRONOUS_COMMIT_OVERRIDDEN, "", primary);
     drill.runPrintedSql(primary, "ALTER ROLE .*");
     drill.expectHealthy();
@@ -312,36 +312,36 @@ final class DiagnosisIT {
 
   @Test
   void aRemoteStandbyStaysDownAfterAPowerCut() throws Exception {
-    Member remote = trial.grow("pg-3");
+    Member remote = cluster.grow("pg-3");
     remote.start();
-    trial.run("add pg-3 --site b --wait " + String.join(" ", Members.addressOptions(remote)));
-    cluster.members().forEach(Member::kill);
+    cluster.run("add pg-3 --site b --wait " + String.join(" ", Members.addressOptions(remote)));
+    processes.members().forEach(Member::kill);
     List.of(primary, standby, arbiter).forEach(Member::start);
-    trial.await("three members answer", now -> now.members().size() == 3);
+    cluster.await("three members answer", now -> now.members().size() == 3);
     drill.expect(MEMBER_UNREACHABLE, STOPPED, remote);
     drill.runPrintedCommands("regent resume --ignore-other-site");
-    trial.await("a primary serves", Status::served);
-    trial.run("remove pg-3");
-    cluster.forget(remote);
+    cluster.await("a primary serves", Status::served);
+    cluster.run("remove pg-3");
+    processes.forget(remote);
     drill.expectHealthy();
   }
 
   private void giveEachMemberItsOwnSecrets() throws IOException {
-    for (Member member : cluster.members()) {
-      String shared = cluster.folder().resolve("secrets").toString();
-      cluster
+    for (Member member : processes.members()) {
+      String shared = processes.folder().resolve("secrets").toString();
+      processes
           .plan()
           .account()
-          .check(List.of("cp", "-a", shared, trial.file(member, "").toString()));
+          .check(List.of("cp", "-a", shared, cluster.file(member, "").toString()));
     }
-    trial.configure(
+    cluster.configure(
         "regent.postgres.secrets = \"%s/\"${regent.member}\"/secrets\""
-            .formatted(cluster.folder()));
+            .formatted(processes.folder()));
   }
 
   /** The hook writes to this file. All members may write to the writer's folder. */
   private Path lastFailover() {
-    return cluster.folder().resolve("writer/last-failover");
+    return processes.folder().resolve("writer/last-failover");
   }
 
   private static void chmod(Path file, String mode) throws IOException {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.machine.Pause;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,8 +43,8 @@ final class Drill implements AutoCloseable {
 
   private final MemberClient<ClusterStatus> client = MemberClient.forStatus(Duration.ofSeconds(5));
   private final SoftAssertions softly = new SoftAssertions();
-  private final TestCluster trial;
-  private final Cluster cluster;
+  private final ProcessCluster cluster;
+  private final Cluster processes;
   private final String name;
   private final Numbers numbers;
   private Map<String, String> firstProblems = Map.of();
@@ -52,13 +52,13 @@ final class Drill implements AutoCloseable {
   private List<String> commands = List.of();
   private int step;
 
-  Drill(TestCluster trial, TestInfo test) {
-    this.trial = trial;
-    this.cluster = trial.cluster();
+  Drill(ProcessCluster cluster, TestInfo test) {
+    this.cluster = cluster;
+    this.processes = cluster.processes();
     this.name = test.getTestMethod().orElseThrow().getName();
-    trial.redundant();
-    this.numbers = Numbers.write(cluster);
-    numbers.awaitMore();
+    cluster.awaitRedundant();
+    this.numbers = Numbers.write(processes);
+    numbers.awaitWrites();
   }
 
   /**
@@ -84,7 +84,7 @@ final class Drill implements AutoCloseable {
   }
 
   private boolean advises(String member, String advice) {
-    return client.ask(cluster.member(member).managementAddress()).join().ifReceived().stream()
+    return client.ask(processes.member(member).managementAddress()).join().ifReceived().stream()
         .flatMap(status -> status.findings().stream().limit(1))
         .anyMatch(it -> it.remedy().contains(advice));
   }
@@ -126,13 +126,13 @@ final class Drill implements AutoCloseable {
     doctors.forEach(
         (member, text) ->
             softly.assertThat(Operator.commandsIn(text)).as(member).containsExactly(expected));
-    new Operator(cluster, doctors.keySet().iterator().next()).runs(commands);
+    new Operator(processes, doctors.keySet().iterator().next()).runs(commands);
     commands = List.of();
   }
 
   /** Runs the SQL statement that the doctor has printed, exactly as printed. */
   void runPrintedSql(Member server, String pattern) throws SQLException {
-    trial.sql(server, printed(pattern));
+    cluster.sql(server, printed(pattern));
   }
 
   /** Returns the first text in the doctor's output that matches the pattern. */
@@ -147,16 +147,16 @@ final class Drill implements AutoCloseable {
     softly.assertThat(commands).as("commands that the test has not run").isEmpty();
     Predicate<Status> isHealthy =
         now ->
-            now.members().size() == cluster.members().size()
+            now.members().size() == processes.members().size()
                 && now.firstProblems().values().stream().allMatch("none"::equals);
     Status last = poll(this::status, isHealthy);
     assertThat(isHealthy.test(last)).as("healthy: %s", last.firstProblems()).isTrue();
-    trial.redundant();
+    cluster.awaitRedundant();
     assertThat(poll(() -> doctor("arbiter"), text -> firstProblem(text).isEmpty()))
         .contains("No problems found");
-    numbers.awaitMore();
-    numbers.nothingLost();
-    try (Client session = Client.of(trial.primary(), cluster.passwordFile())) {
+    numbers.awaitWrites();
+    numbers.assertNothingLost();
+    try (SqlSession session = SqlSession.of(cluster.primary(), processes.passwordFile())) {
       session.run("drop table numbers");
     }
   }
@@ -176,7 +176,8 @@ final class Drill implements AutoCloseable {
   private Status status() {
     Status now =
         Status.ask(
-            client, cluster.members().stream().filter(Member::runs).map(Member::managementAddress));
+            client,
+            processes.members().stream().filter(Member::runs).map(Member::managementAddress));
     if (!now.firstProblems().equals(firstProblems)) {
       firstProblems = now.firstProblems();
       LOG.info("{}: the first problems are {}", name, firstProblems);
@@ -192,7 +193,7 @@ final class Drill implements AutoCloseable {
 
   private String doctor(String member) {
     try {
-      return new Operator(cluster, member).types("doctor").out();
+      return new Operator(processes, member).exec("doctor").out();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -216,7 +217,7 @@ final class Drill implements AutoCloseable {
     try {
       Files.createDirectories(OUTPUT);
       Files.writeString(OUTPUT.resolve(file + ".txt"), doctor);
-      if (client.ask(cluster.member(member).managementAddress()).join()
+      if (client.ask(processes.member(member).managementAddress()).join()
           instanceof MemberClient.Answer.Received<ClusterStatus> status) {
         Files.writeString(OUTPUT.resolve(file + ".json"), status.text());
       }
@@ -227,12 +228,6 @@ final class Drill implements AutoCloseable {
 
   /** Returns the first value that satisfies the condition, or the last one before the timeout. */
   private static <T> T poll(Supplier<T> source, Predicate<T> condition) {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    T value = source.get();
-    while (!condition.test(value) && System.nanoTime() - end < 0) {
-      Pause.of(POLL_INTERVAL);
-      value = source.get();
-    }
-    return value;
+    return new Await(POLL_INTERVAL).poll(TIMEOUT, source::get, condition);
   }
 }

@@ -7,7 +7,6 @@ import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Plan;
 import dev.regent.playground.cluster.StateFolder;
 import dev.regent.playground.machine.Account;
-import dev.regent.playground.machine.Pause;
 import dev.regent.playground.machine.PostgresBinaries;
 import dev.regent.playground.machine.Signals;
 import dev.regent.protocol.FreePorts;
@@ -16,6 +15,7 @@ import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.FleetStatus;
 import dev.regent.protocol.status.FleetStatus.Line;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.io.InputStream;
@@ -175,20 +175,10 @@ final class FleetIT {
   }
 
   private <T> T await(String what, Callable<T> source, Predicate<T> condition) throws Exception {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    T now = source.call();
-    while (!condition.test(now)) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError(
-            "not in time: %s; the arbiter says %s%n%s"
-                .formatted(
-                    what,
-                    now,
-                    Files.readString(clusters.getFirst().folder().resolve("arbiters.log"))));
-      }
-      Pause.of(Duration.ofMillis(200));
-      now = source.call();
-    }
+    T now = new Await(Duration.ofMillis(200)).poll(TIMEOUT, source, condition);
+    assertThat(now)
+        .as(Files.readString(clusters.getFirst().folder().resolve("arbiters.log")))
+        .matches(condition, what);
     return now;
   }
 
@@ -291,7 +281,7 @@ final class FleetIT {
   private void allPrimariesAreKilled(Arbiter arbiter) throws Exception {
     List<Numbers> writers = clusters.stream().map(Numbers::write).toList();
     for (Numbers writer : writers) {
-      writer.awaitMore();
+      writer.awaitWrites();
     }
     List<Member> primaries = new ArrayList<>();
     for (Cluster cluster : clusters) {
@@ -299,7 +289,7 @@ final class FleetIT {
     }
     primaries.parallelStream().forEach(Member::kill);
     for (Numbers writer : writers) {
-      writer.awaitMore();
+      writer.awaitWrites();
     }
     awaitFleet(
         arbiter,
@@ -311,7 +301,7 @@ final class FleetIT {
                         line -> line.primary().isPresent() && !line.commits().equals("safe")));
     List<Long> outages = new ArrayList<>();
     for (Numbers writer : writers) {
-      outages.add(writer.nothingLost());
+      outages.add(writer.assertNothingLost());
     }
     Collections.sort(outages);
     LOG.info(
@@ -373,9 +363,11 @@ final class FleetIT {
                 "--host=" + ELSEWHERE)
             .start();
     processes.add(move);
-    String said = text(move.getInputStream());
+    String printed = text(move.getInputStream());
 
-    assertThat(said.lines()).hasSize(CLUSTERS).allMatch(line -> line.contains(" has moved, in "));
+    assertThat(printed.lines())
+        .hasSize(CLUSTERS)
+        .allMatch(line -> line.contains(" has moved, in "));
     awaitFleet(from, "none is left", fleet -> fleet.clusters().isEmpty());
     awaitFleet(to, "all are well there", fleet -> isWell(fleet, CLUSTERS));
     awaitVoters(4);

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.playground.cluster.Member;
-import dev.regent.playground.machine.Pause;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -63,17 +63,17 @@ final class ForgedDamageIT {
   private final AtomicLong texts = new AtomicLong();
 
   @Test
-  void s20NoTextOfAClientCausesARestartACloneOrANewEpoch(TestCluster trial) throws Exception {
+  void s20NoTextOfAClientCausesARestartACloneOrANewEpoch(ProcessCluster cluster) throws Exception {
     List<String> patterns = new ArrayList<>(MatchedTexts.patterns());
     assertThat(patterns)
         .anyMatch(it -> it.contains("invalid pages among"))
         .anyMatch(it -> it.contains("walsender"));
     patterns.addAll(OTHER_TEXTS);
-    Member primary = trial.primary();
-    Member standby = trial.standby();
-    List<String> before = identity(trial, primary, standby);
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
+    List<String> before = identity(cluster, primary, standby);
     // Its files have zeros until the next checkpoint.
-    trial.sql(primary, "create database other");
+    cluster.sql(primary, "create database other");
 
     long end = System.nanoTime() + DURATION.toNanos();
     List<Future<?>> sessions = new ArrayList<>();
@@ -81,14 +81,14 @@ final class ForgedDamageIT {
       for (int i = 0; i < 2 * SESSIONS_PER_SERVER; i++) {
         int number = i;
         Member server = i % 2 == 0 ? primary : standby;
-        sessions.add(threads.submit(() -> forge(trial, server, patterns, number, end)));
+        sessions.add(threads.submit(() -> forge(cluster, server, patterns, number, end)));
       }
       while (!sessions.stream().allMatch(Future::isDone)) {
-        assertThat(trial.cluster().status().members().values())
+        assertThat(cluster.status().members().values())
             .flatExtracting(MemberRow::findings)
             .extracting(Finding::code)
             .doesNotContain(ProblemCode.POSTGRES_DAMAGED, ProblemCode.DATA_CORRUPTED);
-        Pause.of(Duration.ofMillis(500));
+        Await.elapse(Duration.ofMillis(500));
       }
     }
     for (Future<?> session : sessions) {
@@ -97,18 +97,19 @@ final class ForgedDamageIT {
 
     System.out.printf(
         "%d texts from %d patterns in %d s%n", texts.get(), patterns.size(), DURATION.toSeconds());
-    assertThat(identity(trial, primary, standby)).isEqualTo(before);
+    assertThat(identity(cluster, primary, standby)).isEqualTo(before);
     for (Member member : List.of(primary, standby)) {
       assertThat(Stream.of("data/regent.lost", "data/regent.missing", "data.kept"))
-          .noneMatch(name -> Files.exists(trial.file(member, name)));
+          .noneMatch(name -> Files.exists(cluster.file(member, name)));
     }
   }
 
   /** Returns what a new epoch, a restart or a clone would change. */
-  private static List<String> identity(TestCluster trial, Member... members) throws SQLException {
-    List<String> all = new ArrayList<>(List.of("epoch " + trial.redundant().epoch()));
+  private static List<String> identity(ProcessCluster cluster, Member... members)
+      throws SQLException {
+    List<String> all = new ArrayList<>(List.of("epoch " + cluster.awaitRedundant().epoch()));
     for (Member member : members) {
-      try (Client client = Client.of(member, trial.cluster().passwordFile())) {
+      try (SqlSession client = SqlSession.of(member, cluster.processes().passwordFile())) {
         all.add(client.text("select pg_postmaster_start_time()"));
       }
     }
@@ -117,12 +118,12 @@ final class ForgedDamageIT {
 
   /** Each session goes through all patterns at least once, however slow the machine is. */
   private boolean forge(
-      TestCluster trial, Member server, List<String> patterns, int number, long end)
+      ProcessCluster cluster, Member server, List<String> patterns, int number, long end)
       throws SQLException {
     Random random = new Random(number);
     do {
       for (int from = 0; from < patterns.size(); from += 20) {
-        try (Client client = Client.of(server, trial.cluster().passwordFile())) {
+        try (SqlSession client = SqlSession.of(server, cluster.processes().passwordFile())) {
           attempt(
               client,
               "drop table if exists forged%d; create table forged%1$d (id serial primary key)"
@@ -151,7 +152,7 @@ final class ForgedDamageIT {
     return true;
   }
 
-  private void write(Client client, String text, Random random) {
+  private void write(SqlSession client, String text, Random random) {
     String line = "\n[1] %s:  %s".formatted(PREFIXES.get(random.nextInt(PREFIXES.size())), text);
     attempt(
         client,
@@ -164,7 +165,7 @@ final class ForgedDamageIT {
               "log",
               "repeat('x', %d) || repeat(%s, %d)"
                   .formatted(random.nextInt(80), quoted(line), 80_000 / line.length())));
-      Pause.of(PAUSE);
+      Await.elapse(PAUSE);
     }
     texts.incrementAndGet();
   }
@@ -177,7 +178,7 @@ final class ForgedDamageIT {
     return "'" + text.replace("'", "''") + "'";
   }
 
-  private static void attempt(Client client, String sql) {
+  private static void attempt(SqlSession client, String sql) {
     try {
       client.run(sql);
     } catch (SQLException expected) {
@@ -188,7 +189,7 @@ final class ForgedDamageIT {
   /** The names are in the title of the server process until the login fails. */
   private static void logIn(Member server, String role, String database) {
     String encoded = URLEncoder.encode(database, StandardCharsets.UTF_8);
-    assertThatThrownBy(() -> Client.of(server, encoded, role + "?", "wrong").close())
+    assertThatThrownBy(() -> SqlSession.of(server, encoded, role + "?", "wrong").close())
         .isInstanceOf(SQLException.class);
   }
 }

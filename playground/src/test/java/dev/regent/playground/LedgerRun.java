@@ -28,7 +28,7 @@ final class LedgerRun {
   /** Reads the ledger of the cluster's n-th run of the writer. */
   LedgerRun(ArchivedCluster archived, int number) throws IOException {
     this.archived = archived;
-    Path file = archived.cluster.folder().resolve("writer/ledger-%d.log".formatted(number));
+    Path file = archived.processes.folder().resolve("writer/ledger-%d.log".formatted(number));
     this.lines = Files.readAllLines(file).stream().map(line -> line.split(" ", -1)).toList();
   }
 

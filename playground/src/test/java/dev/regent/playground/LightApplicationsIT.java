@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 @Area("clients")
 final class LightApplicationsIT {
   @Test
-  void djangoAndPgDumpSurviveASwitchoverAKillAndAPasswordChange(TestCluster trial)
+  void djangoAndPgDumpSurviveASwitchoverAKillAndAPasswordChange(ProcessCluster cluster)
       throws Exception {
     assumeTrue(
-        Files.isExecutable(trial.cluster().plan().postgres().folder().resolve("pg_dump")),
+        Files.isExecutable(cluster.processes().plan().postgres().folder().resolve("pg_dump")),
         "the cluster's PostgreSQL has no pg_dump");
     Software.install("light");
-    try (ApplicationServer server = new ApplicationServer(trial);
-        ApplicationSuite suite = new ApplicationSuite(trial)) {
+    try (ApplicationServer server = new ApplicationServer(cluster);
+        ApplicationSuite suite = new ApplicationSuite(cluster)) {
       Address direct = server.direct();
       Address proxy = server.startProxy();
       Address pooler = server.startPooler("");

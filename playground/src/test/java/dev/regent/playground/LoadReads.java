@@ -1,6 +1,6 @@
 package dev.regent.playground;
 
-import dev.regent.playground.load.Load;
+import dev.regent.testing.cluster.RunningWriter;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -10,19 +10,21 @@ final class LoadReads {
 
   private LoadReads() {}
 
-  /** Whether the latest progress line shows reads from standbys and none from the primary. */
-  static boolean readsFromStandbysOnly(Load load) {
-    return reads(load).filter(now -> now.standby > 0 && now.primary == 0).isPresent();
+  static void awaitStandby(RunningWriter writer) {
+    writer.await(
+        "all readers are on a standby",
+        () -> reads(writer).filter(now -> now.standby > 0 && now.primary == 0).isPresent());
   }
 
-  /** Whether the latest progress line shows reads from the primary and none from standbys. */
-  static boolean readsFromPrimaryOnly(Load load) {
-    return reads(load).filter(now -> now.primary > 0 && now.standby == 0).isPresent();
+  static void awaitPrimary(RunningWriter writer) {
+    writer.await(
+        "all readers are on the primary",
+        () -> reads(writer).filter(now -> now.primary > 0 && now.standby == 0).isPresent());
   }
 
-  private static Optional<ReadRates> reads(Load load) {
+  private static Optional<ReadRates> reads(RunningWriter writer) {
     return READS
-        .matcher(load.log())
+        .matcher(writer.log())
         .results()
         .reduce((first, second) -> second)
         .map(

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.load.Load;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -19,41 +19,41 @@ import org.junit.jupiter.api.Test;
 @Area("failover")
 final class ManualFailoverIT {
   @Test
-  void aCrashedPostgresIsRestartedAndAKilledMemberIsReplacedOnCommand(TestCluster trial)
+  void aCrashedPostgresIsRestartedAndAKilledMemberIsReplacedOnCommand(ProcessCluster cluster)
       throws Exception {
-    Status before = trial.redundant();
-    Member primary = trial.primary();
-    Member standby = trial.standby();
-    Operator operator = new Operator(trial.cluster(), "arbiter");
-    assertThat(operator.types("config", "set", "failover", "manual").status()).isZero();
-    assertThat(operator.types("status").out()).contains("only when you run regent failover");
-    assertThat(operator.types("failover").err()).contains("run regent switchover");
+    Status before = cluster.awaitRedundant();
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
+    Operator operator = new Operator(cluster.processes(), "arbiter");
+    assertThat(operator.exec("config", "set", "failover", "manual").status()).isZero();
+    assertThat(operator.exec("status").out()).contains("only when you run regent failover");
+    assertThat(operator.exec("failover").err()).contains("run regent switchover");
     standby.stop(); // The mode must survive a restart.
     standby.start();
-    trial.redundant();
-    try (Load load = trial.write()) {
+    cluster.awaitRedundant();
+    try (RunningWriter writer = cluster.write()) {
       primary.crashPostgres();
-      trial.await("served in a new epoch", now -> now.servedAfter(before));
-      assertThat(trial.redundant().primary()).contains(primary.name());
+      cluster.await("served in a new epoch", now -> now.servedAfter(before));
+      assertThat(cluster.awaitRedundant().primary()).contains(primary.name());
 
       primary.kill();
-      trial.await("the standby waits", now -> isWaiting(now, standby));
-      assertThat(operator.types("status").out())
+      cluster.await("the standby waits", now -> isWaiting(now, standby));
+      assertThat(operator.exec("status").out())
           .contains("would replace " + primary.name(), "run regent failover");
-      assertThat(operator.types("history").out())
+      assertThat(operator.exec("history").out())
           .contains("%s would have replaced %s".formatted(standby.name(), primary.name()));
       assertThat(metrics(standby))
           .contains("regent_manual_failover 1")
           .containsPattern("regent_failovers_withheld_total [1-9]");
 
-      Outcome failover = operator.types("failover");
+      Outcome failover = operator.exec("failover");
       assertThat(failover.out()).as(failover.err()).startsWith(standby.name() + " is now primary");
       primary.start();
-      assertThat(trial.redundant().primary()).contains(standby.name());
+      assertThat(cluster.awaitRedundant().primary()).contains(standby.name());
 
-      assertThat(operator.types("switchover").out()).contains(primary.name() + " is now primary");
-      trial.redundant();
-      trial.nothingLost(load);
+      assertThat(operator.exec("switchover").out()).contains(primary.name() + " is now primary");
+      cluster.awaitRedundant();
+      writer.finish().assertNothingLost();
     }
   }
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.machine.Pause;
 import dev.regent.playground.machine.Signals;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -22,30 +22,30 @@ final class NearMissesIT {
   private static final Duration WARM_UP = Duration.ofSeconds(12);
 
   @Test
-  void aPausedPrimaryRemembersItsFailoverAcrossARestart(TestCluster trial) throws Exception {
-    trial.configure("regent.timing.lease = 900ms");
-    ClassArchive.start(trial.cluster(), trial::redundant);
-    Pause.of(WARM_UP);
-    Status before = trial.redundant();
-    Member primary = trial.primary();
+  void aPausedPrimaryRemembersItsFailoverAcrossARestart(ProcessCluster cluster) throws Exception {
+    cluster.configure("regent.timing.lease = 900ms");
+    ClassArchive.start(cluster.processes(), cluster::awaitRedundant);
+    Await.elapse(WARM_UP);
+    Status before = cluster.awaitRedundant();
+    Member primary = cluster.primary();
     List<ProcessHandle> machine =
         Members.processes(primary)
             .sorted(Comparator.comparing(each -> each.info().command().orElse("").endsWith("java")))
             .toList();
 
     Signals.sendAll("STOP", machine.stream());
-    trial.await("another member serves", now -> now.servedAfter(before));
+    cluster.await("another member serves", now -> now.servedAfter(before));
     Signals.sendAll("CONT", machine.stream());
-    trial.redundant();
+    cluster.awaitRedundant();
     primary.stop();
     primary.start();
-    Status after = trial.redundant();
+    Status after = cluster.awaitRedundant();
 
     assertThat(after.row(primary.name()).flatMap(MemberRow::nearMisses).orElseThrow().lapses())
         .isPositive();
-    Operator operator = new Operator(trial.cluster(), "arbiter");
-    assertThat(operator.types("status").out()).contains("near misses of " + primary.name());
-    assertThat(operator.types("doctor").out())
+    Operator operator = new Operator(cluster.processes(), "arbiter");
+    assertThat(operator.exec("status").out()).contains("near misses of " + primary.name());
+    assertThat(operator.exec("doctor").out())
         .containsPattern("Hint for " + primary.name() + ": the node paused .* no failover");
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
-import dev.regent.playground.machine.Pause;
+import dev.regent.testing.Await;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +13,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes consecutive numbers to a cluster, and remembers which were acknowledged. */
+/**
+ * Writes consecutive numbers to a cluster, and remembers which were acknowledged. Unlike the
+ * writer, it needs no JVM of its own, so one test can write to many clusters.
+ */
 final class Numbers {
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -47,17 +50,17 @@ final class Numbers {
   private void run() {
     int number = 0;
     while (!over) {
-      try (Client client = Client.by(url, cluster.passwordFile())) {
+      try (SqlSession client = SqlSession.by(url, cluster.passwordFile())) {
         client.run("create table if not exists numbers (number text)");
         while (!over) {
           // A write whose answer was lost may have committed, so its number is not reused.
           number++;
           client.run("insert into numbers values ('%d')".formatted(number));
           acknowledge(Integer.toString(number));
-          Pause.of(PAUSE);
+          Await.elapse(PAUSE);
         }
       } catch (SQLException e) {
-        Pause.of(PAUSE);
+        Await.elapse(PAUSE);
       }
     }
   }
@@ -70,13 +73,10 @@ final class Numbers {
   }
 
   /** Waits until more numbers are acknowledged. */
-  void awaitMore() {
+  void awaitWrites() {
     int enough = acknowledged.size() + PROOF;
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (acknowledged.size() < enough) {
-      assertThat(System.nanoTime()).as("no writes in %s", cluster.folder()).isLessThan(end);
-      Pause.of(PAUSE);
-    }
+    new Await()
+        .until("writes in " + cluster.folder(), TIMEOUT, () -> acknowledged.size() >= enough);
   }
 
   /** Stops writing, without a check. */
@@ -87,11 +87,11 @@ final class Numbers {
   /**
    * Stops writing, checks that nothing was lost, and returns the longest outage in milliseconds.
    */
-  long nothingLost() throws InterruptedException, SQLException {
+  long assertNothingLost() throws InterruptedException, SQLException {
     stop();
     thread.join();
     List<String> found = new ArrayList<>();
-    try (Client client = Client.by(url, cluster.passwordFile())) {
+    try (SqlSession client = SqlSession.by(url, cluster.passwordFile())) {
       Stream.of(client.text("select string_agg(number, ',') from numbers").split(","))
           .forEach(found::add);
     }

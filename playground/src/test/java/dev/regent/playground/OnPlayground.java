@@ -7,7 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A test of a real cluster of processes; its methods may have a {@link TestCluster} parameter. */
+/**
+ * A test of a real cluster of processes; its methods may have a {@link ProcessCluster} parameter.
+ */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(ClusterPool.class)
@@ -31,7 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
   /** The commit level, {@code synchronous_commit}. */
   String commit() default "remote_apply";
 
-  /** Whether to use {@link TestCluster#OLDER}; without it the test is skipped. */
+  /** Whether to use {@link ProcessCluster#OLDER}; without it the test is skipped. */
   boolean older() default false;
 
   /** Whether to use the PostgreSQL that comes with the build in any case. */

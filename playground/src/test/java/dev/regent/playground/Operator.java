@@ -38,7 +38,7 @@ final class Operator {
     }
   }
 
-  Outcome types(String... words) throws IOException, InterruptedException {
+  Outcome exec(String... words) throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(
             cluster
@@ -76,7 +76,7 @@ final class Operator {
   /** Runs these commands exactly as written. All must succeed. */
   void runs(List<String> commands) throws IOException, InterruptedException {
     for (String command : commands) {
-      Outcome outcome = types(command.substring("regent ".length()).split(" "));
+      Outcome outcome = exec(command.substring("regent ".length()).split(" "));
       assertThat(outcome.status()).as("%s: %s", command, outcome).isZero();
     }
   }

@@ -44,8 +44,8 @@ final class PartnerServer implements AutoCloseable {
     return "host=127.0.0.1 port=%d dbname=postgres user=app".formatted(port);
   }
 
-  Client session() throws SQLException {
-    return Client.by("jdbc:postgresql://127.0.0.1:%d/postgres".formatted(port), password);
+  SqlSession session() throws SQLException {
+    return SqlSession.by("jdbc:postgresql://127.0.0.1:%d/postgres".formatted(port), password);
   }
 
   String log() {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.load.Load;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,45 +20,46 @@ import org.junit.jupiter.api.Test;
 @Area("postgres")
 final class PlainPostgresIT {
   @BeforeEach
-  void awaitStandby(TestCluster trial) {
-    trial.redundant();
+  void awaitStandby(ProcessCluster cluster) {
+    cluster.awaitRedundant();
   }
 
   @Test
-  void restartLowersMaxConnectionsOnEveryMember(TestCluster trial) throws Exception {
-    try (Load load = trial.write()) {
-      configure(trial, "regent.postgres.settings.max_connections = 60");
+  void restartLowersMaxConnectionsOnEveryMember(ProcessCluster cluster) throws Exception {
+    try (RunningWriter writer = cluster.write()) {
+      configure(cluster, "regent.postgres.settings.max_connections = 60");
 
-      Outcome restarted = operator(trial).types("restart", "--pending");
+      Outcome restarted = operator(cluster).exec("restart", "--pending");
 
       assertThat(restarted.status()).as("%s", restarted).isZero();
-      trial.redundant();
-      for (Member member : trial.cluster().dataMembers()) {
-        try (Client client = superuser(trial, member)) {
+      cluster.awaitRedundant();
+      for (Member member : cluster.processes().dataMembers()) {
+        try (SqlSession client = superuser(cluster, member)) {
           assertThat(client.text("show max_connections")).as(member.name()).isEqualTo("60");
         }
       }
-      assertThat(operator(trial).types("restart", "--pending").out())
+      assertThat(operator(cluster).exec("restart", "--pending").out())
           .isEqualTo("no setting requires a restart\n");
-      trial.nothingLost(load);
+      writer.finish().assertNothingLost();
     }
   }
 
   @Test
-  void restartDoesNotStopAServerThatCouldNotStartAgain(TestCluster trial) throws Exception {
-    Member standby = trial.standby();
-    Path key = trial.cluster().folder().resolve("certificates/" + standby.name() + "/member.key");
+  void restartDoesNotStopAServerThatCouldNotStartAgain(ProcessCluster cluster) throws Exception {
+    Member standby = cluster.standby();
+    Path key =
+        cluster.processes().folder().resolve("certificates/" + standby.name() + "/member.key");
     byte[] intact = Files.readAllBytes(key);
-    try (Client client = superuser(trial, standby)) {
+    try (SqlSession client = superuser(cluster, standby)) {
       Files.write(key, new byte[0]);
       Files.write(
-          trial
-              .cluster()
+          cluster
+              .processes()
               .folder()
               .resolve(standby.name() + "/witness/spare-certificates/member.key"),
           new byte[0]);
 
-      Outcome refused = operator(trial).types("restart");
+      Outcome refused = operator(cluster).exec("restart");
 
       assertThat(refused.status()).as("%s", refused).isEqualTo(1);
       assertThat(refused.err()).contains(standby.name() + " was not restarted", "member.key");
@@ -69,53 +70,53 @@ final class PlainPostgresIT {
   }
 
   @Test
-  void aLongReportOnTheStandbyIsNamedAndStopsNeitherCommitsNorTheFailover(TestCluster trial)
+  void aLongReportOnTheStandbyIsNamedAndStopsNeitherCommitsNorTheFailover(ProcessCluster cluster)
       throws Exception {
-    configure(trial, "regent.replication.max-standby-delay = 1h");
-    Member primary = trial.primary();
-    Member standby = trial.standby();
-    try (Client admin = superuser(trial, primary)) {
+    configure(cluster, "regent.replication.max-standby-delay = 1h");
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
+    try (SqlSession admin = superuser(cluster, primary)) {
       admin.run("set synchronous_commit = remote_apply; create table sale as select 1 as amount");
     }
-    assertThat(operator(trial).types("reload").out())
+    assertThat(operator(cluster).exec("reload").out())
         .contains("max-standby-delay = 1h is in force");
 
-    try (Load load = trial.write();
-        Client report = superuser(trial, standby)) {
+    try (RunningWriter writer = cluster.write();
+        SqlSession report = superuser(cluster, standby)) {
       report.run("begin");
       report.run("select count(*) from sale");
-      try (Client admin = superuser(trial, primary)) {
+      try (SqlSession admin = superuser(cluster, primary)) {
         admin.run("alter table sale add note text");
       }
-      trial.await(
+      cluster.await(
           "the status names the report",
           now ->
               now.row(standby.name()).stream()
                   .flatMap(row -> row.findings().stream())
                   .anyMatch(finding -> finding.problem().contains("select count(*) from sale")));
-      trial.goesOn(load);
+      writer.awaitWrites();
       assertThat(report.text("select 'not cancelled'")).isEqualTo("not cancelled");
-      Status before = trial.cluster().status();
+      Status before = cluster.status();
       assertThat(before.inSync()).containsExactly(standby.name());
 
       primary.kill();
 
-      trial.await("the standby serves", now -> now.servedAfter(before));
-      trial.nothingLost(load);
+      cluster.await("the standby serves", now -> now.servedAfter(before));
+      writer.finish().assertNothingLost();
       primary.start();
-      trial.redundant();
+      cluster.awaitRedundant();
     }
   }
 
-  private static void configure(TestCluster trial, String line) throws IOException {
-    Files.writeString(trial.cluster().configuration(), line + "\n", StandardOpenOption.APPEND);
+  private static void configure(ProcessCluster cluster, String line) throws IOException {
+    Files.writeString(cluster.processes().configuration(), line + "\n", StandardOpenOption.APPEND);
   }
 
-  private static Operator operator(TestCluster trial) {
-    return new Operator(trial.cluster(), "arbiter");
+  private static Operator operator(ProcessCluster cluster) {
+    return new Operator(cluster.processes(), "arbiter");
   }
 
-  private static Client superuser(TestCluster trial, Member member) throws SQLException {
-    return Client.superuser(member, "app", trial.cluster().passwordFile());
+  private static SqlSession superuser(ProcessCluster cluster, Member member) throws SQLException {
+    return SqlSession.superuser(member, "app", cluster.processes().passwordFile());
   }
 }

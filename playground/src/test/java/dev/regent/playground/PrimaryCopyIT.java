@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.load.Load;
+import dev.regent.testing.cluster.RunningWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,30 +24,30 @@ final class PrimaryCopyIT {
    * right copy is back.
    */
   @Test
-  void aPrimaryServesOnlyItsRecordedCopy(TestCluster trial) throws Exception {
-    Member standby = trial.cluster().member(trial.redundant().inSync().iterator().next());
-    Member primary = trial.primary();
-    FormerServer place = new FormerServer(trial.cluster(), primary);
-    try (Load load = trial.write()) {
+  void aPrimaryServesOnlyItsRecordedCopy(ProcessCluster cluster) throws Exception {
+    Member standby = cluster.member(cluster.awaitRedundant().inSync().iterator().next());
+    Member primary = cluster.primary();
+    UnmanagedServer place = new UnmanagedServer(cluster.processes(), primary);
+    try (RunningWriter writer = cluster.write()) {
       standby.stop();
-      trial.await("the primary stands alone", now -> now.inSync().isEmpty());
-      trial.goesOn(load);
+      cluster.await("the primary stands alone", now -> now.inSync().isEmpty());
+      writer.awaitWrites();
       primary.stop();
       place.putAside();
-      place.copyFrom(new FormerServer(trial.cluster(), standby));
+      place.copyFrom(new UnmanagedServer(cluster.processes(), standby));
       primary.start();
-      trial.await("it says what is wrong", now -> log(primary).contains("it cannot be elected"));
+      cluster.await("it says what is wrong", now -> log(primary).contains("it cannot be elected"));
       Instant end = Instant.now().plus(LONG_ENOUGH);
-      trial.await("nobody serves", now -> isUnserved(now) && Instant.now().isAfter(end));
+      cluster.await("nobody serves", now -> isUnserved(now) && Instant.now().isAfter(end));
 
       primary.stop();
       place.putBack();
       primary.start();
-      trial.goesOn(load);
+      writer.awaitWrites();
       standby.start();
-      Status after = trial.redundant();
+      Status after = cluster.awaitRedundant();
 
-      trial.nothingLost(load);
+      writer.finish().assertNothingLost();
       assertThat(after.primary()).contains(primary.name());
     }
   }

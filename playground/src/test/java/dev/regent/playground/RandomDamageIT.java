@@ -45,14 +45,14 @@ final class RandomDamageIT {
     int total = numbers.size();
     while (!numbers.isEmpty()) {
       int number;
-      DamageTrial trial = new DamageTrial(wanted);
+      DamageTrial cluster = new DamageTrial(wanted);
       DamageTrial.Result result;
       try {
-        trial.prepare();
+        cluster.prepare();
         do {
           number = numbers.remove();
           long begun = System.nanoTime();
-          result = trial.run(new Random(new SplittableRandom(SEED << 32 | number).nextLong()));
+          result = cluster.run(new Random(new SplittableRandom(SEED << 32 | number).nextLong()));
           counts.merge(result.outcome(), 1, Integer::sum);
           System.out.printf(
               "damage %d: %s in %d s: %s%n",
@@ -62,16 +62,16 @@ final class RandomDamageIT {
               result.description());
         } while (result.isReusable() && !numbers.isEmpty());
       } catch (Exception | AssertionError e) {
-        trial.keepEvidence();
+        cluster.keepEvidence();
         throw e;
       }
       if (result.outcome() == Outcome.NEITHER) {
         failures.add(
             "-Ddamage.seed=%d -Ddamage.first=%d -Ddamage.count=1: %s"
                 .formatted(SEED, number, result.description()));
-        trial.keepEvidence();
+        cluster.keepEvidence();
       } else {
-        trial.close();
+        cluster.close();
       }
     }
     System.out.printf(

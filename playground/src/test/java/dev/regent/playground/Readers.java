@@ -2,7 +2,7 @@ package dev.regent.playground;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.playground.cluster.Member;
-import dev.regent.playground.load.WriterResult;
+import dev.regent.testing.cluster.WriterReport;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,9 +10,9 @@ import java.util.Objects;
 
 /** The servers that served the readers, by role and address, from the writer's report. */
 record Readers(Map<String, JsonNode> served) {
-  static Readers of(WriterResult verdict) {
+  static Readers of(WriterReport report) {
     Map<String, JsonNode> served = new HashMap<>();
-    for (JsonNode host : verdict.report().path("reads").path("hosts")) {
+    for (JsonNode host : report.json().path("reads").path("hosts")) {
       served.put(host.path("role").asText() + " " + host.path("host").asText(), host);
     }
     return new Readers(served);

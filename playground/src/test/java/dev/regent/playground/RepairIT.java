@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Test;
 @OnPlayground(patient = true, fresh = true)
 @Area("diagnosis")
 final class RepairIT {
-  private static String count(TestCluster trial, Member member) throws SQLException {
-    try (Client client = Client.of(member, trial.cluster().passwordFile())) {
+  private static String count(ProcessCluster cluster, Member member) throws SQLException {
+    try (SqlSession client = SqlSession.of(member, cluster.processes().passwordFile())) {
       return client.text("select count(*) from t");
     }
   }
 
-  private static void awaitDamage(TestCluster trial, Member member, String meaning) {
-    trial.await(
+  private static void awaitDamage(ProcessCluster cluster, Member member, String meaning) {
+    cluster.await(
         "%s reports that %s".formatted(member.name(), meaning),
         now ->
             now.row(member.name()).stream()
@@ -34,8 +34,8 @@ final class RepairIT {
   }
 
   /** Creates the table, and returns the path of its file. */
-  private static String createTable(TestCluster trial, Member primary) throws SQLException {
-    try (Client client = Client.of(primary, trial.cluster().passwordFile())) {
+  private static String createTable(ProcessCluster cluster, Member primary) throws SQLException {
+    try (SqlSession client = SqlSession.of(primary, cluster.processes().passwordFile())) {
       client.run(
           "create table t with (autovacuum_enabled = off) as select generate_series(1, 1000)");
       client.run("vacuum freeze t"); // A later reader would log the pages again, for their hints.
@@ -44,91 +44,92 @@ final class RepairIT {
   }
 
   @Test
-  void aPrimaryWithADamagedPageSwitchesOverOnlyToAnIntactStandby(TestCluster trial)
+  void aPrimaryWithADamagedPageSwitchesOverOnlyToAnIntactStandby(ProcessCluster cluster)
       throws Exception {
-    Member primary = trial.primary();
-    Member standby = trial.standby();
-    String table = createTable(trial, primary);
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
+    String table = createTable(cluster, primary);
     // Without a restartpoint, the standby's next start would rebuild the page from the WAL.
-    trial.sql(primary, "checkpoint");
-    trial.sql(primary, "create table replayed ()");
-    trial.sql(standby, "checkpoint");
-    trial.stopStandby(standby);
+    cluster.sql(primary, "checkpoint");
+    cluster.sql(primary, "create table replayed ()");
+    cluster.sql(standby, "checkpoint");
+    cluster.stopStandby(standby);
     primary.stop();
-    byte[] intact = Files.readAllBytes(trial.file(standby, table));
+    byte[] intact = Files.readAllBytes(cluster.file(standby, table));
     byte[] damaged = intact.clone();
     damaged[12_000] ^= 1;
-    Files.write(trial.file(primary, table), damaged);
-    Files.write(trial.file(standby, table), damaged);
-    trial.cluster().start();
-    long epoch = trial.redundant().epoch();
+    Files.write(cluster.file(primary, table), damaged);
+    Files.write(cluster.file(standby, table), damaged);
+    cluster.processes().start();
+    long epoch = cluster.awaitRedundant().epoch();
 
-    assertThatThrownBy(() -> count(trial, primary)).hasMessageContaining("invalid page");
-    awaitDamage(trial, primary, standby.name() + " has the same damage; Regent changes nothing");
-    awaitDamage(trial, standby, primary.name() + " has the same damage; Regent changes nothing");
-    assertThat(trial.cluster().status().epoch()).isEqualTo(epoch);
+    assertThatThrownBy(() -> count(cluster, primary)).hasMessageContaining("invalid page");
+    awaitDamage(cluster, primary, standby.name() + " has the same damage; Regent changes nothing");
+    awaitDamage(cluster, standby, primary.name() + " has the same damage; Regent changes nothing");
+    assertThat(cluster.status().epoch()).isEqualTo(epoch);
 
     standby.stop();
-    Files.write(trial.file(standby, table), intact);
+    Files.write(cluster.file(standby, table), intact);
     standby.start();
-    trial.await(
+    cluster.await(
         "the old primary is cloned",
         now ->
             now.serves(standby.name())
                 && now.canTakeOver(primary.name())
-                && Files.exists(trial.file(primary, "data.kept/damaged-1/data")));
-    assertThat(count(trial, standby)).isEqualTo("1000");
-    assertThat(count(trial, primary)).isEqualTo("1000");
+                && Files.exists(cluster.file(primary, "data.kept/damaged-1/data")));
+    assertThat(count(cluster, standby)).isEqualTo("1000");
+    assertThat(count(cluster, primary)).isEqualTo("1000");
   }
 
   @Test
-  void aPrimaryThatHasLostItsCommitLogWaitsForAnIntactCopyOrACommand(TestCluster trial)
+  void aPrimaryThatHasLostItsCommitLogWaitsForAnIntactCopyOrACommand(ProcessCluster cluster)
       throws Exception {
-    Member primary = trial.primary();
-    Member standby = trial.standby();
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
     for (String database : List.of("postgres", "app")) {
-      try (Client client = Client.superuser(primary, database, trial.cluster().passwordFile())) {
+      try (SqlSession client =
+          SqlSession.superuser(primary, database, cluster.processes().passwordFile())) {
         client.run("vacuum freeze"); // The catalogs must survive the loss.
       }
     }
-    createTable(trial, primary);
-    trial.sql(primary, "checkpoint");
+    createTable(cluster, primary);
+    cluster.sql(primary, "checkpoint");
     standby.kill();
     primary.kill();
-    Files.delete(trial.file(primary, "data/pg_xact/0000"));
+    Files.delete(cluster.file(primary, "data/pg_xact/0000"));
 
     primary.start();
-    awaitDamage(trial, primary, "serves no clients and is not promoted");
+    awaitDamage(cluster, primary, "serves no clients and is not promoted");
     standby.start();
-    trial.await(
+    cluster.await(
         "the old primary is cloned",
         now -> now.serves(standby.name()) && now.canTakeOver(primary.name()));
-    assertThat(count(trial, standby)).isEqualTo("1000");
-    assertThat(count(trial, primary)).isEqualTo("1000");
+    assertThat(count(cluster, standby)).isEqualTo("1000");
+    assertThat(count(cluster, primary)).isEqualTo("1000");
 
-    trial.stopStandby(primary);
+    cluster.stopStandby(primary);
     standby.kill();
-    Files.delete(trial.file(standby, "data/pg_xact/0000"));
+    Files.delete(cluster.file(standby, "data/pg_xact/0000"));
     standby.start();
-    awaitDamage(trial, standby, "serves no clients and is not promoted");
-    trial.run("promote --accept-data-loss %s --off %s".formatted(standby.name(), primary.name()));
-    trial.await("what is left is served", now -> now.serves(standby.name()));
+    awaitDamage(cluster, standby, "serves no clients and is not promoted");
+    cluster.run("promote --accept-data-loss %s --off %s".formatted(standby.name(), primary.name()));
+    cluster.await("what is left is served", now -> now.serves(standby.name()));
   }
 
   @Test
-  void aPrimaryThatRejectsLoginsAfterAPowerCutIsReplaced(TestCluster trial) throws Exception {
-    Member primary = trial.primary();
-    Member standby = trial.standby();
-    createTable(trial, primary);
-    trial.cluster().members().parallelStream().forEach(Member::kill);
+  void aPrimaryThatRejectsLoginsAfterAPowerCutIsReplaced(ProcessCluster cluster) throws Exception {
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
+    createTable(cluster, primary);
+    cluster.processes().members().parallelStream().forEach(Member::kill);
     Files.delete(
-        trial.file(primary, "data/global/2671")); // Every login reads this index of pg_database.
+        cluster.file(primary, "data/global/2671")); // Every login reads this index of pg_database.
 
-    trial.cluster().start();
+    cluster.processes().start();
 
-    trial.await(
+    cluster.await(
         "the old primary is cloned",
         now -> now.serves(standby.name()) && now.canTakeOver(primary.name()));
-    assertThat(count(trial, primary)).isEqualTo("1000");
+    assertThat(count(cluster, primary)).isEqualTo("1000");
   }
 }

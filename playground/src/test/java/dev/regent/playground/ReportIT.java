@@ -38,21 +38,22 @@ final class ReportIT {
       """;
 
   @Test
-  void theArchiveDescribesAllReachableMembersWithoutSecrets(TestCluster trial) throws Exception {
-    Cluster cluster = trial.cluster();
-    trial.configure(SETTINGS);
-    cluster.start();
-    trial.redundant();
-    Member primary = trial.primary();
-    Member standby = trial.standby();
-    plantInStatements(trial);
-    Operator operator = new Operator(cluster, standby.name());
-    cluster.member("arbiter").kill();
+  void theArchiveDescribesAllReachableMembersWithoutSecrets(ProcessCluster cluster)
+      throws Exception {
+    Cluster processes = cluster.processes();
+    cluster.configure(SETTINGS);
+    processes.start();
+    cluster.awaitRedundant();
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
+    plantInStatements(cluster);
+    Operator operator = new Operator(processes, standby.name());
+    processes.member("arbiter").kill();
 
-    Path folder = Files.createDirectory(cluster.folder().resolve("reports"));
-    cluster.plan().account().takeOwnership(folder);
+    Path folder = Files.createDirectory(processes.folder().resolve("reports"));
+    processes.plan().account().takeOwnership(folder);
     Path file = folder.resolve("report.zip");
-    Outcome written = operator.types("doctor", "--report", file.toString());
+    Outcome written = operator.exec("doctor", "--report", file.toString());
     assertThat(written.status()).as("%s", written).isZero();
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
@@ -69,17 +70,17 @@ final class ReportIT {
     assertThat(files.get("findings.json")).contains("MEMBER_UNREACHABLE");
     assertThat(files.get("missing.txt")).startsWith("arbiter sent no status").hasLineCount(1);
     assertThat(Files.readString(primary.postgresLog())).contains("planted-role", "planted-row");
-    List<String> secrets = secrets(cluster);
+    List<String> secrets = secrets(processes);
     files.forEach((name, text) -> assertThat(text).as(name).doesNotContain(secrets));
 
-    assertThat(operator.types("doctor", "--report", file.toString()).err()).contains("a new file");
+    assertThat(operator.exec("doctor", "--report", file.toString()).err()).contains("a new file");
     assertThat(withoutCredentials("POST", primary)).isEqualTo(401);
     assertThat(withoutCredentials("GET", primary)).isBetween(400, 405);
   }
 
-  private static void plantInStatements(TestCluster trial) throws SQLException {
-    try (Client client =
-        Client.superuser(trial.primary(), "postgres", trial.cluster().passwordFile())) {
+  private static void plantInStatements(ProcessCluster cluster) throws SQLException {
+    try (SqlSession client =
+        SqlSession.superuser(cluster.primary(), "postgres", cluster.processes().passwordFile())) {
       client.run("create role shop password\n'planted-role'");
       client.run("create table card (number text unique)");
       for (String wrong :
@@ -93,15 +94,15 @@ final class ReportIT {
     }
   }
 
-  private static List<String> secrets(Cluster cluster) throws IOException {
+  private static List<String> secrets(Cluster processes) throws IOException {
     List<String> secrets = new ArrayList<>(List.of("planted", "PRIVATE KEY"));
-    try (Stream<Path> passwords = Files.list(cluster.folder().resolve("secrets"))) {
+    try (Stream<Path> passwords = Files.list(processes.folder().resolve("secrets"))) {
       for (Path each : passwords.toList()) {
         secrets.add(Files.readString(each).strip());
       }
     }
-    for (Member member : cluster.dataMembers()) {
-      Path token = cluster.folder().resolve(member.name()).resolve("witness/operator.token");
+    for (Member member : processes.dataMembers()) {
+      Path token = processes.folder().resolve(member.name()).resolve("witness/operator.token");
       secrets.add(Files.readString(token).strip());
     }
     return secrets;

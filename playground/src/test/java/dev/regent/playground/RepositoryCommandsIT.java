@@ -25,64 +25,66 @@ final class RepositoryCommandsIT {
   private static final String ROWS = "select string_agg(id::text, ',' order by id) from sale";
 
   @Test
-  void aStandbyTakesTheBackupAfterDiscardedWalAndALostRepositoryNeedsACommand(TestCluster trial)
-      throws Exception {
-    trial.configure("regent.backup.options.archive-push-queue-max = 12MiB");
-    ArchivedCluster archived = ArchivedCluster.start(trial);
-    Member standby = trial.standby();
-    Member primary = trial.primary();
+  void aStandbyTakesTheBackupAfterDiscardedWalAndALostRepositoryNeedsACommand(
+      ProcessCluster cluster) throws Exception {
+    cluster.configure("regent.backup.options.archive-push-queue-max = 12MiB");
+    ArchivedCluster archived = ArchivedCluster.start(cluster);
+    Member standby = cluster.standby();
+    Member primary = cluster.primary();
     assertThat(archived.run(standby, "config", "set", "backup.full-interval", "7").err())
         .contains("milliseconds");
-    Path repository = archived.cluster.folder().resolve("repository");
+    Path repository = archived.processes.folder().resolve("repository");
     Path hidden = repository.resolveSibling("unmounted");
 
     Files.move(repository, hidden);
-    archived.cluster.plan().account().makeFolder(repository);
-    try (Client client = Client.superuser(primary, "app", archived.cluster.passwordFile())) {
+    archived.processes.plan().account().makeFolder(repository);
+    try (SqlSession client =
+        SqlSession.superuser(primary, "app", archived.processes.passwordFile())) {
       for (int i = 0; i < 6; i++) {
         client.run("select pg_create_restore_point('filler'), pg_switch_wal()");
       }
     }
-    awaitLog(trial, primary, "has lost this cluster's stanza", 1);
-    trial.awaitFirstProblem(ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE, primary);
+    awaitLog(cluster, primary, "has lost this cluster's stanza", 1);
+    cluster.awaitFirstProblem(ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE, primary);
     archived.succeed(standby, "config", "set", "idle_session_timeout", "500ms");
     archived.succeed(standby, "config", "set", "default_transaction_isolation", "serializable");
     int backups = count(standby, "is complete (");
     Files.delete(repository);
     Files.move(hidden, repository);
-    trial.awaitFirstProblem(ProblemCode.BACKUP_NOT_RESTORABLE, primary);
-    awaitLog(trial, standby, "is complete (", backups + 1);
+    cluster.awaitFirstProblem(ProblemCode.BACKUP_NOT_RESTORABLE, primary);
+    awaitLog(cluster, standby, "is complete (", backups + 1);
     assertThat(count(primary, "WAL after it was discarded or lost")).isPositive();
     archived.succeed(standby, "backup", "--type=diff");
     archived.succeed(standby, "backup", "verify");
     assertThat(archived.succeed(primary, "backup", "list").out()).contains("restored in", "Gap");
 
     Files.move(repository, hidden);
-    archived.cluster.plan().account().makeFolder(repository);
+    archived.processes.plan().account().makeFolder(repository);
     assertThat(archived.run(standby, "backup").err()).contains("has no stanza");
     archived.succeed(standby, "backup", "init");
     archived.awaitBackups(1);
   }
 
   @Test
-  void aStagingClusterIsCreatedAndRefreshedWithoutWritingToTheRepository(TestCluster trial)
+  void aStagingClusterIsCreatedAndRefreshedWithoutWritingToTheRepository(ProcessCluster cluster)
       throws Exception {
-    ArchivedCluster production = ArchivedCluster.start(trial);
-    Member primary = trial.primary();
+    ArchivedCluster production = ArchivedCluster.start(cluster);
+    Member primary = cluster.primary();
     production.sql("create table sale as select 1 as id");
     assertThat(production.succeed(primary, "restore", "--latest", "--database=app").out())
         .contains("\n1\n");
-    Path repository = production.cluster.folder().resolve("repository");
+    Path repository = production.processes.folder().resolve("repository");
 
-    try (TestCluster staging = TestCluster.open(getClass().getAnnotation(OnPlayground.class))) {
+    try (ProcessCluster staging =
+        ProcessCluster.open(getClass().getAnnotation(OnPlayground.class))) {
       staging.configure(
           """
           regent.backup { repository = "%s", stanza = "%s", read-only = true }"""
               .formatted(repository, stanzas(repository).getFirst()));
       Operator operator =
-          new Operator(staging.cluster(), staging.cluster().dataMembers().getFirst().name());
+          new Operator(staging.processes(), staging.processes().dataMembers().getFirst().name());
       succeed(operator, "restore", "--latest", "--yes");
-      staging.cluster().start();
+      staging.processes().start();
       assertThat(rows(staging)).isEqualTo("1");
 
       production.sql("insert into sale values (2)");
@@ -94,7 +96,7 @@ final class RepositoryCommandsIT {
       succeed(operator, "restore", "--finish");
       assertThat(rows(staging)).isEqualTo("1,2");
 
-      assertThat(operator.types("backup").err()).contains("only reads the repository");
+      assertThat(operator.exec("backup").err()).contains("only reads the repository");
       assertThat(succeed(operator, "status").out()).doesNotContain("BACKUP_", "ARCHIV");
       assertThat(info(repository)).hasContent(systems);
       String first = list.at("/backups/0/stop").asText();
@@ -114,20 +116,20 @@ final class RepositoryCommandsIT {
         .resolve("backup.info");
   }
 
-  private static String rows(TestCluster trial) throws Exception {
-    try (Client client = Client.of(trial.primary(), trial.cluster().passwordFile())) {
+  private static String rows(ProcessCluster cluster) throws Exception {
+    try (SqlSession client = SqlSession.of(cluster.primary(), cluster.processes().passwordFile())) {
       return client.text(ROWS);
     }
   }
 
   private static Outcome succeed(Operator operator, String... words) throws Exception {
-    Outcome outcome = operator.types(words);
+    Outcome outcome = operator.exec(words);
     assertThat(outcome.status()).as("%s", outcome).isZero();
     return outcome;
   }
 
-  private static void awaitLog(TestCluster trial, Member member, String text, int times) {
-    trial.await("%s logs %s".formatted(member.name(), text), now -> count(member, text) >= times);
+  private static void awaitLog(ProcessCluster cluster, Member member, String text, int times) {
+    cluster.await("%s logs %s".formatted(member.name(), text), now -> count(member, text) >= times);
   }
 
   private static int count(Member member, String text) {

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Members;
-import dev.regent.playground.machine.Pause;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,10 +34,11 @@ final class RestoreFaultsIT {
   }
 
   @Test
-  void theSameCommandContinuesAfterTheMachineDiesAtAnyStep(TestCluster trial) throws Exception {
-    ArchivedCluster archived = ArchivedCluster.start(trial);
+  void theSameCommandContinuesAfterTheMachineDiesAtAnyStep(ProcessCluster cluster)
+      throws Exception {
+    ArchivedCluster archived = ArchivedCluster.start(cluster);
     Instant time = writeRows(archived);
-    Member member = trial.primary();
+    Member member = cluster.primary();
     long logged = Files.readString(member.log()).length();
     List<Callable<Boolean>> steps =
         List.of(
@@ -61,23 +62,26 @@ final class RestoreFaultsIT {
 
     // The undo needs only one of the two copies of the old data.
     Member other =
-        trial.cluster().dataMembers().stream().filter(it -> it != member).findFirst().orElseThrow();
+        cluster.processes().dataMembers().stream()
+            .filter(it -> it != member)
+            .findFirst()
+            .orElseThrow();
     member.stop();
-    trial.await("the other member serves", now -> now.serves(other.name()));
+    cluster.await("the other member serves", now -> now.serves(other.name()));
     archived.succeed(other, "restore", "--undo", "--yes");
     member.start();
     assertThat(archived.query(ROWS)).isEqualTo("1,2");
-    trial.await(
+    cluster.await(
         "its old data is deleted", now -> !Files.exists(archived.file(member, "data.former")));
   }
 
   @Test
-  void aRestoreIsUndoneWithoutItsPrimaryBeforeTheStandbyHasClonedIt(TestCluster trial)
+  void aRestoreIsUndoneWithoutItsPrimaryBeforeTheStandbyHasClonedIt(ProcessCluster cluster)
       throws Exception {
-    ArchivedCluster archived = ArchivedCluster.start(trial);
+    ArchivedCluster archived = ArchivedCluster.start(cluster);
     Instant time = writeRows(archived);
-    Member primary = trial.primary();
-    Member standby = trial.standby();
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
     FutureTask<Outcome> command = startRestore(archived, primary, time);
     awaitStep(command, () -> Files.exists(archived.file(primary, "data/regent.restored")));
     standby.freeze();
@@ -90,14 +94,14 @@ final class RestoreFaultsIT {
   }
 
   @Test
-  void aRestoreIsUndoneWithoutItsPrimaryByAStandbyThatIsNotInSync(TestCluster trial)
+  void aRestoreIsUndoneWithoutItsPrimaryByAStandbyThatIsNotInSync(ProcessCluster cluster)
       throws Exception {
-    ArchivedCluster archived = ArchivedCluster.start(trial);
-    archived.restore(trial.primary(), writeRows(archived));
-    Member primary = trial.primary();
-    Member standby = trial.standby();
+    ArchivedCluster archived = ArchivedCluster.start(cluster);
+    archived.restore(cluster.primary(), writeRows(archived));
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
     standby.stop();
-    trial.await("the primary is alone", now -> now.inSync().isEmpty());
+    cluster.await("the primary is alone", now -> now.inSync().isEmpty());
     primary.kill();
     standby.start();
 
@@ -106,17 +110,17 @@ final class RestoreFaultsIT {
 
   private static void undoWithout(ArchivedCluster archived, Member primary, Member standby)
       throws Exception {
-    archived.trial.await(
+    archived.cluster.await(
         "the standby misses the primary",
         now -> now.row(standby.name()).filter(row -> row.loss().isPresent()).isPresent());
-    archived.trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, primary);
+    archived.cluster.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, primary);
     assertThat(archived.run(standby, "restore", "--undo", "--yes").err())
         .as("only the operator knows that the primary is off")
         .contains("nothing was changed", "regent restore --undo --off " + primary.name());
 
     archived.succeed(standby, "restore", "--undo", "--yes", "--off", primary.name());
 
-    try (Client client = Client.of(standby, archived.cluster.passwordFile())) {
+    try (SqlSession client = SqlSession.of(standby, archived.processes.passwordFile())) {
       assertThat(client.text(ROWS)).isEqualTo("1,2");
       client.run("insert into sale values (3)");
     }
@@ -126,7 +130,7 @@ final class RestoreFaultsIT {
 
   private static boolean isRestoredAndServing(ArchivedCluster archived, Member member) {
     return Files.exists(archived.file(member, "data/regent.restored"))
-        && archived.cluster.status().serves(member.name());
+        && archived.processes.status().serves(member.name());
   }
 
   /** Runs the restore, and kills the command and its member when the step begins. */
@@ -137,7 +141,7 @@ final class RestoreFaultsIT {
     awaitStep(command, step);
     kill(command, member, time);
     member.start();
-    archived.trial.redundant();
+    archived.cluster.awaitRedundant();
   }
 
   private static FutureTask<Outcome> startRestore(
@@ -152,7 +156,7 @@ final class RestoreFaultsIT {
       throws Exception {
     while (!step.call()) {
       assertThat(command.isDone()).as("the command has ended before the step").isFalse();
-      Pause.of(POLL_INTERVAL);
+      Await.elapse(POLL_INTERVAL);
     }
   }
 
@@ -169,33 +173,34 @@ final class RestoreFaultsIT {
   }
 
   @Test
-  void newMachinesRestoreTheBackupAndNeverCreateAnEmptyCluster(TestCluster trial) throws Exception {
-    ArchivedCluster archived = ArchivedCluster.start(trial);
+  void newMachinesRestoreTheBackupAndNeverCreateAnEmptyCluster(ProcessCluster cluster)
+      throws Exception {
+    ArchivedCluster archived = ArchivedCluster.start(cluster);
     Instant time = writeRows(archived);
-    trial.standby().stop();
-    for (Member member : trial.cluster().members()) {
+    cluster.standby().stop();
+    for (Member member : cluster.processes().members()) {
       if (member.runs()) {
         member.stop(); // The primary archives its last WAL when it stops.
       }
       Path home = archived.file(member, "");
       Files.move(home, home.resolveSibling(member.name() + ".lost"));
-      trial.cluster().plan().account().makeFolder(home);
+      cluster.processes().plan().account().makeFolder(home);
     }
-    Path secrets = trial.cluster().passwordFile();
+    Path secrets = cluster.processes().passwordFile();
     Files.writeString(secrets, "another-password-of-app");
     Files.writeString(secrets.resolveSibling("replicator"), "another-password-of-replicator");
-    Member founder = trial.cluster().dataMembers().getFirst();
+    Member founder = cluster.processes().dataMembers().getFirst();
 
     Outcome noZone = archived.run(founder, "restore", "--time", "2001-01-01 00:00", "--yes");
     assertThat(noZone.err()).contains("has no time zone");
-    trial.cluster().members().forEach(Member::start);
+    cluster.processes().members().forEach(Member::start);
     Members.processes(founder).findFirst().orElseThrow().onExit().get(3, TimeUnit.MINUTES);
     assertThat(Files.readString(founder.log())).contains("does not create an empty cluster");
     Outcome tooEarly = archived.run(founder, "restore", "--time", "2001-01-01 00:00Z", "--yes");
     assertThat(tooEarly.err()).contains("the earliest time that can be restored");
 
     archived.restore(founder, time);
-    trial.cluster().start();
+    cluster.processes().start();
     assertThat(archived.query(ROWS)).isEqualTo("1");
     archived.awaitBackups(2);
   }

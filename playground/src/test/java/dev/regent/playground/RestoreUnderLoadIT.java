@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.load.Load;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,108 +21,110 @@ import org.junit.jupiter.api.Test;
 @Area("backup")
 final class RestoreUnderLoadIT {
   @Test
-  void restoresAcrossAFailoverARaisedLimitAndAForcedPromotionMatchTheLedger(TestCluster trial)
+  void restoresAcrossAFailoverARaisedLimitAndAForcedPromotionMatchTheLedger(ProcessCluster cluster)
       throws Exception {
-    ArchivedCluster archived = ArchivedCluster.start(trial);
+    ArchivedCluster archived = ArchivedCluster.start(cluster);
     Instant duringFailover;
     Instant afterForce;
-    try (Load load = trial.write()) {
+    try (RunningWriter writer = cluster.write()) {
       Instant begin = now();
-      failOver(trial);
-      trial.goesOn(load);
+      failOver(cluster);
+      writer.awaitWrites();
       duringFailover = randomSince(begin);
 
       archived.configure("regent.postgres.settings.max_connections = 200");
-      archived.succeed(trial.primary(), "reload");
-      archived.succeed(trial.primary(), "restart", "--pending");
+      archived.succeed(cluster.primary(), "reload");
+      archived.succeed(cluster.primary(), "restart", "--pending");
       assertThat(archived.query("show max_connections")).isEqualTo("200");
 
       promoteByForce(archived);
       begin = now();
-      trial.goesOn(load);
+      writer.awaitWrites();
       afterForce = randomSince(begin);
-      trial.nothingLost(load);
+      writer.finish().assertNothingLost();
     }
     LedgerRun ledger = new LedgerRun(archived, 1);
     // The second time is later, so the second restore must not follow the first one's history.
-    archived.restore(trial.primary(), duringFailover);
+    archived.restore(cluster.primary(), duringFailover);
     ledger.assertAsOf(duringFailover);
-    archived.restore(trial.standby(), afterForce);
+    archived.restore(cluster.standby(), afterForce);
     ledger.assertAsOf(afterForce);
-    archived.succeed(trial.standby(), "restore", "--undo", "--yes");
+    archived.succeed(cluster.standby(), "restore", "--undo", "--yes");
     ledger.assertAsOf(now());
   }
 
   @Test
-  void restoresAcrossAnEarlierRestoreAndItsUndoMatchTheLedger(TestCluster trial) throws Exception {
-    ArchivedCluster archived = ArchivedCluster.start(trial);
+  void restoresAcrossAnEarlierRestoreAndItsUndoMatchTheLedger(ProcessCluster cluster)
+      throws Exception {
+    ArchivedCluster archived = ArchivedCluster.start(cluster);
     Instant first;
     Instant onRestored;
     Instant afterUndo;
-    try (Load load = trial.write()) {
-      first = whileWriting(trial, load);
-      archived.restore(trial.primary(), first);
-      trial.goesOn(load);
-      var unused = load.finish(); // It reports the rows that the restore has removed as lost.
+    try (RunningWriter writer = cluster.write()) {
+      first = whileWriting(cluster, writer);
+      archived.restore(cluster.primary(), first);
+      writer.awaitWrites();
+      var unused = writer.stop(); // It reports the rows that the restore has removed as lost.
     }
-    try (Load load = trial.write()) {
-      onRestored = whileWriting(trial, load);
-      trial.nothingLost(load);
+    try (RunningWriter writer = cluster.write()) {
+      onRestored = whileWriting(cluster, writer);
+      writer.finish().assertNothingLost();
     }
     long backups = archived.backups();
-    archived.succeed(trial.primary(), "restore", "--undo", "--yes");
+    archived.succeed(cluster.primary(), "restore", "--undo", "--yes");
     archived.awaitBackups((int) backups + 1);
-    try (Load load = trial.write()) {
-      afterUndo = whileWriting(trial, load);
-      trial.nothingLost(load);
+    try (RunningWriter writer = cluster.write()) {
+      afterUndo = whileWriting(cluster, writer);
+      writer.finish().assertNothingLost();
     }
 
-    archived.restore(trial.primary(), onRestored);
+    archived.restore(cluster.primary(), onRestored);
     new LedgerRun(archived, 2).assertAsOf(onRestored);
     new LedgerRun(archived, 3).assertAsOf(onRestored);
-    archived.restore(trial.primary(), afterUndo);
+    archived.restore(cluster.primary(), afterUndo);
     new LedgerRun(archived, 2).assertAsOf(first);
     new LedgerRun(archived, 3).assertAsOf(afterUndo);
 
-    archived.succeed(trial.standby(), "restore", "--finish");
-    for (Member member : trial.cluster().dataMembers()) {
-      trial.await(
+    archived.succeed(cluster.standby(), "restore", "--finish");
+    for (Member member : cluster.processes().dataMembers()) {
+      cluster.await(
           "its old data is deleted", it -> !Files.exists(archived.file(member, "data.former")));
     }
   }
 
   @Test
-  void restoresAcrossAMajorUpgradeMatchTheLedger(TestCluster trial) throws Exception {
-    ArchivedCluster archived = ArchivedCluster.start(trial);
+  void restoresAcrossAMajorUpgradeMatchTheLedger(ProcessCluster cluster) throws Exception {
+    ArchivedCluster archived = ArchivedCluster.start(cluster);
     Instant before;
     Instant after;
-    try (Load load = trial.write()) {
-      before = whileWriting(trial, load);
-      archived.succeed(trial.primary(), "upgrade", "--to", "18");
+    try (RunningWriter writer = cluster.write()) {
+      before = whileWriting(cluster, writer);
+      archived.succeed(cluster.primary(), "upgrade", "--to", "18");
       archived.awaitBackups(2);
-      after = whileWriting(trial, load);
-      trial.nothingLost(load);
+      after = whileWriting(cluster, writer);
+      writer.finish().assertNothingLost();
     }
-    assertThat(archived.run(trial.primary(), "restore", "--time", before.toString(), "--yes").err())
+    assertThat(
+            archived.run(cluster.primary(), "restore", "--time", before.toString(), "--yes").err())
         .contains("regent upgrade --finish");
-    archived.succeed(trial.primary(), "upgrade", "--finish");
+    archived.succeed(cluster.primary(), "upgrade", "--finish");
 
     LedgerRun ledger = new LedgerRun(archived, 1);
-    archived.restore(trial.primary(), before);
+    archived.restore(cluster.primary(), before);
     assertThat(archived.query("show server_version")).startsWith("17");
     ledger.assertAsOf(before);
-    archived.restore(trial.primary(), after);
+    archived.restore(cluster.primary(), after);
     assertThat(archived.query("show server_version")).startsWith("18");
     ledger.assertAsOf(after);
-    archived.succeed(trial.primary(), "restore", "--undo", "--yes");
+    archived.succeed(cluster.primary(), "restore", "--undo", "--yes");
     ledger.assertAsOf(now());
   }
 
   /** Lets the writer continue for a while, and returns a random time in that period. */
-  private static Instant whileWriting(TestCluster trial, Load load) {
+  private static Instant whileWriting(ProcessCluster cluster, RunningWriter writer) {
     Instant begin = now();
-    trial.goesOn(load);
-    trial.goesOn(load);
+    writer.awaitWrites();
+    writer.awaitWrites();
     return randomSince(begin);
   }
 
@@ -131,22 +133,22 @@ final class RestoreUnderLoadIT {
     return begin.plusNanos(1000 * ThreadLocalRandom.current().nextLong(micros));
   }
 
-  private static void failOver(TestCluster trial) {
-    Member primary = trial.primary();
-    Status before = trial.redundant();
+  private static void failOver(ProcessCluster cluster) {
+    Member primary = cluster.primary();
+    Status before = cluster.awaitRedundant();
     primary.kill();
-    trial.await("the standby serves", status -> status.servedAfter(before));
+    cluster.await("the standby serves", status -> status.servedAfter(before));
     primary.start();
-    trial.redundant();
+    cluster.awaitRedundant();
   }
 
   private static void promoteByForce(ArchivedCluster archived) throws Exception {
-    Member primary = archived.trial.primary();
-    Member standby = archived.trial.standby();
-    Member arbiter = archived.cluster.member("arbiter");
+    Member primary = archived.cluster.primary();
+    Member standby = archived.cluster.standby();
+    Member arbiter = archived.processes.member("arbiter");
     arbiter.kill();
     primary.kill();
-    archived.trial.await(
+    archived.cluster.await(
         "the standby misses the primary",
         status -> status.row(standby.name()).filter(row -> row.loss().isPresent()).isPresent());
     archived.succeed(
@@ -156,7 +158,7 @@ final class RestoreUnderLoadIT {
         "--accept-data-loss",
         "--off",
         primary.name() + ",arbiter");
-    archived.cluster.start();
-    archived.trial.redundant();
+    archived.processes.start();
+    archived.cluster.awaitRedundant();
   }
 }

@@ -37,99 +37,102 @@ final class ScheduledBackupIT {
   }
 
   @Test
-  void oneSettingLeadsToOneVerifiedBackupFromTheStandby(TestCluster trial) throws Exception {
+  void oneSettingLeadsToOneVerifiedBackupFromTheStandby(ProcessCluster cluster) throws Exception {
 
-    Cluster cluster = trial.cluster();
-    ClassArchive.start(cluster, trial::redundant);
-    Path repository = cluster.folder().resolve("repository");
-    cluster.plan().account().makeFolder(repository);
-    configure(cluster, "regent.backup { repository = \"%s\", port = 0 }".formatted(repository));
+    Cluster processes = cluster.processes();
+    ClassArchive.start(processes, cluster::awaitRedundant);
+    Path repository = processes.folder().resolve("repository");
+    processes.plan().account().makeFolder(repository);
+    configure(processes, "regent.backup { repository = \"%s\", port = 0 }".formatted(repository));
     // While the standby restarts, the schedule would rightly choose the primary.
-    configure(cluster, "regent.backup.interval = off");
-    succeed(cluster, trial.primary(), "reload");
-    succeed(cluster, trial.primary(), "restart", "--pending");
-    trial.redundant();
-    configure(cluster, "regent.backup.interval = 1d");
-    succeed(cluster, trial.primary(), "reload");
+    configure(processes, "regent.backup.interval = off");
+    succeed(processes, cluster.primary(), "reload");
+    succeed(processes, cluster.primary(), "restart", "--pending");
+    cluster.awaitRedundant();
+    configure(processes, "regent.backup.interval = 1d");
+    succeed(processes, cluster.primary(), "reload");
 
-    trial.await("a restore test has passed", now -> logged(cluster, "the restore test passed") > 0);
-    Member standby = trial.standby();
-    assertThat(logged(cluster, "is complete (")).as("backups in the cluster").isEqualTo(1);
+    cluster.await(
+        "a restore test has passed", now -> logged(processes, "the restore test passed") > 0);
+    Member standby = cluster.standby();
+    assertThat(logged(processes, "is complete (")).as("backups in the cluster").isEqualTo(1);
     assertThat(Files.readString(standby.log())).contains("is complete (", "restore test passed");
-    JsonNode list = succeed(cluster, standby, "backup", "list", "--json").json();
+    JsonNode list = succeed(processes, standby, "backup", "list", "--json").json();
     assertThat(list.at("/backups/0/verification/failure").isNull()).isTrue();
     assertThat(list.path("ranges")).hasSize(1);
 
-    sql(trial.primary(), cluster, "create table sale as select generate_series(1, 1000) as id");
+    sql(cluster.primary(), processes, "create table sale as select generate_series(1, 1000) as id");
     Instant time = Instant.now();
-    sql(trial.primary(), cluster, "drop table sale");
+    sql(cluster.primary(), processes, "drop table sale");
     Outcome dump =
-        succeed(cluster, standby, "restore", "--time=" + time, "--table=sale", "--database=app");
+        succeed(processes, standby, "restore", "--time=" + time, "--table=sale", "--database=app");
     assertThat(dump.out().lines().filter(line -> line.matches("\\d+"))).hasSize(1000);
 
-    Status before = cluster.status();
-    trial.primary().kill();
-    trial.await("the standby serves", now -> now.servedAfter(before));
-    assertThat(succeed(cluster, standby, "backup", "--type=diff").out()).contains("is complete");
-    assertThat(succeed(cluster, standby, "backup", "list").out())
+    Status before = processes.status();
+    cluster.primary().kill();
+    cluster.await("the standby serves", now -> now.servedAfter(before));
+    assertThat(succeed(processes, standby, "backup", "--type=diff").out()).contains("is complete");
+    assertThat(succeed(processes, standby, "backup", "list").out())
         .contains("Restorable  from")
         .doesNotContain("Gap");
-    assertThat(succeed(cluster, standby, "status").out())
+    assertThat(succeed(processes, standby, "status").out())
         .contains("restorable back to", "last verified")
         .doesNotContain("BACKUP_REPOSITORY", "BACKUP_FAILED", "BACKUP_NOT_RESTORABLE");
   }
 
   @Test
-  void theCommandsWorkOnAStandbyIfTheRepositoryIsOnTheArbiter(TestCluster trial) throws Exception {
-    Cluster cluster = trial.cluster();
-    Path repository = cluster.folder().resolve("repository");
-    cluster.plan().account().makeFolder(repository);
+  void theCommandsWorkOnAStandbyIfTheRepositoryIsOnTheArbiter(ProcessCluster cluster)
+      throws Exception {
+    Cluster processes = cluster.processes();
+    Path repository = processes.folder().resolve("repository");
+    processes.plan().account().makeFolder(repository);
     configure(
-        cluster,
+        processes,
         "regent.backup { repository = \"arbiter:%s\", port = %d, verify-interval = off }"
             .formatted(repository, FreePorts.choose()));
-    ClassArchive.start(cluster, trial::redundant);
-    trial.await("the schedule has taken a backup", now -> logged(cluster, "is complete (") > 0);
-    Member standby = trial.standby();
+    ClassArchive.start(processes, cluster::awaitRedundant);
+    cluster.await("the schedule has taken a backup", now -> logged(processes, "is complete (") > 0);
+    Member standby = cluster.standby();
 
-    Outcome backup = succeed(cluster, standby, "backup", "--type=diff");
-    assertThat(backup.err()).contains("Backing up " + trial.primary().name());
+    Outcome backup = succeed(processes, standby, "backup", "--type=diff");
+    assertThat(backup.err()).contains("Backing up " + cluster.primary().name());
     assertThat(backup.out()).contains("is complete");
-    assertThat(succeed(cluster, standby, "status").out())
+    assertThat(succeed(processes, standby, "status").out())
         .contains("Last backup:")
         .doesNotContain("BACKUP_", "ARCHIVING_");
-    assertThat(logged(cluster, "[ARCHIVING_FAILED]") + logged(cluster, "[BACKUP_OVERDUE]"))
+    assertThat(logged(processes, "[ARCHIVING_FAILED]") + logged(processes, "[BACKUP_OVERDUE]"))
         .as("warnings during the first start")
         .isZero();
 
-    sql(trial.primary(), cluster, "create table sale as select generate_series(1, 1000) as id");
+    sql(cluster.primary(), processes, "create table sale as select generate_series(1, 1000) as id");
     Instant time = Instant.now();
-    sql(trial.primary(), cluster, "drop table sale");
+    sql(cluster.primary(), processes, "drop table sale");
     Outcome dump =
-        succeed(cluster, standby, "restore", "--time=" + time, "--table=sale", "--database=app");
+        succeed(processes, standby, "restore", "--time=" + time, "--table=sale", "--database=app");
     assertThat(dump.out().lines().filter(line -> line.matches("\\d+"))).hasSize(1000);
   }
 
-  private static void configure(Cluster cluster, String line) throws IOException {
-    Files.writeString(cluster.configuration(), line + "\n", StandardOpenOption.APPEND);
+  private static void configure(Cluster processes, String line) throws IOException {
+    Files.writeString(processes.configuration(), line + "\n", StandardOpenOption.APPEND);
   }
 
-  private static void sql(Member primary, Cluster cluster, String statement) throws Exception {
-    try (Client client = Client.of(primary, cluster.passwordFile())) {
+  private static void sql(Member primary, Cluster processes, String statement) throws Exception {
+    try (SqlSession client = SqlSession.of(primary, processes.passwordFile())) {
       client.run(statement);
     }
   }
 
-  private static Outcome succeed(Cluster cluster, Member member, String... words) throws Exception {
-    Outcome outcome = new Operator(cluster, member.name()).types(words);
+  private static Outcome succeed(Cluster processes, Member member, String... words)
+      throws Exception {
+    Outcome outcome = new Operator(processes, member.name()).exec(words);
     LOG.info("regent {}: {}", String.join(" ", words), outcome);
     assertThat(outcome.status()).as("%s", outcome).isZero();
     return outcome;
   }
 
-  private static long logged(Cluster cluster, String words) {
+  private static long logged(Cluster processes, String words) {
     long count = 0;
-    for (Member member : cluster.dataMembers()) {
+    for (Member member : processes.dataMembers()) {
       try (Stream<String> lines = Files.lines(member.log())) {
         count += lines.filter(line -> line.contains(words)).count();
       } catch (IOException e) {

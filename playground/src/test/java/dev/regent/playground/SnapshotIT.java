@@ -21,62 +21,65 @@ final class SnapshotIT {
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
 
   @Test
-  void aSnapshotFromBeforeAReelectionWaitsForTheStandby(TestCluster trial) throws Exception {
-    trial.redundant();
-    Member primary = trial.primary();
-    Member standby = trial.standby();
-    stopBoth(trial, primary, standby);
-    new FormerServer(trial.cluster(), primary).takeSnapshot();
+  void aSnapshotFromBeforeAReelectionWaitsForTheStandby(ProcessCluster cluster) throws Exception {
+    cluster.awaitRedundant();
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
+    stopBoth(cluster, primary, standby);
+    new UnmanagedServer(cluster.processes(), primary).takeSnapshot();
     primary.start();
     standby.start();
 
-    restoreAndRestart(trial, primary, standby, "after_reelection");
+    restoreAndRestart(cluster, primary, standby, "after_reelection");
   }
 
   @Test
-  void aSnapshotFromBeforeASwitchoverWaitsForTheStandby(TestCluster trial) throws Exception {
-    trial.redundant();
-    Member primary = trial.primary();
-    Member standby = trial.standby();
+  void aSnapshotFromBeforeASwitchoverWaitsForTheStandby(ProcessCluster cluster) throws Exception {
+    cluster.awaitRedundant();
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
     primary.stop();
-    new FormerServer(trial.cluster(), primary).takeSnapshot();
-    trial.await("the standby takes over", now -> now.serves(standby.name()));
+    new UnmanagedServer(cluster.processes(), primary).takeSnapshot();
+    cluster.await("the standby takes over", now -> now.serves(standby.name()));
     primary.start();
-    trial.redundant();
+    cluster.awaitRedundant();
     standby.stop();
-    trial.await("the first primary takes over", now -> now.serves(primary.name()));
+    cluster.await("the first primary takes over", now -> now.serves(primary.name()));
     standby.start();
 
-    restoreAndRestart(trial, primary, standby, "after_switchover");
+    restoreAndRestart(cluster, primary, standby, "after_switchover");
   }
 
   private static void restoreAndRestart(
-      TestCluster trial, Member primary, Member standby, String table) throws Exception {
-    Status before = trial.redundant();
+      ProcessCluster cluster, Member primary, Member standby, String table) throws Exception {
+    Status before = cluster.awaitRedundant();
     assertThat(before.primary()).contains(primary.name());
-    try (Client client = session(trial)) {
+    try (SqlSession client = session(cluster)) {
       client.run("create table %s as select generate_series(1, 1000)".formatted(table));
     }
     Member arbiter =
-        trial.cluster().members().stream().filter(it -> !it.holdsData()).findFirst().orElseThrow();
-    stopBoth(trial, primary, standby);
+        cluster.processes().members().stream()
+            .filter(it -> !it.holdsData())
+            .findFirst()
+            .orElseThrow();
+    stopBoth(cluster, primary, standby);
     arbiter.stop();
-    new FormerServer(trial.cluster(), primary).restoreSnapshot();
+    new UnmanagedServer(cluster.processes(), primary).restoreSnapshot();
 
     primary.start();
-    trial.await(
+    cluster.await(
         "the restored member runs",
         now -> now.row(primary.name()).flatMap(it -> it.lsn()).isPresent());
     arbiter.start();
-    trial.awaitFirstProblem(ProblemCode.PRIMARY_DATA_OUTDATED, primary);
-    assertThat(new Operator(trial.cluster(), "arbiter").types("doctor").out())
+    cluster.awaitFirstProblem(ProblemCode.PRIMARY_DATA_OUTDATED, primary);
+    assertThat(new Operator(cluster.processes(), "arbiter").exec("doctor").out())
         .contains(
             "\n%s: its data has gone back in time".formatted(primary.name()),
             standby.name() + " may have more",
             "-> start that member")
         .doesNotContain("--accept-data-loss");
     Instant end = Instant.now().plus(LONG_ENOUGH);
-    trial.await(
+    cluster.await(
         "the restored member waits",
         now -> {
           assertThat(now.served()).as("a member serves clients: %s", now).isFalse();
@@ -84,19 +87,19 @@ final class SnapshotIT {
         });
 
     standby.start();
-    assertThat(trial.redundant().epoch()).isGreaterThan(before.epoch());
-    try (Client client = session(trial)) {
+    assertThat(cluster.awaitRedundant().epoch()).isGreaterThan(before.epoch());
+    try (SqlSession client = session(cluster)) {
       assertThat(client.text("select count(*) from " + table)).isEqualTo("1000");
     }
   }
 
   /** The standby leaves the in-sync set first, as it may when the whole cluster is stopped. */
-  private static void stopBoth(TestCluster trial, Member primary, Member standby) {
-    trial.stopStandby(standby);
+  private static void stopBoth(ProcessCluster cluster, Member primary, Member standby) {
+    cluster.stopStandby(standby);
     primary.stop();
   }
 
-  private static Client session(TestCluster trial) throws SQLException {
-    return Client.superuser(trial.primary(), "postgres", trial.cluster().passwordFile());
+  private static SqlSession session(ProcessCluster cluster) throws SQLException {
+    return SqlSession.superuser(cluster.primary(), "postgres", cluster.processes().passwordFile());
   }
 }

@@ -21,25 +21,26 @@ final class SubscriptionIT {
   @CsvSource({"2, false", "2, true", "3, false", "3, true"})
   void aChangeThatAReelectedPrimaryConfirmsIsKept(int data, boolean strict) throws Exception {
     OnPlayground wanted = SubscriptionIT.class.getAnnotation(OnPlayground.class);
-    try (TestCluster trial = TestCluster.open(wanted, data - 1, data - 1);
+    try (ProcessCluster cluster = ProcessCluster.open(wanted, data - 1, data - 1);
         PartnerServer partner =
-            new PartnerServer(trial.cluster(), trial.cluster().plan().postgres().folder());
-        Client publisher = partner.session()) {
-      trial.redundant();
-      trial.run("config set replication.strict " + strict);
-      subscribe(trial, partner, publisher);
-      Member primary = trial.primary();
-      List<Member> others = trial.cluster().members().stream().filter(it -> it != primary).toList();
+            new PartnerServer(cluster.processes(), cluster.processes().plan().postgres().folder());
+        SqlSession publisher = partner.session()) {
+      cluster.awaitRedundant();
+      cluster.run("config set replication.strict " + strict);
+      subscribe(cluster, partner, publisher);
+      Member primary = cluster.primary();
+      List<Member> others =
+          cluster.processes().members().stream().filter(it -> it != primary).toList();
       List<Member> standbys = others.stream().filter(Member::holdsData).toList();
 
       // Without a majority, the primary cannot remove the standbys from the in-sync set.
       String secondRow;
-      try (Client session = superuser(trial, primary)) {
+      try (SqlSession session = superuser(cluster, primary)) {
         others.reversed().forEach(Member::kill);
         publisher.run("insert into event values (2)");
         secondRow = publisher.text("select pg_current_wal_lsn()");
         String waits = "select count(*) > 0 from pg_stat_activity where wait_event = 'SyncRep'";
-        await(trial, "the second row waits for a standby", session, waits, "t");
+        await(cluster, "the second row waits for a standby", session, waits, "t");
       }
       String isConfirmed =
           "select confirmed_flush_lsn >= '%s' from pg_replication_slots".formatted(secondRow);
@@ -48,18 +49,18 @@ final class SubscriptionIT {
 
       primary.start();
       others.stream().filter(it -> !it.holdsData()).forEach(Member::start);
-      await(trial, "the re-elected primary confirms the second row", publisher, isConfirmed, "t");
-      long reelected = trial.cluster().status().epoch();
+      await(cluster, "the re-elected primary confirms the second row", publisher, isConfirmed, "t");
+      long reelected = cluster.status().epoch();
       primary.kill();
 
       standbys.forEach(Member::start);
-      trial.await(
+      cluster.await(
           "a standby is elected, or none can be",
           now -> now.epoch() > reelected || areIneligible(standbys, reelected, now));
       primary.start();
       publisher.run("insert into event values (3)");
-      try (Client session = superuser(trial, trial.primary())) {
-        await(trial, "the third row arrives", session, "select max(id) from event", "3");
+      try (SqlSession session = superuser(cluster, cluster.primary())) {
+        await(cluster, "the third row arrives", session, "select max(id) from event", "3");
         assertThat(session.text(ROWS)).isEqualTo("1,2,3");
       }
     }
@@ -72,29 +73,29 @@ final class SubscriptionIT {
             .allMatch(it -> now.row(it.name()).flatMap(row -> row.timeline()).isPresent());
   }
 
-  private static void subscribe(TestCluster trial, PartnerServer partner, Client publisher)
+  private static void subscribe(ProcessCluster cluster, PartnerServer partner, SqlSession publisher)
       throws SQLException {
     String table = "create table event (id int primary key)";
     publisher.run(table + "; create publication p for table event");
-    try (Client session = superuser(trial, trial.primary())) {
+    try (SqlSession session = superuser(cluster, cluster.primary())) {
       session.run(table);
       session.run(
           "create subscription s connection '%s' publication p with (copy_data = false)"
               .formatted(partner.conninfo()));
       String level = "select subsynccommit from pg_subscription";
-      await(trial, "the subscription waits for standbys", session, level, "remote_apply");
+      await(cluster, "the subscription waits for standbys", session, level, "remote_apply");
       publisher.run("insert into event values (1)");
-      await(trial, "the first row arrives", session, ROWS, "1");
+      await(cluster, "the first row arrives", session, ROWS, "1");
     }
   }
 
-  private static Client superuser(TestCluster trial, Member member) throws SQLException {
-    return Client.superuser(member, "app", trial.cluster().passwordFile());
+  private static SqlSession superuser(ProcessCluster cluster, Member member) throws SQLException {
+    return SqlSession.superuser(member, "app", cluster.processes().passwordFile());
   }
 
   private static void await(
-      TestCluster trial, String what, Client client, String query, String expected) {
-    trial.await(
+      ProcessCluster cluster, String what, SqlSession client, String query, String expected) {
+    cluster.await(
         what,
         now -> {
           try {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
-import dev.regent.playground.load.Load;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.MemberClient.Answer;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.testing.cluster.RunningWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ final class TruthWatch {
    */
   private static final int AROUND = 3;
 
-  private record Look(long acknowledged, long epoch, Map<String, String> said) {}
+  private record Look(long acknowledged, long epoch, Map<String, String> output) {}
 
   private final MemberClient<ClusterStatus> client = MemberClient.forStatus(Duration.ofSeconds(2));
   private final List<Look> looks = new ArrayList<>();
@@ -39,15 +39,15 @@ final class TruthWatch {
       Executors.newSingleThreadScheduledExecutor(
           task -> Thread.ofPlatform().daemon().name("truth").unstarted(task));
   private final Cluster cluster;
-  private final Load load;
+  private final RunningWriter writer;
 
-  private TruthWatch(Cluster cluster, Load load) {
+  private TruthWatch(Cluster cluster, RunningWriter writer) {
     this.cluster = cluster;
-    this.load = load;
+    this.writer = writer;
   }
 
-  static TruthWatch of(Cluster cluster, Load load) {
-    TruthWatch watch = new TruthWatch(cluster, load);
+  static TruthWatch of(Cluster cluster, RunningWriter writer) {
+    TruthWatch watch = new TruthWatch(cluster, writer);
     // At a fixed rate, the samples that a frozen member has delayed would be taken all at once.
     var unused =
         watch.thread.scheduleWithFixedDelay(watch::look, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
@@ -55,17 +55,17 @@ final class TruthWatch {
   }
 
   private void look() {
-    Map<String, String> said = new TreeMap<>();
+    Map<String, String> output = new TreeMap<>();
     long epoch = 0;
     for (Member member : cluster.members()) {
       if (member.runs()
           && client.ask(member.managementAddress()).join()
               instanceof Answer.Received<ClusterStatus>(String text, ClusterStatus status)) {
-        said.put(member.name(), status.summary().getFirst().text());
+        output.put(member.name(), status.summary().getFirst().text());
         epoch = Math.max(epoch, status.recordedEpoch());
       }
     }
-    looks.add(new Look(load.acknowledged(), epoch, said));
+    looks.add(new Look(writer.acknowledged(), epoch, output));
   }
 
   /** Stops watching, and fails if a member reported the primary's availability wrongly. */
@@ -79,11 +79,11 @@ final class TruthWatch {
           looks.get(at - AROUND).epoch() == looks.get(at + AROUND).epoch()
               && IntStream.range(at - AROUND, at + AROUND).allMatch(this::wroteAfter);
       boolean stopped = IntStream.range(at - AROUND, at + AROUND).noneMatch(this::wroteAfter);
-      for (Map.Entry<String, String> said : looks.get(at).said().entrySet()) {
-        boolean served = said.getValue().endsWith(", accepts clients");
-        boolean none = said.getValue().startsWith("no member accepts clients");
+      for (Map.Entry<String, String> output : looks.get(at).output().entrySet()) {
+        boolean served = output.getValue().endsWith(", accepts clients");
+        boolean none = output.getValue().startsWith("no member accepts clients");
         if ((stopped && served) || (written && none)) {
-          lies.add("look %d of %d, %s".formatted(at, looks.size(), said));
+          lies.add("look %d of %d, %s".formatted(at, looks.size(), output));
         }
       }
     }

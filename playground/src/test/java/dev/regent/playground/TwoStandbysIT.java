@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.load.Load;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,17 +22,20 @@ final class TwoStandbysIT {
    * priority.
    */
   @Test
-  void afterACrashThePreferredStandbyTakesOverUnlessItHasLessWal(TestCluster trial)
+  void afterACrashThePreferredStandbyTakesOverUnlessItHasLessWal(ProcessCluster cluster)
       throws Exception {
     for (int round = 0; round < 2; round++) {
-      Status before = trial.redundant();
-      Member old = trial.primary();
+      Status before = cluster.awaitRedundant();
+      Member old = cluster.primary();
       Member preferred =
-          trial.cluster().dataMembers().stream().filter(it -> it != old).findFirst().orElseThrow();
+          cluster.processes().dataMembers().stream()
+              .filter(it -> it != old)
+              .findFirst()
+              .orElseThrow();
       old.crashPostgres();
-      trial.await("another one was elected", now -> now.epoch() > before.epoch());
+      cluster.await("another one was elected", now -> now.epoch() > before.epoch());
 
-      Member winner = trial.primary();
+      Member winner = cluster.primary();
       boolean less = Files.readString(preferred.log()).contains(winner.name() + " has more WAL");
       assertThat(winner == preferred || less)
           .as("%s was promoted instead of %s, with no more WAL", winner, preferred)
@@ -42,18 +45,18 @@ final class TwoStandbysIT {
 
   /** A standby is cloned from a standby. */
   @Test
-  void standbyWithoutItsDataIsClonedFromTheOtherOneAndFollowsThePrimary(TestCluster trial)
+  void standbyWithoutItsDataIsClonedFromTheOtherOneAndFollowsThePrimary(ProcessCluster cluster)
       throws Exception {
-    List<String> standbys = trial.redundant().inSync().stream().sorted().toList();
-    Member lost = trial.cluster().member(standbys.getFirst());
-    try (Load load = trial.write()) {
+    List<String> standbys = cluster.awaitRedundant().inSync().stream().sorted().toList();
+    Member lost = cluster.member(standbys.getFirst());
+    try (RunningWriter writer = cluster.write()) {
       lost.stop();
-      trial.await("it is out of the set", now -> !now.inSync().contains(lost.name()));
-      new FormerServer(trial.cluster(), lost).remove();
+      cluster.await("it is out of the set", now -> !now.inSync().contains(lost.name()));
+      new UnmanagedServer(cluster.processes(), lost).remove();
       lost.start();
-      Status after = trial.redundant();
+      Status after = cluster.awaitRedundant();
 
-      trial.nothingLost(load);
+      writer.finish().assertNothingLost();
       assertThat(after.inSync()).hasSize(2).contains(lost.name());
       assertThat(Files.readString(lost.log()))
           .contains("cloning the data of %s, a standby".formatted(standbys.getLast()))

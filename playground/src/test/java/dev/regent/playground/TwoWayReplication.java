@@ -2,7 +2,7 @@ package dev.regent.playground;
 
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
-import dev.regent.playground.machine.Pause;
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.SQLException;
@@ -22,16 +22,16 @@ final class TwoWayReplication implements AutoCloseable {
       create table outgoing (id uuid default gen_random_uuid(), source text);
       create table incoming (like outgoing including defaults)""";
 
-  private final TestCluster trial;
+  private final ProcessCluster cluster;
   private final PartnerServer partner;
   private final Thread writer = Thread.ofPlatform().daemon().unstarted(this::write);
   private volatile boolean closed;
 
-  TwoWayReplication(TestCluster trial, PartnerServer partner) throws SQLException {
-    this.trial = trial;
+  TwoWayReplication(ProcessCluster cluster, PartnerServer partner) throws SQLException {
+    this.cluster = cluster;
     this.partner = partner;
-    try (Client local = superuser();
-        Client remote = partner.session()) {
+    try (SqlSession local = superuser();
+        SqlSession remote = partner.session()) {
       local.run("alter role app replication; set role app;" + TABLES);
       local.run("create publication p for table outgoing");
       remote.run(TABLES + "; create publication p for table incoming");
@@ -46,8 +46,8 @@ final class TwoWayReplication implements AutoCloseable {
 
   /** Resynchronizes both subscriptions from scratch, as the manual says to do after a rollback. */
   void resynchronize(boolean failoverSlot) throws Exception {
-    try (Client local = superuser();
-        Client remote = partner.session()) {
+    try (SqlSession local = superuser();
+        SqlSession remote = partner.session()) {
       local.run("drop subscription from_partner");
       local.run("truncate incoming");
       remote.run("alter subscription from_cluster disable");
@@ -58,12 +58,12 @@ final class TwoWayReplication implements AutoCloseable {
   }
 
   private void subscribe(boolean failoverSlot) throws IOException, SQLException {
-    Cluster cluster = trial.cluster();
+    Cluster processes = cluster.processes();
     String conninfo =
         "postgresql://%s/app?user=app&target_session_attrs=read-write&password=%s"
-            .formatted(addresses(), Files.readString(cluster.passwordFile()).strip());
-    try (Client local = superuser();
-        Client remote = partner.session()) {
+            .formatted(addresses(), Files.readString(processes.passwordFile()).strip());
+    try (SqlSession local = superuser();
+        SqlSession remote = partner.session()) {
       local.run(
           "create subscription from_partner connection '%s' publication p"
               .formatted(partner.conninfo()));
@@ -76,16 +76,16 @@ final class TwoWayReplication implements AutoCloseable {
   }
 
   private String addresses() {
-    return trial.cluster().dataMembers().stream()
+    return cluster.processes().dataMembers().stream()
         .map(Member::postgresAddress)
         .collect(Collectors.joining(","));
   }
 
   private void write() {
     String url = "jdbc:postgresql://%s/app?targetServerType=primary".formatted(addresses());
-    try (Client remote = partner.session()) {
+    try (SqlSession remote = partner.session()) {
       while (!closed) {
-        try (Client local = Client.by(url, trial.cluster().passwordFile())) {
+        try (SqlSession local = SqlSession.by(url, cluster.processes().passwordFile())) {
           while (!closed) {
             // A client that asks for a read-write transaction must be blocked too.
             local.run("begin read write; insert into outgoing (source) values ('app'); commit");
@@ -100,15 +100,15 @@ final class TwoWayReplication implements AutoCloseable {
     }
   }
 
-  private static void writeAndPause(Client remote) throws SQLException {
+  private static void writeAndPause(SqlSession remote) throws SQLException {
     remote.run("insert into incoming (source) values ('partner')");
-    Pause.of(WRITE_INTERVAL);
+    Await.elapse(WRITE_INTERVAL);
   }
 
   /** Waits until each subscriber has, exactly once, every row that its publisher has now. */
   void awaitEveryRow() throws SQLException {
-    try (Client local = superuser();
-        Client remote = partner.session()) {
+    try (SqlSession local = superuser();
+        SqlSession remote = partner.session()) {
       awaitRows("outgoing", local, remote);
       awaitRows("incoming", remote, local);
       String synchronizing = "select count(*) from pg_subscription_rel where srsubstate <> 'r'";
@@ -117,7 +117,8 @@ final class TwoWayReplication implements AutoCloseable {
     }
   }
 
-  private void awaitRows(String table, Client publisher, Client subscriber) throws SQLException {
+  private void awaitRows(String table, SqlSession publisher, SqlSession subscriber)
+      throws SQLException {
     String ids = publisher.text("select coalesce(array_agg(id), '{}') from " + table);
     String query =
         """
@@ -131,11 +132,11 @@ final class TwoWayReplication implements AutoCloseable {
   /** Waits until the partner's subscription fails with an error. */
   void awaitSubscriberError() {
     String error = "replication slot \"from_cluster\" does not exist";
-    trial.await("the subscriber fails", now -> partner.log().contains(error));
+    cluster.await("the subscriber fails", now -> partner.log().contains(error));
   }
 
-  private void await(String what, Client client, String query, String expected) {
-    trial.await(
+  private void await(String what, SqlSession client, String query, String expected) {
+    cluster.await(
         what,
         now -> {
           try {
@@ -146,8 +147,8 @@ final class TwoWayReplication implements AutoCloseable {
         });
   }
 
-  Client superuser() throws SQLException {
-    return Client.superuser(trial.primary(), "app", trial.cluster().passwordFile());
+  SqlSession superuser() throws SQLException {
+    return SqlSession.superuser(cluster.primary(), "app", cluster.processes().passwordFile());
   }
 
   @Override

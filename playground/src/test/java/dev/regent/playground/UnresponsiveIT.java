@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.load.Load;
-import dev.regent.playground.machine.Pause;
 import dev.regent.playground.machine.Signals;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.RunningWriter;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,21 +34,21 @@ final class UnresponsiveIT {
           + " select pg_sleep(6); commit";
 
   @Test
-  void aPostgresThatTheGuardKilledIsRestartedDuringAPause(TestCluster trial) throws Exception {
-    Status before = trial.redundant();
-    Member primary = trial.primary();
-    Operator operator = new Operator(trial.cluster(), "arbiter");
-    assertThat(operator.types("pause").status()).isZero();
-    try (Load load = trial.write()) {
+  void aPostgresThatTheGuardKilledIsRestartedDuringAPause(ProcessCluster cluster) throws Exception {
+    Status before = cluster.awaitRedundant();
+    Member primary = cluster.primary();
+    Operator operator = new Operator(cluster.processes(), "arbiter");
+    assertThat(operator.exec("pause").status()).isZero();
+    try (RunningWriter writer = cluster.write()) {
       primary.freeze();
-      trial.await("the guard has ended PostgreSQL", now -> !Members.postgresRuns(primary));
+      cluster.await("the guard has ended PostgreSQL", now -> !Members.postgresRuns(primary));
       primary.thaw();
-      trial.await("it serves again", now -> now.servedAfter(before));
-      Status after = trial.redundant();
-      trial.nothingLost(load);
+      cluster.await("it serves again", now -> now.servedAfter(before));
+      Status after = cluster.awaitRedundant();
+      writer.finish().assertNothingLost();
       assertThat(after.primary()).isEqualTo(before.primary());
     }
-    assertThat(operator.types("resume").status()).isZero();
+    assertThat(operator.exec("resume").status()).isZero();
   }
 
   /**
@@ -56,70 +56,71 @@ final class UnresponsiveIT {
    * paused.
    */
   @Test
-  void exhaustedConnectionsLockedCatalogsAndAShortFreezeCauseNoFailover(TestCluster trial)
+  void exhaustedConnectionsLockedCatalogsAndAShortFreezeCauseNoFailover(ProcessCluster cluster)
       throws Exception {
-    Status before = trial.redundant();
-    List<Long> servers = postmasters(trial);
-    Member primary = trial.primary();
-    List<Client> crowd = new ArrayList<>();
-    try (Load load = trial.write();
-        Client operator = Client.superuser(primary, "postgres", trial.cluster().passwordFile())) {
-      fill(trial, primary, crowd);
+    Status before = cluster.awaitRedundant();
+    List<Long> servers = postmasters(cluster);
+    Member primary = cluster.primary();
+    List<SqlSession> crowd = new ArrayList<>();
+    try (RunningWriter writer = cluster.write();
+        SqlSession operator =
+            SqlSession.superuser(primary, "postgres", cluster.processes().passwordFile())) {
+      fill(cluster, primary, crowd);
       operator.run(LOCK);
-      trial.goesOn(load);
-      for (Client each : crowd) {
+      writer.awaitWrites();
+      for (SqlSession each : crowd) {
         each.close();
       }
-      assertThat(trial.redundant().epoch()).isEqualTo(before.epoch());
+      assertThat(cluster.awaitRedundant().epoch()).isEqualTo(before.epoch());
 
-      standStill(trial, Duration.ofMillis(900));
-      trial.goesOn(load);
-      Status after = trial.redundant();
+      standStill(cluster, Duration.ofMillis(900));
+      writer.awaitWrites();
+      Status after = cluster.awaitRedundant();
 
-      trial.nothingLost(load);
+      writer.finish().assertNothingLost();
       assertThat(after.epoch()).isEqualTo(before.epoch());
-      assertThat(postmasters(trial)).isEqualTo(servers);
+      assertThat(postmasters(cluster)).isEqualTo(servers);
     }
   }
 
-  private static void standStill(TestCluster trial, Duration moment) {
+  private static void standStill(ProcessCluster cluster, Duration moment) {
     // The guards last, since they would stop PostgreSQL before it is resumed.
     List<ProcessHandle> all =
-        trial.cluster().members().stream()
+        cluster.processes().members().stream()
             .flatMap(Members::processes)
             .sorted(Comparator.comparing(each -> each.info().command().orElse("").endsWith("java")))
             .toList();
     Signals.sendAll("STOP", all.stream());
-    Pause.of(moment);
+    Await.elapse(moment);
     Signals.sendAll("CONT", all.stream());
   }
 
-  private static List<Long> postmasters(TestCluster trial) {
-    return trial.cluster().dataMembers().stream().map(Members::postmasterPid).toList();
+  private static List<Long> postmasters(ProcessCluster cluster) {
+    return cluster.processes().dataMembers().stream().map(Members::postmasterPid).toList();
   }
 
   /** With a stopped postmaster alone, open sessions still work. */
   @Test
-  void theStandbyTakesOverFromASuspendedPostgresOrPostmaster(TestCluster trial) {
-    try (Load load = trial.write()) {
-      replaced(trial, Members::suspendPostgres);
-      replaced(trial, Members::suspendPostmaster);
-      trial.nothingLost(load);
+  void theStandbyTakesOverFromASuspendedPostgresOrPostmaster(ProcessCluster cluster) {
+    try (RunningWriter writer = cluster.write()) {
+      replaced(cluster, Members::suspendPostgres);
+      replaced(cluster, Members::suspendPostmaster);
+      writer.finish().assertNothingLost();
     }
   }
 
-  private static void replaced(TestCluster trial, Consumer<Member> fault) {
-    Status before = trial.redundant();
-    fault.accept(trial.primary());
-    trial.await("another serves", now -> now.servedAfter(before));
-    assertThat(trial.redundant().primary()).isNotEqualTo(before.primary());
+  private static void replaced(ProcessCluster cluster, Consumer<Member> fault) {
+    Status before = cluster.awaitRedundant();
+    fault.accept(cluster.primary());
+    cluster.await("another serves", now -> now.servedAfter(before));
+    assertThat(cluster.awaitRedundant().primary()).isNotEqualTo(before.primary());
   }
 
-  private static void fill(TestCluster trial, Member member, List<Client> crowd)
+  private static void fill(ProcessCluster cluster, Member member, List<SqlSession> crowd)
       throws SQLException {
     while (true) {
       try {
-        crowd.add(Client.of(member, trial.cluster().passwordFile()));
+        crowd.add(SqlSession.of(member, cluster.processes().passwordFile()));
       } catch (SQLException e) {
         assertThat(e.getSQLState()).isEqualTo(TOO_MANY_CONNECTIONS);
         return;

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.load.Load;
 import dev.regent.playground.machine.MachineException;
-import dev.regent.playground.machine.Pause;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.RunningWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ final class UpgradeFaultsIT {
   private static final int OLDER = 17;
   private static final String NEXT = Integer.toString(OLDER + 1);
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final Duration LOOK = Duration.ofMillis(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
   /** A pattern for the names of the steps to test. */
   private static final String ONLY = System.getProperty("regent.step", ".*");
@@ -98,51 +98,53 @@ final class UpgradeFaultsIT {
   }
 
   @Test
-  void theSameCommandContinuesAnUpgradeAfterAKillOfTheActingMember(TestCluster trial)
+  void theSameCommandContinuesAnUpgradeAfterAKillOfTheActingMember(ProcessCluster cluster)
       throws Exception {
-    interruptUpgrades(trial, Step::actingMember);
+    interruptUpgrades(cluster, Step::actingMember);
   }
 
   @Test
-  void theSameCommandContinuesARollbackAfterAKillOfTheActingMember(TestCluster trial)
+  void theSameCommandContinuesARollbackAfterAKillOfTheActingMember(ProcessCluster cluster)
       throws Exception {
-    interruptRollbacks(trial, Step::actingMember);
-    finish(trial);
-  }
-
-  @Test
-  @Area("interruptions")
-  void theSameCommandContinuesAnUpgradeAfterEveryOtherKill(TestCluster trial) throws Exception {
-    interruptUpgrades(trial, Step::otherVictims);
+    interruptRollbacks(cluster, Step::actingMember);
+    finish(cluster);
   }
 
   @Test
   @Area("interruptions")
-  void theSameCommandContinuesARollbackAfterEveryOtherKill(TestCluster trial) throws Exception {
-    interruptRollbacks(trial, Step::otherVictims);
+  void theSameCommandContinuesAnUpgradeAfterEveryOtherKill(ProcessCluster cluster)
+      throws Exception {
+    interruptUpgrades(cluster, Step::otherVictims);
   }
 
-  private static void interruptUpgrades(TestCluster trial, Function<Step, EnumSet<Victim>> victims)
+  @Test
+  @Area("interruptions")
+  void theSameCommandContinuesARollbackAfterEveryOtherKill(ProcessCluster cluster)
       throws Exception {
+    interruptRollbacks(cluster, Step::otherVictims);
+  }
+
+  private static void interruptUpgrades(
+      ProcessCluster cluster, Function<Step, EnumSet<Victim>> victims) throws Exception {
     for (Step step : steps(Step::isOfUpgrade)) {
       for (Victim victim : victims.apply(step)) {
-        try (Load load = trial.write()) {
-          strike(trial, step, victim, List.of("upgrade", "--to", NEXT));
-          complete(trial, OLDER + 1, "upgrade", "--to", NEXT);
-          trial.nothingLost(load);
+        try (RunningWriter writer = cluster.write()) {
+          strike(cluster, step, victim, List.of("upgrade", "--to", NEXT));
+          complete(cluster, OLDER + 1, "upgrade", "--to", NEXT);
+          writer.finish().assertNothingLost();
         }
-        complete(trial, OLDER, "upgrade", "--back", "--accept-data-loss");
+        complete(cluster, OLDER, "upgrade", "--back", "--accept-data-loss");
       }
     }
   }
 
-  private static void interruptRollbacks(TestCluster trial, Function<Step, EnumSet<Victim>> victims)
-      throws Exception {
+  private static void interruptRollbacks(
+      ProcessCluster cluster, Function<Step, EnumSet<Victim>> victims) throws Exception {
     for (Step step : steps(not(Step::isOfUpgrade))) {
       for (Victim victim : victims.apply(step)) {
-        complete(trial, OLDER + 1, "upgrade", "--to", NEXT);
-        strike(trial, step, victim, List.of("upgrade", "--back", "--accept-data-loss"));
-        complete(trial, OLDER, "upgrade", "--back", "--accept-data-loss");
+        complete(cluster, OLDER + 1, "upgrade", "--to", NEXT);
+        strike(cluster, step, victim, List.of("upgrade", "--back", "--accept-data-loss"));
+        complete(cluster, OLDER, "upgrade", "--back", "--accept-data-loss");
       }
     }
   }
@@ -150,46 +152,47 @@ final class UpgradeFaultsIT {
   /** Only the standby has the old data, so the cluster has no primary until that member returns. */
   @Test
   @Area("diagnosis")
-  void aStandbyThatIsKilledDuringARollbackIsTheFirstProblem(TestCluster trial) throws Exception {
-    complete(trial, OLDER + 1, "upgrade", "--to", NEXT);
-    Member standby = trial.standby();
+  void aStandbyThatIsKilledDuringARollbackIsTheFirstProblem(ProcessCluster cluster)
+      throws Exception {
+    complete(cluster, OLDER + 1, "upgrade", "--to", NEXT);
+    Member standby = cluster.standby();
     long begin = Files.readString(standby.log()).length();
     CompletableFuture<Outcome> outcome =
-        types(trial, List.of("upgrade", "--back", "--accept-data-loss"));
+        exec(cluster, List.of("upgrade", "--back", "--accept-data-loss"));
     await(standby.log(), begin, Step.TAKING_OVER.line, outcome);
     standby.kill();
 
-    trial.await(
+    cluster.await(
         "the old primary waits",
         now ->
             now.members().values().stream()
                 .noneMatch(row -> row.phaseCode() == PhaseCode.DEMOTING));
-    trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, standby);
-    assertThat(new Operator(trial.cluster(), "arbiter").types("doctor").out())
+    cluster.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, standby);
+    assertThat(new Operator(cluster.processes(), "arbiter").exec("doctor").out())
         .doesNotContain("--accept-data-loss", "disk is mounted");
     standby.start();
     LOG.info("{}", outcome.join());
-    assertThat(major(trial)).isEqualTo(OLDER);
+    assertThat(major(cluster)).isEqualTo(OLDER);
   }
 
   /** Both data members die while the old data is being deleted. None of it may remain. */
-  private static void finish(TestCluster trial) throws Exception {
-    complete(trial, OLDER + 1, "upgrade", "--to", NEXT);
-    Status before = trial.redundant();
-    Member primary = trial.primary();
-    Member standby = trial.standby();
-    CompletableFuture<Outcome> outcome = types(trial, List.of("upgrade", "--finish"));
-    trial.await("a majority knows", now -> now.revision() > before.revision());
+  private static void finish(ProcessCluster cluster) throws Exception {
+    complete(cluster, OLDER + 1, "upgrade", "--to", NEXT);
+    Status before = cluster.awaitRedundant();
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
+    CompletableFuture<Outcome> outcome = exec(cluster, List.of("upgrade", "--finish"));
+    cluster.await("a majority knows", now -> now.revision() > before.revision());
     standby.kill();
     primary.kill();
     primary.start();
     standby.start();
     LOG.info("{}", outcome.join());
-    trial.redundant();
-    Outcome again = new Operator(trial.cluster(), "arbiter").types("upgrade", "--finish");
+    cluster.awaitRedundant();
+    Outcome again = new Operator(cluster.processes(), "arbiter").exec("upgrade", "--finish");
     assertThat(again.status()).as("%s", again).isZero();
-    Path former = trial.cluster().folder().resolve(standby.name()).resolve("data.former");
-    trial.await("the room is free", now -> !Files.exists(former));
+    Path former = cluster.processes().folder().resolve(standby.name()).resolve("data.former");
+    cluster.await("the room is free", now -> !Files.exists(former));
   }
 
   private static List<Step> steps(Predicate<Step> wanted) {
@@ -200,20 +203,20 @@ final class UpgradeFaultsIT {
   }
 
   /** Runs the command, and kills the victim when the step begins. */
-  private static void strike(TestCluster trial, Step step, Victim victim, List<String> command)
+  private static void strike(ProcessCluster cluster, Step step, Victim victim, List<String> command)
       throws Exception {
-    Member primary = trial.primary();
-    Member standby = trial.standby();
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
     Member acting = step.primary ? primary : standby;
     Member struck = victim.isOfPrimary() ? primary : standby;
     long begin = Files.readString(acting.log()).length();
-    CompletableFuture<Outcome> outcome = types(trial, command);
+    CompletableFuture<Outcome> outcome = exec(cluster, command);
     await(acting.log(), begin, step.line, outcome);
     if (victim.isWhole()) {
       struck.kill();
       struck.start();
     } else {
-      trial.await("it has a PostgreSQL", now -> crashes(struck));
+      cluster.await("it has a PostgreSQL", now -> crashes(struck));
     }
     LOG.info("{}, {}: {}", step, victim, outcome.join());
   }
@@ -231,26 +234,25 @@ final class UpgradeFaultsIT {
   /** Waits until the log has this line after the given offset. */
   private static void await(Path log, long begin, String line, CompletableFuture<Outcome> outcome)
       throws IOException {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!Files.readString(log).substring((int) begin).contains(line)) {
-      assertThat(System.nanoTime() - end).as("%s: %s", line, outcome).isNegative();
-      Pause.of(LOOK);
-    }
+    boolean isLogged =
+        new Await(POLL_INTERVAL)
+            .holdsWithin(LIMIT, () -> Files.readString(log).substring((int) begin).contains(line));
+    assertThat(isLogged).as("%s: %s", line, outcome).isTrue();
   }
 
-  private static void complete(TestCluster trial, int version, String... command)
+  private static void complete(ProcessCluster cluster, int version, String... command)
       throws IOException, InterruptedException {
-    trial.redundant();
-    if (major(trial) != version) {
-      Outcome outcome = new Operator(trial.cluster(), "arbiter").types(command);
+    cluster.awaitRedundant();
+    if (major(cluster) != version) {
+      Outcome outcome = new Operator(cluster.processes(), "arbiter").exec(command);
       assertThat(outcome.status()).as("%s", outcome).isZero();
-      trial.redundant();
-      assertThat(major(trial)).isEqualTo(version);
+      cluster.awaitRedundant();
+      assertThat(major(cluster)).isEqualTo(version);
     }
   }
 
-  private static int major(TestCluster trial) {
-    Status now = trial.redundant();
+  private static int major(ProcessCluster cluster) {
+    Status now = cluster.awaitRedundant();
     List<Integer> versions =
         Stream.of(now.primary().orElseThrow(), now.inSync().iterator().next())
             .map(name -> now.row(name).orElseThrow().majorVersion())
@@ -260,11 +262,12 @@ final class UpgradeFaultsIT {
     return versions.getFirst();
   }
 
-  private static CompletableFuture<Outcome> types(TestCluster trial, List<String> command) {
+  private static CompletableFuture<Outcome> exec(ProcessCluster cluster, List<String> command) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return new Operator(trial.cluster(), "arbiter").types(command.toArray(String[]::new));
+            return new Operator(cluster.processes(), "arbiter")
+                .exec(command.toArray(String[]::new));
           } catch (IOException | InterruptedException e) {
             throw new CompletionException(e);
           }

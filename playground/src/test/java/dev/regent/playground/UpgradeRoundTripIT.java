@@ -7,9 +7,9 @@ import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.load.Load;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,52 +57,56 @@ final class UpgradeRoundTripIT {
         Files.exists(VERSIONS.resolve("18/lib/pg_cron.so")),
         "SKIPPED: needs pgvector and pg_cron, which ./regent test upgrade installs");
     OnPlayground wanted = UpgradeRoundTripIT.class.getAnnotation(OnPlayground.class);
-    TestCluster trial = TestCluster.open(wanted, VERSIONS.resolve(from + "/bin"));
+    ProcessCluster cluster = ProcessCluster.open(wanted, VERSIONS.resolve(from + "/bin"));
     try {
-      Files.writeString(trial.cluster().configuration(), SETTINGS, StandardOpenOption.APPEND);
-      trial.cluster().start();
-      createTablespace(trial);
-      try (PartnerServer partner = new PartnerServer(trial.cluster(), VERSIONS.resolve("18/bin"));
-          TwoWayReplication replication = new TwoWayReplication(trial, partner)) {
-        roundTrip(from, trial, partner, replication);
+      Files.writeString(cluster.processes().configuration(), SETTINGS, StandardOpenOption.APPEND);
+      cluster.processes().start();
+      createTablespace(cluster);
+      try (PartnerServer partner =
+              new PartnerServer(cluster.processes(), VERSIONS.resolve("18/bin"));
+          TwoWayReplication replication = new TwoWayReplication(cluster, partner)) {
+        roundTrip(from, cluster, partner, replication);
+      }
+      for (Member member : cluster.processes().dataMembers()) {
+        assertThat(member.log()).content().doesNotContain("was edited");
       }
     } catch (Exception | AssertionError e) {
-      trial.keepEvidence();
+      cluster.keepEvidence();
       throw e;
     }
-    trial.close();
+    cluster.close();
   }
 
   private static void roundTrip(
-      int from, TestCluster trial, PartnerServer partner, TwoWayReplication replication)
+      int from, ProcessCluster cluster, PartnerServer partner, TwoWayReplication replication)
       throws Exception {
     boolean failoverSlot = from >= 17;
-    Path script = trial.cluster().folder().resolve("awkward.sql");
+    Path script = cluster.processes().folder().resolve("awkward.sql");
     Files.copy(Path.of("src/test/resources/awkward.sql"), script);
-    partner.run("psql", "-X", "--set=ON_ERROR_STOP=1", "--file=" + script, asSuperuser(trial));
+    partner.run("psql", "-X", "--set=ON_ERROR_STOP=1", "--file=" + script, asSuperuser(cluster));
     replication.start(failoverSlot);
-    List<String> original = dump(trial, partner);
+    List<String> original = dump(cluster, partner);
     List<List<String>> dumps = new ArrayList<>();
 
-    upgrade(trial, replication);
-    dumps.add(dump(trial, partner));
+    upgrade(cluster, replication);
+    dumps.add(dump(cluster, partner));
 
-    Operator operator = new Operator(trial.cluster(), "arbiter");
-    assertThat(operator.types("upgrade", "--back").err())
+    Operator operator = new Operator(cluster.processes(), "arbiter");
+    assertThat(operator.exec("upgrade", "--back").err())
         .contains("slots from_cluster", "subscriptions from_partner", "--accept-data-loss");
-    Outcome back = operator.types("upgrade", "--back", "--accept-data-loss");
+    Outcome back = operator.exec("upgrade", "--back", "--accept-data-loss");
     assertThat(back.out()).as("%s", back).contains("serves clients with PostgreSQL " + from);
     replication.awaitSubscriberError();
-    trial.await("the status lists it", now -> lists(now, ProblemCode.UPGRADE_SUBSCRIPTIONS));
+    cluster.await("the status lists it", now -> lists(now, ProblemCode.UPGRADE_SUBSCRIPTIONS));
     replication.resynchronize(failoverSlot);
-    dumps.add(dump(trial, partner));
+    dumps.add(dump(cluster, partner));
 
-    upgrade(trial, replication);
-    dumps.add(dump(trial, partner));
+    upgrade(cluster, replication);
+    dumps.add(dump(cluster, partner));
     assertThat(dumps).allSatisfy(dump -> assertSameLines(dump, original));
-    assertThat(operator.types("doctor").out()).doesNotContain("version differs");
-    try (Client legacy = Client.of(trial.primary(), "app", "legacy", "legacy");
-        Client client = replication.superuser()) {
+    assertThat(operator.exec("doctor").out()).doesNotContain("version differs");
+    try (SqlSession legacy = SqlSession.of(cluster.primary(), "app", "legacy", "legacy");
+        SqlSession client = replication.superuser()) {
       assertThat(legacy.text("show statement_timeout")).isEqualTo("2s");
       client.run("set enable_seqscan = off");
       assertThat(
@@ -115,31 +119,32 @@ final class UpgradeRoundTripIT {
   /**
    * Members on one machine can share a tablespace path only if the standby is cloned afterwards.
    */
-  private static void createTablespace(TestCluster trial) throws Exception {
-    Cluster cluster = trial.cluster();
-    Member primary = trial.primary();
-    Member standby = trial.standby();
+  private static void createTablespace(ProcessCluster cluster) throws Exception {
+    Cluster processes = cluster.processes();
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
     standby.stop();
-    new FormerServer(cluster, standby).remove();
-    Path location = cluster.folder().resolve("far");
-    cluster.plan().account().makeFolder(location);
-    try (Client client = Client.superuser(primary, "app", cluster.passwordFile())) {
+    new UnmanagedServer(processes, standby).remove();
+    Path location = processes.folder().resolve("far");
+    processes.plan().account().makeFolder(location);
+    try (SqlSession client = SqlSession.superuser(primary, "app", processes.passwordFile())) {
       client.run("create tablespace far location '%s'".formatted(location));
     }
     standby.start();
   }
 
-  private static void upgrade(TestCluster trial, TwoWayReplication replication) throws Exception {
+  private static void upgrade(ProcessCluster cluster, TwoWayReplication replication)
+      throws Exception {
     replication.awaitEveryRow();
-    trial.await("the standby has copied the slot", UpgradeRoundTripIT::listsSlotAsReady);
-    try (Load load = trial.write()) {
-      Outcome outcome = new Operator(trial.cluster(), "arbiter").types("upgrade", "--to", "18");
+    cluster.await("the standby has copied the slot", UpgradeRoundTripIT::listsSlotAsReady);
+    try (RunningWriter writer = cluster.write()) {
+      Outcome outcome = new Operator(cluster.processes(), "arbiter").exec("upgrade", "--to", "18");
       LOG.info("{}", outcome);
       assertThat(outcome.out()).as("%s", outcome).contains("serves clients with PostgreSQL 18");
-      trial.nothingLost(load);
+      writer.finish().assertNothingLost();
     }
     replication.awaitEveryRow();
-    trial.await(
+    cluster.await(
         "the statistics are complete", now -> !lists(now, ProblemCode.UPGRADE_NEEDS_ANALYZE));
   }
 
@@ -165,8 +170,9 @@ final class UpgradeRoundTripIT {
   }
 
   /** Dumps roles, tablespaces and the database, without the rows that the load changes. */
-  private static List<String> dump(TestCluster trial, PartnerServer partner) throws IOException {
-    String uri = asSuperuser(trial);
+  private static List<String> dump(ProcessCluster cluster, PartnerServer partner)
+      throws IOException {
+    String uri = asSuperuser(cluster);
     String globals = partner.run("pg_dumpall", "--globals-only", uri);
     String database =
         partner.run(
@@ -192,9 +198,10 @@ final class UpgradeRoundTripIT {
         .toList();
   }
 
-  private static String asSuperuser(TestCluster trial) throws IOException {
-    String password = Files.readString(trial.cluster().passwordFile().resolveSibling("superuser"));
+  private static String asSuperuser(ProcessCluster cluster) throws IOException {
+    String password =
+        Files.readString(cluster.processes().passwordFile().resolveSibling("superuser"));
     return "--dbname=postgresql://%s/app?user=postgres&password=%s"
-        .formatted(trial.primary().postgresAddress(), password.strip());
+        .formatted(cluster.primary().postgresAddress(), password.strip());
   }
 }

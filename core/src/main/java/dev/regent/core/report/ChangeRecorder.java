@@ -20,7 +20,7 @@ import dev.regent.core.decision.state.Phase.Upgrading;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.ServerFault;
 import dev.regent.core.decision.state.State;
-import dev.regent.core.report.Takeover.Stage;
+import dev.regent.core.report.PromotionProgress.Stage;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Lsn;
@@ -61,7 +61,7 @@ public final class ChangeRecorder {
   private final Rules rules;
   private final List<Change> changes = new ArrayList<>();
   private final Outage outage;
-  private Optional<Takeover> takeover = Optional.empty();
+  private Optional<PromotionProgress> takeover = Optional.empty();
   private Lsn opened = Lsn.ZERO;
 
   /** Why the last rewind or clone failed, so that the same failure is reported only once. */
@@ -82,8 +82,8 @@ public final class ChangeRecorder {
 
   /** Returns the possible causes of a promotion, each with its kind of change. */
   public static Map<String, Change.Kind> causes() {
-    return Arrays.stream(Takeover.Cause.values())
-        .collect(Collectors.toMap(Takeover.Cause::key, Takeover.Cause::kind));
+    return Arrays.stream(PromotionProgress.Cause.values())
+        .collect(Collectors.toMap(PromotionProgress.Cause::key, PromotionProgress.Cause::kind));
   }
 
   /** Returns the changes that a decision caused, usually none. Call it for every decision. */
@@ -141,7 +141,8 @@ public final class ChangeRecorder {
   private void withheldFailover(Facts before, Facts after) {
     if (after.failover().awaitsCommand() && !before.failover().awaitsCommand()) {
       MemberId primary = after.clusterState().orElseThrow().primary();
-      Takeover.Cause cause = Takeover.noticed(after, rules.me(), false, false, 0).cause();
+      PromotionProgress.Cause cause =
+          PromotionProgress.noticed(after, rules.me(), false, false, 0).cause();
       add(
           Change.Kind.OUTAGE,
           "%s would have replaced %s now, but failover is manual: %s"
@@ -153,16 +154,16 @@ public final class ChangeRecorder {
   private void addTakeover(Primary primary, State after) {
     back = false;
     Rules.Commits commits = rules.with(after.facts().commits()).commits();
-    Optional<Takeover> over = takeover;
+    Optional<PromotionProgress> over = takeover;
     takeover = Optional.empty();
     over.ifPresent(way -> changes.add(way.toChange(primary, commits.asynchronous())));
   }
 
-  private Optional<Takeover> follow(State before, Event event, State after, long now) {
-    Optional<Takeover> way = takeover;
+  private Optional<PromotionProgress> follow(State before, Event event, State after, long now) {
+    Optional<PromotionProgress> way = takeover;
     if (before.phase() instanceof Standby standby && after.phase() instanceof Candidate) {
-      Takeover begun =
-          Takeover.noticed(
+      PromotionProgress begun =
+          PromotionProgress.noticed(
               after.facts(), rules.me(), back, standby.candidacyRequest().isPresent(), now);
       // If the candidate lost an election and runs again during the same outage, keep the earlier
       // timings.
@@ -191,8 +192,8 @@ public final class ChangeRecorder {
               ? way
               : Optional.of(
                   before.phase() instanceof Upgrading
-                      ? Takeover.upgraded(before.facts(), now)
-                      : Takeover.alone(before.facts(), now));
+                      ? PromotionProgress.upgraded(before.facts(), now)
+                      : PromotionProgress.alone(before.facts(), now));
       if (promoting.step() != PromotionStep.RECORDING_ELECTION) {
         way = way.map(it -> it.at(Stage.RECORDED, now));
       }
@@ -211,8 +212,8 @@ public final class ChangeRecorder {
     return underWay ? way : Optional.empty();
   }
 
-  private Optional<Takeover> trackClientAccess(
-      Optional<Takeover> way, Event event, Facts facts, long now) {
+  private Optional<PromotionProgress> trackClientAccess(
+      Optional<PromotionProgress> way, Event event, Facts facts, long now) {
     if (way.isEmpty() || !facts.fence().open()) {
       return way;
     }
@@ -226,7 +227,7 @@ public final class ChangeRecorder {
         : way;
   }
 
-  private static boolean isOver(Takeover way, long now) {
+  private static boolean isOver(PromotionProgress way, long now) {
     Long open = way.stages().get(Stage.OPEN);
     return way.has(Stage.FIRST_WRITE)
         || !way.has(Stage.PROMOTED)

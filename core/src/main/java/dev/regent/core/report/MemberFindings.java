@@ -1,5 +1,6 @@
 package dev.regent.core.report;
 
+import dev.regent.core.values.ProcessFailure;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -36,7 +37,7 @@ public final class MemberFindings {
   static Finding primaryDataMissing(String message) {
     return warning(
         ProblemCode.PRIMARY_DATA_MISSING,
-        message.replaceFirst(", or choose the new primary.*", ""),
+        message,
         "",
         "check that this member's data disk is mounted, then restart its node. If that disk is lost, run regent explain PRIMARY_DATA_MISSING");
   }
@@ -112,13 +113,15 @@ public final class MemberFindings {
   }
 
   /** PostgreSQL exits at its start with this error. The text omits what changes with each start. */
-  public static Finding startFailed(String reason) {
+  public static Finding startFailed(ProcessFailure failure) {
     return warning(
         ProblemCode.POSTGRES_START_FAILED,
         "PostgreSQL does not start: "
-            + reason.replaceAll("^.*during startup; its log: |\\[\\d+] (postmaster )?", ""),
+            + failure
+                .sentence()
+                .replaceAll("^.*during startup; its log: |\\[\\d+] (postmaster )?", ""),
         "Regent keeps the data and retries the start",
-        Remedies.forStart(reason));
+        Remedies.forStart(failure));
   }
 
   static Finding witnessRecordMissing() {

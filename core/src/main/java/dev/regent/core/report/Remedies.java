@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 public final class Remedies {
   private record Row(Pattern error, String remedy) {}
 
+  private static final String DAMAGED =
+      "this member's files are damaged: check its disk. Regent clones it again while another member is the primary. If no member can start, put the missing files back, or restore a backup with regent restore";
+
   /** The kernel's errors, which may come from the primary if they are about replication. */
   private static final List<Row> MACHINE =
       List.of(
@@ -36,7 +39,7 @@ public final class Remedies {
               KernelError.NO_FILE_HANDLES.regex(),
               "the limit on open files is too low: raise it for the node"),
           row(
-              KernelError.DENIED.regex() + "|wrong ownership|is not accessible to",
+              KernelError.DENIED.regex() + "|wrong ownership",
               "the node's user may not use that path: correct its owner and mode"));
 
   private static final List<Row> CONNECTION =
@@ -108,9 +111,6 @@ public final class Remedies {
               "Cannot assign requested address",
               "this machine does not have an address in listen_addresses: correct that setting"),
           row(
-              "data directory has disappeared",
-              "check that this member's data disk is mounted. Regent clones this member again while another member is the primary"),
-          row(
               "has invalid permissions",
               "others can write to the data directory: run chmod 700 on it"),
           row(
@@ -126,8 +126,8 @@ public final class Remedies {
               "invalid value for parameter|unrecognized configuration parameter|contains errors",
               "PostgreSQL rejects that setting: remove it with regent config unset, or from the file that the error names"),
           row(
-              "could not locate .*checkpoint record|WAL is missing|WAL ends before|invalid page|relation mapping file|incorrect checksum in control file",
-              "this member's files are damaged: check its disk. Regent clones it again while another member is the primary. If no member can start, put the missing files back, or restore a backup with regent restore"));
+              "could not locate .*checkpoint record|WAL ends before|invalid page|relation mapping file|incorrect checksum in control file",
+              DAMAGED));
 
   /** The errors of pgBackRest. */
   private static final List<Row> REPOSITORY =
@@ -153,9 +153,6 @@ public final class Remedies {
           row(
               "CryptoError",
               "the repository has another passphrase: restore the original file backup-passphrase, then run regent reload"),
-          row(
-              "copied no file for",
-              "the backup hung, and Regent repeats it. If it hangs again, check the repository's storage, and whether a checkpoint on the primary ends"),
           row(
               "was not archived before",
               "the primary does not archive its WAL in time: read the errors of archive_command in its log"),
@@ -184,6 +181,12 @@ public final class Remedies {
   /** Also applies to {@code initdb}, which starts a server too. */
   static String forStart(String error) {
     return find(error, "PostgreSQL's log on this member", START, List.of());
+  }
+
+  static String forStart(ProcessFailure failure) {
+    return failure.ofData()
+        ? find(failure.sentence(), START, List.of()).orElse(DAMAGED)
+        : forStart(failure.sentence());
   }
 
   static String forWrite(String error) {

@@ -193,7 +193,7 @@ public final class StatusBuilder {
                 attempts
                     .lastError()
                     .filter(complaint -> attempts.failedStarts() > 0)
-                    .map(complaint -> MemberFindings.startFailed(complaint.sentence())))
+                    .map(MemberFindings::startFailed))
         .or(() -> attempts.failure().map(reason -> withoutData(facts, reason)))
         .or(() -> notStreaming(state))
         .or(() -> unrecordedAddress(rules, facts));

@@ -1,7 +1,6 @@
 package dev.regent.docker.operations;
 
 import static dev.regent.docker.MachineCluster.ARBITER;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.docker.Machine;
@@ -31,7 +30,7 @@ final class LoadFaults {
 
   /** A thousand sessions end together, another thousand are busy, and 3,000 never log in. */
   static void overload(MachineOperator operator) {
-    if (sql(operator.primary(), "show max_connections").equals("100")) {
+    if (operator.primary().sql("show max_connections").equals("100")) {
       operator.explainPromotion();
       operator.type(ARBITER, "regent config set max_connections 1100; regent restart --pending");
       operator.awaitRedundancy();

@@ -1,12 +1,11 @@
 package dev.regent.docker.operations;
 
 import static dev.regent.docker.MachineCluster.ARBITER;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.docker.Await;
 import dev.regent.docker.Machine;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,13 +67,13 @@ final class MachineFaults {
   static void cutPowerDuringBulkWrite(MachineOperator operator) {
     Machine primary = operator.primary();
     // A crash would leave the files of an uncommitted table behind, in every later clone too.
-    sql(primary, "drop table if exists bulk; create table bulk (n int, filler text)");
-    CompletableFuture<?> write = Servers.inBackground(() -> sql(primary, BULK));
+    primary.sql("drop table if exists bulk; create table bulk (n int, filler text)");
+    CompletableFuture<?> write = Servers.inBackground(() -> primary.sql(BULK));
     Await.elapse(Duration.ofMillis(500 + operator.random.nextLong(3000)));
     operator.explainOutage(REPLAY);
     whilePoweredOff(operator, primary);
     write.exceptionally(killed -> null).join();
-    sql(operator.primary(), "drop table bulk");
+    operator.primary().sql("drop table bulk");
   }
 
   /** The server is killed too, because a running one may not read the file for a long time. */
@@ -86,7 +85,7 @@ final class MachineFaults {
     operator.type(
         victim,
         "cd '%s'; %s; kill -KILL $(head -n 1 postmaster.pid)"
-            .formatted(sql(victim, "show data_directory"), damage));
+            .formatted(victim.sql("show data_directory"), damage));
   }
 
   /** The option {@code RemoveIPC} of systemd does this, after which every login fails. */
@@ -98,7 +97,7 @@ final class MachineFaults {
       operator.explainOutage(UNRESPONSIVE_AFTER);
     }
     operator.type(victim, "rm /dev/shm/PostgreSQL.*");
-    operator.within(UNRESPONSIVE_AFTER.plus(START), () -> sql(victim, "select 1"));
+    operator.within(UNRESPONSIVE_AFTER.plus(START), () -> victim.sql("select 1"));
   }
 
   /** The repository's disk is no longer mounted, so only its empty directory remains. */
@@ -106,7 +105,7 @@ final class MachineFaults {
     operator.type(ARBITER, "mkdir lost; mv %s/* lost".formatted(Servers.REPOSITORY));
     operator.during(
         () -> {
-          sql(operator.primary(), "select pg_switch_wal()");
+          operator.primary().sql("select pg_switch_wal()");
           operator.awaitFirstProblem(
               Servers.MEMBERS,
               List.of(),
@@ -124,7 +123,7 @@ final class MachineFaults {
           operator.type(
               ARBITER, "rm -rf %1$s/*; mv lost/* %1$s; rmdir lost".formatted(Servers.REPOSITORY));
           // The archiver would otherwise try again only after a minute.
-          sql(operator.primary(), "select pg_switch_wal()");
+          operator.primary().sql("select pg_switch_wal()");
         });
   }
 }

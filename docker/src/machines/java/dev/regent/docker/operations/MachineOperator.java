@@ -1,18 +1,17 @@
 package dev.regent.docker.operations;
 
 import static dev.regent.docker.MachineCluster.ARBITER;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.regent.docker.Await;
 import dev.regent.docker.Machine;
 import dev.regent.docker.MachineCluster;
 import dev.regent.docker.Program;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -270,7 +269,7 @@ final class MachineOperator {
     eventually(
         () -> {
           assertNoMemberIsMissing(); // This costs the members much less than the query.
-          assertThat(sql(primary(), synchronous)).as("synchronous standbys").isEqualTo("1");
+          assertThat(primary().sql(synchronous)).as("synchronous standbys").isEqualTo("1");
           assertNoMemberIsMissing();
         });
   }

@@ -3,7 +3,6 @@ package dev.regent.docker.operations;
 import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.WEB;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.docker.Machine;
@@ -26,13 +25,13 @@ final class MachineTasks {
 
   static void changeParameterAndRestart(MachineOperator operator) {
     String parameter = "show max_files_per_process";
-    int value = Integer.parseInt(sql(FIRST, parameter)) + 1;
+    int value = Integer.parseInt(FIRST.sql(parameter)) + 1;
     operator.type(operator.anyMember(), "regent config set max_files_per_process " + value);
     operator.awaitFirstProblem(Servers.MEMBERS, List.of(), ProblemCode.RESTART_PENDING);
     operator.explainPromotion();
     operator.type(operator.anyMember(), "regent restart --pending");
     operator.awaitRedundancy();
-    assertThat(Servers.DATA).map(each -> sql(each, parameter)).containsOnly("" + value);
+    assertThat(Servers.DATA).map(each -> each.sql(parameter)).containsOnly("" + value);
   }
 
   static void backUp(MachineOperator operator) {
@@ -87,7 +86,7 @@ final class MachineTasks {
   /** The ledger lives in the tablespace until the next such step. */
   static void createOrDropTablespace(MachineOperator operator) {
     Machine primary = operator.primary();
-    if (sql(primary, "select spcname from pg_tablespace").contains("fast")) {
+    if (primary.sql("select spcname from pg_tablespace").contains("fast")) {
       Servers.query(primary, "alter table ledger set tablespace pg_default; drop tablespace fast");
       return;
     }
@@ -140,7 +139,7 @@ final class MachineTasks {
     Servers.publish(standby, address);
     operator.type(standby, "systemctl start regent");
     operator.awaitRedundancy();
-    assertThat(sql(operator.primary(), "select client_addr from pg_stat_replication"))
+    assertThat(operator.primary().sql("select client_addr from pg_stat_replication"))
         .isEqualTo(address);
   }
 

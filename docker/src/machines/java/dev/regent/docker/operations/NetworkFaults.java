@@ -2,9 +2,9 @@ package dev.regent.docker.operations;
 
 import static dev.regent.docker.MachineCluster.WEB;
 
-import dev.regent.docker.Await;
 import dev.regent.docker.Machine;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

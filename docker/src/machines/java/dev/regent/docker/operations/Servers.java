@@ -4,15 +4,14 @@ import static dev.regent.docker.MachineCluster.ARBITER;
 import static dev.regent.docker.MachineCluster.FIRST;
 import static dev.regent.docker.MachineCluster.SECOND;
 import static dev.regent.docker.MachineCluster.WEB;
-import static dev.regent.docker.MachineCluster.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.docker.Await;
 import dev.regent.docker.Debian;
 import dev.regent.docker.Machine;
 import dev.regent.docker.MachineCluster;
 import dev.regent.docker.PatroniMachines;
 import dev.regent.docker.Release;
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -72,14 +71,14 @@ final class Servers {
             release.isPresent()
                 ? MachineCluster.find(release.get().packages(), "*.deb")
                 : MachineCluster.built("*_a??64.deb");
-        setUp(origin, file);
+        setUp(origin, file, release.isEmpty());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static void setUp(Origin origin, Path file) {
+  private static void setUp(Origin origin, Path file, boolean hasClassCache) throws IOException {
     Machine.createNetwork();
     WEB.make(Debian.TRIXIE.withNameServer());
     MachineCluster.awaitBoot(WEB);
@@ -89,8 +88,9 @@ final class Servers {
     WEB.type(NAME_SERVER);
     WEB.put(file, "/root/regent.deb");
     for (Machine each : MEMBERS) {
+      String image = each.equals(ARBITER) ? Debian.TRIXIE.plain() : Debian.TRIXIE.withPostgres();
       each.makeWithNameServer(
-          each.equals(ARBITER) ? Debian.TRIXIE.plain() : Debian.TRIXIE.withPostgres(), WEB);
+          hasClassCache ? MachineCluster.withClassCache(image, file) : image, WEB);
       each.put(file, "/root/regent.deb");
     }
     MEMBERS.forEach(MachineCluster::awaitBoot);
@@ -108,7 +108,7 @@ final class Servers {
                                 "setup --data",
                                 "setup --backup arbiter:%s --data".formatted(REPOSITORY))));
     if (origin == Origin.ADOPTION) {
-      retry(() -> assertThat(sql(FIRST, "table kept")).as("the adopted table").isEqualTo("1"));
+      retry(() -> assertThat(FIRST.sql("table kept")).as("the adopted table").isEqualTo("1"));
     }
   }
 

@@ -2,10 +2,10 @@ package dev.regent.docker.operations;
 
 import static dev.regent.docker.MachineCluster.ARBITER;
 
-import dev.regent.docker.Await;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.regent.docker.operations;
 
-import dev.regent.docker.Await;
 import dev.regent.docker.Client;
 import dev.regent.docker.Machine;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;

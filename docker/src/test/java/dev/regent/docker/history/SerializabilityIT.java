@@ -4,9 +4,9 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.docker.Cluster;
 import dev.regent.docker.CommitLevel;
 import dev.regent.docker.ConfigurationFile;
+import dev.regent.docker.ContainerCluster;
 import dev.regent.docker.Member;
 import dev.regent.docker.OnContainers;
 import dev.regent.docker.Output;
@@ -28,11 +28,11 @@ final class SerializabilityIT {
   private static final Logger LOG = LoggerFactory.getLogger(SerializabilityIT.class);
 
   @Test
-  void noAnomalyThroughFailoversWithTheDefaultSettings(Cluster cluster) {
+  void noAnomalyThroughFailoversWithTheDefaultSettings(ContainerCluster cluster) {
     cluster.redundant(CommitLevel.REMOTE_APPLY);
     try (Workload workload = start(cluster)) {
       failOver(cluster, workload, cluster::kill, cluster::start);
-      failOver(cluster, workload, cluster::pause, cluster::unpause);
+      failOver(cluster, workload, cluster::freeze, cluster::thaw);
       failOver(cluster, workload, cluster.network()::isolate, cluster.network()::heal);
       failOver(cluster, workload, cluster::stop, cluster::start);
 
@@ -41,9 +41,9 @@ final class SerializabilityIT {
   }
 
   @Test
-  void asynchronousCommitsAreLostInAFailover(Cluster cluster) {
+  void asynchronousCommitsAreLostInAFailover(ContainerCluster cluster) {
     cluster.redundant(CommitLevel.OFF);
-    cluster.spoil();
+    cluster.preventReuse();
     // The standby must stay eligible while it is cut off, or the primary would prevent the loss.
     ConfigurationFile.add(
         "regent.replication {drop-after = 5m, gone-after = 5m, maximum-lag = 1GB}\n");
@@ -57,7 +57,7 @@ final class SerializabilityIT {
       // This wait exceeds the default limits, so the test fails if the settings have no effect.
       cluster.await(
           "the replication connection has timed out",
-          now -> cluster.ask(old, "table pg_stat_replication").isBlank());
+          now -> cluster.sql(old, "table pg_stat_replication").isBlank());
       workload.awaitCommits();
       cluster.kill(old);
       workload.awaitCommits();
@@ -68,17 +68,20 @@ final class SerializabilityIT {
     }
   }
 
-  private static Workload start(Cluster cluster) {
+  private static Workload start(ContainerCluster cluster) {
     String password = cluster.exec(Member.PG_MASTER, "cat", "/run/regent/secrets/app").output();
     return Workload.start(cluster, password::strip, 1);
   }
 
   private static void failOver(
-      Cluster cluster, Workload workload, Consumer<Member> fault, Consumer<Member> repair) {
+      ContainerCluster cluster,
+      Workload workload,
+      Consumer<Member> fault,
+      Consumer<Member> repair) {
     workload.awaitCommits();
     Member old = cluster.primary();
     fault.accept(old);
-    cluster.await("the standby takes over", now -> now.serves(old.partner()));
+    cluster.await("the standby takes over", now -> now.serves(old.partner().service()));
     workload.awaitCommits();
     repair.accept(old);
     cluster.awaitRedundant();

@@ -1,11 +1,12 @@
 package dev.regent.docker.history;
 
-import dev.regent.docker.Await;
-import dev.regent.docker.Cluster;
+import dev.regent.docker.ContainerCluster;
 import dev.regent.docker.Member;
 import dev.regent.docker.history.Transaction.Access;
 import dev.regent.docker.history.Transaction.Append;
 import dev.regent.docker.history.Transaction.Read;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -55,8 +56,8 @@ public final class Workload implements AutoCloseable {
   }
 
   /** Creates empty tables and starts the clients, which ask for the password at each login. */
-  public static Workload start(Cluster cluster, Supplier<String> password, long seed) {
-    cluster.ask(cluster.primary(), ListSession.TABLES);
+  public static Workload start(ContainerCluster cluster, Supplier<String> password, long seed) {
+    cluster.sql(cluster.primary(), ListSession.TABLES);
     Workload workload = new Workload(password);
     Random seeds = new Random(seed);
     for (Member member : List.of(Member.PG_MASTER, Member.PG_SLAVE)) {
@@ -112,7 +113,7 @@ public final class Workload implements AutoCloseable {
     long now = System.nanoTime();
     PACE.until(
         "clients commit",
-        Cluster.TIMEOUT,
+        TestCluster.TIMEOUT,
         () ->
             history.stream()
                     .filter(each -> each.began() > now && each.isCommitted())
@@ -152,7 +153,7 @@ public final class Workload implements AutoCloseable {
     try (ListSession session = new ListSession(primary, password)) {
       Supplier<Optional<Transaction>> attempt =
           () -> session.run(ids.incrementAndGet(), () -> reads).filter(Transaction::isCommitted);
-      return PACE.present("all lists are read on " + primary, Cluster.TIMEOUT, attempt);
+      return PACE.present("all lists are read on " + primary, TestCluster.TIMEOUT, attempt::get);
     }
   }
 

@@ -5,9 +5,9 @@ import static dev.regent.docker.Member.PG_SLAVE;
 import static dev.regent.docker.Member.PG_SLAVE_NEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.docker.Await;
 import dev.regent.docker.Client;
 import dev.regent.docker.Member;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.regent.docker.operations;
 
-import dev.regent.docker.Cluster;
+import dev.regent.docker.ContainerCluster;
 import dev.regent.docker.Member;
 import dev.regent.docker.Release;
 import java.io.PrintStream;
@@ -17,19 +17,19 @@ final class ComposeMode implements Mode<Operation> {
   private final Optional<Release> release;
   private final boolean hasPowerCuts;
 
-  private ComposeMode(Cluster cluster, Optional<Release> release, boolean hasPowerCuts) {
+  private ComposeMode(ContainerCluster cluster, Optional<Release> release, boolean hasPowerCuts) {
     this.deployment = new Deployment(cluster);
     this.release = release;
     this.hasPowerCuts = hasPowerCuts;
   }
 
   /** Returns a run on a cluster that this release creates, or else the checkout. */
-  static Run<Operation> run(Cluster cluster, Optional<Release> release, String name) {
+  static Run<Operation> run(ContainerCluster cluster, Optional<Release> release, String name) {
     return new Run<>(() -> new ComposeMode(cluster, release, false), name);
   }
 
   /** Returns a run in which every fault during a command is a power cut. */
-  static Run<Operation> withPowerCuts(Cluster cluster, String name) {
+  static Run<Operation> withPowerCuts(ContainerCluster cluster, String name) {
     return new Run<>(() -> new ComposeMode(cluster, Optional.empty(), true), name);
   }
 
@@ -54,7 +54,7 @@ final class ComposeMode implements Mode<Operation> {
 
   @Override
   public void keepEvidence(Path log, PrintStream journal) {
-    Cluster cluster = deployment.cluster;
+    ContainerCluster cluster = deployment.cluster;
     cluster.keepLogs(log);
     for (String command : List.of("status", "doctor")) {
       journal.println(cluster.tryExec(Member.ARBITER, "regent", command).output());

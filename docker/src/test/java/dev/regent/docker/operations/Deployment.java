@@ -5,14 +5,14 @@ import static dev.regent.docker.Member.PG_MASTER;
 import static dev.regent.docker.Member.PG_SLAVE;
 import static dev.regent.docker.Member.PG_SLAVE_NEW;
 
-import dev.regent.docker.Await;
-import dev.regent.docker.Cluster;
 import dev.regent.docker.ConfigurationFile;
+import dev.regent.docker.ContainerCluster;
 import dev.regent.docker.LoopDisks;
 import dev.regent.docker.Member;
 import dev.regent.docker.Program;
 import dev.regent.docker.Release;
 import dev.regent.docker.Shell;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ final class Deployment implements AutoCloseable {
   /** An upgrade or a restore that can be rolled back to this database system. */
   record Rollback(String command, long system) {}
 
-  final Cluster cluster;
+  final ContainerCluster cluster;
   final Ledger ledger = new Ledger();
   final Application application = new Application(ledger);
   final Subscriber subscriber = new Subscriber(this);
@@ -76,7 +76,7 @@ final class Deployment implements AutoCloseable {
   /** The disks whose power can be cut. Without them, the volumes are in memory. */
   Optional<LoopDisks> disks = Optional.empty();
 
-  Deployment(Cluster cluster) {
+  Deployment(ContainerCluster cluster) {
     this.cluster = cluster;
   }
 

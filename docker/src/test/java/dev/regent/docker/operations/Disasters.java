@@ -101,13 +101,12 @@ final class Disasters {
     operator.allow(Remedy.DATA_SET_ASIDE);
     operator.cluster.await(
         "the former primary has rejoined",
-        now -> now.all().row(former.toString()).filter(MemberRow::ready).isPresent());
+        now -> now.row(former.toString()).filter(MemberRow::ready).isPresent());
     eventually(
         () -> {
           BitSet missing =
               Ledger.without(endangered, Ledger.parse(deployment.sql(former, "table ledger")));
-          assertThat(
-                  missing.isEmpty() || operator.cluster.status().all().keepsData(former.toString()))
+          assertThat(missing.isEmpty() || operator.cluster.status().keepsData(former.toString()))
               .as("the former primary has kept the acknowledged rows %s", missing)
               .isTrue();
         });

@@ -3,7 +3,7 @@ package dev.regent.docker.operations;
 import static dev.regent.docker.Member.ARBITER;
 import static dev.regent.docker.Member.PG_MASTER;
 
-import dev.regent.docker.Cluster;
+import dev.regent.docker.ContainerCluster;
 import dev.regent.docker.Freeze;
 import dev.regent.docker.Member;
 
@@ -31,7 +31,7 @@ enum Fault {
 
   /** Injects the fault, and returns its repair. */
   private Runnable inject(Operator operator, Member victim) {
-    Cluster cluster = operator.cluster;
+    ContainerCluster cluster = operator.cluster;
     return switch (this) {
       case KILL -> {
         cluster.kill(victim);

@@ -1,6 +1,6 @@
 package dev.regent.docker.operations;
 
-import dev.regent.docker.Cluster;
+import dev.regent.docker.ContainerCluster;
 import dev.regent.docker.OnContainers;
 import dev.regent.docker.Release;
 import dev.regent.testing.Area;
@@ -26,7 +26,7 @@ final class LongOperationsIT {
   /** With every fifth seed, the last release creates the cluster. */
   @ParameterizedTest
   @MethodSource("seeds")
-  void random(long seed, Cluster cluster) {
+  void random(long seed, ContainerCluster cluster) {
     List<Step<Operation>> steps = new ArrayList<>(Step.sequence(seed, Run.length(ALL.size()), ALL));
     Optional<Release> release = Optional.of(Release.newest()).filter(it -> seed % 5 == 0);
     release.ifPresent(it -> steps.addFirst(new Step<>(Operation.UPDATE, 0, false)));
@@ -43,7 +43,7 @@ final class LongOperationsIT {
   @ParameterizedTest
   @MethodSource("sequences")
   @Area("operations")
-  void replay(String steps, Cluster cluster) {
+  void replay(String steps, ContainerCluster cluster) {
     Optional<Release> release =
         Optional.ofNullable(System.getProperty("operations.release")).map(Release::valueOf);
     ComposeMode.run(cluster, release, "replay-%08x".formatted(steps.hashCode()))

@@ -3,11 +3,11 @@ package dev.regent.docker.operations;
 import static dev.regent.docker.Member.ARBITER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.docker.Await;
-import dev.regent.docker.Cluster;
+import dev.regent.docker.ContainerCluster;
 import dev.regent.docker.LoopDisks;
 import dev.regent.docker.Member;
 import dev.regent.docker.Program;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** Types the commands of one step, and makes its random choices. */
 final class Operator {
   final Deployment deployment;
-  final Cluster cluster;
+  final ContainerCluster cluster;
   final SplittableRandom random;
 
   private final Consumer<String> journal;
@@ -201,7 +201,7 @@ final class Operator {
         select pg_postmaster_start_time(), pg_is_in_recovery(), current_setting('work_mem'),
           current_setting('recovery_min_apply_delay'), current_setting('shared_preload_libraries'),
           (select count(*) from pg_settings where pending_restart)""";
-    var status = cluster.status().all();
+    var status = cluster.status();
     return Stream.concat(
             Stream.of("epoch %d, paused %s".formatted(status.epoch(), status.paused())),
             deployment.dataMembers().stream().map(each -> deployment.sql(each, query)))

@@ -92,7 +92,7 @@ final class Outcomes {
                     deployment.dataMembers().size() - 1, deployment.localMembers().size() - 1));
     operator.cluster.await(
         "the standbys are recorded as in sync",
-        now -> now.all().inSync().size() == deployment.localMembers().size() - 1);
+        now -> now.inSync().size() == deployment.localMembers().size() - 1);
   }
 
   private void compareCopies() {

@@ -1,6 +1,6 @@
 package dev.regent.docker.operations;
 
-import dev.regent.docker.Cluster;
+import dev.regent.docker.ContainerCluster;
 import dev.regent.docker.OnContainers;
 import dev.regent.testing.Area;
 import java.util.EnumSet;
@@ -33,7 +33,7 @@ final class PowerCutsIT {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void random(long seed, Cluster cluster) {
+  void random(long seed, ContainerCluster cluster) {
     ComposeMode.withPowerCuts(cluster, "power-cuts-seed-" + seed)
         .verify(
             Step.sequence(seed, Run.length(OPERATIONS.size()), OPERATIONS).stream()
@@ -47,7 +47,7 @@ final class PowerCutsIT {
 
   @ParameterizedTest
   @MethodSource("sequences")
-  void replay(String steps, Cluster cluster) {
+  void replay(String steps, ContainerCluster cluster) {
     ComposeMode.withPowerCuts(cluster, "power-cuts-%08x".formatted(steps.hashCode()))
         .verify(Step.parse(steps, Operation::valueOf));
   }

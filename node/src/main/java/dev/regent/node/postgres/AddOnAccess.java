@@ -74,6 +74,7 @@ record AddOnAccess(
   public void configureReplacement(Path directory, int version) throws Exception {
     Configuration configuration = files.configuration();
     String standbys = configuration.runtime(files.data()).synchronousStandbyNames();
+    configuration.forgetFiles(directory); // An earlier upgrade has used the same path.
     configuration.changeRuntime(directory, old -> RuntimeSettings.EMPTY.waitingFor(standbys, ""));
     configuration.generate(directory, version, ControlFile.of(directory).limits());
   }

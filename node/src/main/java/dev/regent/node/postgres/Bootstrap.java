@@ -65,6 +65,7 @@ record Bootstrap(
     variables.overriddenArguments().forEach(LOG::warn);
     folder.side.clearInitdb();
     Path side = folder.side.initdb;
+    configuration.forgetFiles(side);
     int majorVersion = folder.binariesMajorVersion();
     initdb.run(side, majorVersion, variables.initdbArguments());
     Files.writeString(side.resolve("postgresql.conf"), SIZES, StandardOpenOption.APPEND);

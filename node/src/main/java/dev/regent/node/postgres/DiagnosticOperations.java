@@ -107,7 +107,7 @@ final class DiagnosticOperations implements Diagnostics {
         "looking for settings under which commits may be lost",
         Timeouts.SHORT,
         () -> {
-          List<Finding> all = new ArrayList<>(files.savedWal().caveats());
+          List<Finding> all = new ArrayList<>(files.savedWal().folders().caveats());
           all.addAll(files.folder().side.kept.caveats());
           if (!process.isRunning()) {
             return all;
@@ -124,7 +124,7 @@ final class DiagnosticOperations implements Diagnostics {
 
   @Override
   public List<SavedWalFolder> savedWal() {
-    return files.savedWal().folders();
+    return files.savedWal().folders().newest();
   }
 
   @Override

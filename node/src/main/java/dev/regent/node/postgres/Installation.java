@@ -42,7 +42,7 @@ record Installation(
     InstalledVersions versions = new InstalledVersions(settings.binaries(), data);
     HistoryEntries history = new HistoryEntries();
     SavedWal savedWal = new SavedWal(data);
-    savedWal.onChange(history);
+    savedWal.folders().onChange(history);
     configuration.keptFiles().onChange(history);
     return new Installation(
         me,

@@ -59,12 +59,12 @@ public final class FakeMember implements AutoCloseable {
   }
 
   /** Runs a command against this member, with the token file in the given directory. */
-  public TypedCommand types(Path folder, String... words) {
-    return types(folder, ConfigFactory.empty(), words);
+  public TypedCommand exec(Path folder, String... words) {
+    return exec(folder, ConfigFactory.empty(), words);
   }
 
   /** Runs a command against this member, with additional settings. */
-  public TypedCommand types(Path folder, Config changes, String... words) {
+  public TypedCommand exec(Path folder, Config changes, String... words) {
     Path token = folder.resolve("operator.token");
     try {
       OperatorToken.in(token);

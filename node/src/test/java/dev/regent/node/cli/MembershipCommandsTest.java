@@ -140,7 +140,7 @@ class MembershipCommandsTest {
   }
 
   private TypedCommand run(String... words) {
-    return member.types(folder, words);
+    return member.exec(folder, words);
   }
 
   private static JsonNode json(String text) throws IOException {

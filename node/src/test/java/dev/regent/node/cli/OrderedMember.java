@@ -44,8 +44,8 @@ public final class OrderedMember implements AutoCloseable {
   }
 
   /** Runs a command against this member, with the token file in the given directory. */
-  public TypedCommand types(Path folder, String... words) {
-    return member.types(folder, words);
+  public TypedCommand exec(Path folder, String... words) {
+    return member.exec(folder, words);
   }
 
   @Override

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @NeedsPostgres
 @Isolated // It measures time, and must renew a lease within half a second.
 class GuardProcessIT {
-  private static final Duration BLINK = Duration.ofMillis(500);
+  private static final Duration TOLERANCE = Duration.ofMillis(500);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
@@ -46,9 +46,10 @@ class GuardProcessIT {
       try {
         signal("STOP", node.pid());
         long stopped = System.nanoTime();
-        assertThat(lastServed(one) - stopped).isLessThan(LeaseFeeder.LEASE.plus(BLINK).toNanos());
+        assertThat(lastServed(one) - stopped)
+            .isLessThan(LeaseFeeder.LEASE.plus(TOLERANCE).toNanos());
         // The client's backend is not necessarily the last process that the guard kills.
-        assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> !Processes.any(data))).isTrue();
+        new Await(POLL_INTERVAL).until(TIMEOUT, () -> !Processes.any(data));
       } finally {
         node.destroyForcibly();
       }
@@ -61,7 +62,7 @@ class GuardProcessIT {
       Process node = feeder();
       node.destroyForcibly();
       long died = System.nanoTime();
-      assertThat(lastServed(one) - died).isLessThan(BLINK.toNanos());
+      assertThat(lastServed(one) - died).isLessThan(TOLERANCE.toNanos());
     }
   }
 
@@ -73,7 +74,7 @@ class GuardProcessIT {
         Statement statement = client.createStatement()) {
       Guard guard = GuardProcess.start(data, () -> {});
       assertThat(guard.lease(System.nanoTime() + FIRST_LEASE.toNanos())).isTrue();
-      assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, guard::suspends)).isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, guard::suspends);
       assertThat(Processes.isStopped(Processes.postmaster(data))).isTrue();
       assertThat(guard.lease(System.nanoTime() + Duration.ofMinutes(1).toNanos())).isTrue();
       statement.execute("select 1");
@@ -103,13 +104,13 @@ class GuardProcessIT {
   @Test
   void theGuardReportsAKillAndKeepsRunning() throws Exception {
     try (TestMember one = TestMember.primary("one", folder)) {
-      CompletableFuture<Void> said = new CompletableFuture<>();
-      Guard guard = GuardProcess.start(data, () -> said.complete(null));
+      CompletableFuture<Void> output = new CompletableFuture<>();
+      Guard guard = GuardProcess.start(data, () -> output.complete(null));
       CompletableFuture<Void> ended = new CompletableFuture<>();
       one.postgres.server().onExit(() -> ended.complete(null));
       assertThat(guard.lease(System.nanoTime() + FIRST_LEASE.toNanos())).isTrue();
       ended.get(1, TimeUnit.MINUTES);
-      said.get(1, TimeUnit.MINUTES);
+      output.get(1, TimeUnit.MINUTES);
       assertThat(guard.answers()).isTrue();
       one.ask("start", one.postgres.server().start());
       assertThat(guard.lease(System.nanoTime() + Duration.ofSeconds(60).toNanos())).isTrue();

@@ -43,7 +43,7 @@ class NftablesFenceIT {
    */
   private static final Duration EARLY = Duration.ofMillis(120);
 
-  private static final Duration BLINK = Duration.ofMillis(50);
+  private static final Duration TOLERANCE = Duration.ofMillis(50);
 
   private static final Marking UNMARKED = new Marking(false, false);
   private static final Marking OF_0_4_0 = new Marking(true, true);
@@ -96,7 +96,7 @@ class NftablesFenceIT {
       assertThat(done(fence.open(end))).isTrue();
       long call = System.nanoTime() - start;
       try (Socket session = Net.connect()) {
-        assertThat(lastServed(session) - end).isLessThan(BLINK.toNanos());
+        assertThat(lastServed(session) - end).isLessThan(TOLERANCE.toNanos());
       }
       long late = System.nanoTime() - end;
       LOG.info("cut {} ms after the lease's end", late / 1e6);
@@ -169,7 +169,7 @@ class NftablesFenceIT {
     long end = System.nanoTime() + LEASE.multipliedBy(3).toNanos();
     assertThat(done(slow.open(end))).isTrue();
     try (Socket session = Net.connect()) {
-      assertThat(lastServed(session) - end).isLessThan(BLINK.toNanos());
+      assertThat(lastServed(session) - end).isLessThan(TOLERANCE.toNanos());
     }
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.core.values.Marking;
-import dev.regent.node.postgres.process.Polling;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsRoot;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -200,7 +200,7 @@ class SessionHoldIT {
     try (Socket client = Net.connect(0, ipv6 ? Net.INSIDE6 : Net.INSIDE, PRIMARY_PORT)) {
       holdFor(LONG);
       assertHeld(client, EchoServer.LAST);
-      assertThat(Polling.until(LONG, SILENCE, () -> net.orphans().find().size() == 1)).isTrue();
+      new Await(SILENCE).until(LONG, () -> net.orphans().find().size() == 1);
       assertThat(
               Net.inside(
                   "nft",

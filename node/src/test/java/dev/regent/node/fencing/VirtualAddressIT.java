@@ -2,6 +2,7 @@ package dev.regent.node.fencing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsRoot;
 import java.io.IOException;
 import java.net.Socket;
@@ -9,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,10 +87,7 @@ class VirtualAddressIT {
 
   private static void await(String what, Callable<Boolean> condition) throws Exception {
     long begin = System.nanoTime();
-    while (!condition.call()) {
-      assertThat(System.nanoTime() - begin).as(what).isLessThan(TIMEOUT.toNanos());
-      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-    }
+    new Await(Duration.ofMillis(50)).until(what, TIMEOUT, condition);
   }
 
   private static boolean isAssigned() throws InterruptedException {

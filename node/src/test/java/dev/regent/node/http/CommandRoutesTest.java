@@ -20,7 +20,7 @@ class CommandRoutesTest {
                     (order, words, terminal) ->
                         CompletableFuture.completedStage(
                             Optional.of("%s %s %s".formatted(order, words, terminal))
-                                .filter(said -> !words.isEmpty())))
+                                .filter(output -> !words.isEmpty())))
                 .routes());
   }
 

@@ -90,7 +90,7 @@ public final class Binaries {
         return folder;
       }
     }
-    return abort("SKIPPED: no PostgreSQL %d; ./regent test core installs it".formatted(major));
+    return abort("SKIPPED: no PostgreSQL %d; ./regent test verify installs it".formatted(major));
   }
 
   /**

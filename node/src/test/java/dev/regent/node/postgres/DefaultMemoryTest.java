@@ -46,7 +46,7 @@ class DefaultMemoryTest {
       Commands commands = new Commands(folder);
       Postmaster server = new Postmaster(folder, commands);
       CountDownLatch failed = new CountDownLatch(1);
-      server.onComplaint(said -> failed.countDown());
+      server.onComplaint(output -> failed.countDown());
       server.start(() -> true, folder, List.of());
       if (failed.await(1, TimeUnit.MINUTES)) {
         System.out.println(server.lastLog());
@@ -55,8 +55,8 @@ class DefaultMemoryTest {
         new FileCommand(commands, folder, MUCH + "; echo no such archive; exit 1")
             .run(Duration.ofMinutes(1), folder, "000000010000000000000001");
       } catch (PostgresException e) {
-        String said = String.valueOf(e.getMessage());
-        System.out.println(said.substring(said.length() - 15));
+        String output = String.valueOf(e.getMessage());
+        System.out.println(output.substring(output.length() - 15));
       }
     }
   }

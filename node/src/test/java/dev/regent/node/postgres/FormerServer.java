@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.programs.Processes;
-import dev.regent.node.postgres.process.Polling;
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ public final class FormerServer {
   public static final String OWNER = "owner";
 
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private final TestMember member;
   private final Path data;
@@ -87,14 +87,14 @@ public final class FormerServer {
             .redirectErrorStream(true)
             .redirectOutput(data.resolveSibling("former.log").toFile())
             .start();
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> !process.isAlive() || answers())).isTrue();
+    new Await(POLL_INTERVAL).until(TIMEOUT, () -> !process.isAlive() || answers());
     assertThat(process.isAlive()).as(Files.readString(data.resolveSibling("former.log"))).isTrue();
     return this;
   }
 
   public void stop() throws Exception {
     Processes.signal("INT", Processes.server(data).orElseThrow());
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> !Processes.any(data))).isTrue();
+    new Await(POLL_INTERVAL).until(TIMEOUT, () -> !Processes.any(data));
   }
 
   private boolean answers() {

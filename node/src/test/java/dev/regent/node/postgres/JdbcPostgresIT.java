@@ -10,7 +10,6 @@ import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
@@ -19,6 +18,7 @@ import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -168,18 +168,15 @@ class JdbcPostgresIT {
         // Writes an uncommitted record of several pages, of which only the complete pages are
         // flushed.
         one.app("select pg_logical_emit_message(false, 'test', repeat('x', 30000))");
-        assertThat(
-                Polling.until(
-                    Duration.ofSeconds(10),
-                    Duration.ofMillis(5),
-                    () -> {
-                      ReplicationView view =
-                          one.ask("replication", one.postgres.replication().poll());
-                      return view.lsn().value() % 8192 == 0
-                          && view.standby(name).orElseThrow().confirmed().equals(view.lsn());
-                    }))
-            .as("confirmed within a record")
-            .isTrue();
+        new Await(Duration.ofMillis(5))
+            .until(
+                "confirmed within a record",
+                Duration.ofSeconds(10),
+                () -> {
+                  ReplicationView view = one.ask("replication", one.postgres.replication().poll());
+                  return view.lsn().value() % 8192 == 0
+                      && view.standby(name).orElseThrow().confirmed().equals(view.lsn());
+                });
       }
     }
   }

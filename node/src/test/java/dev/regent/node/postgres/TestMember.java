@@ -1,6 +1,5 @@
 package dev.regent.node.postgres;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.core.values.ReplicationView;
@@ -18,7 +17,6 @@ import dev.regent.node.database.values.Upstream;
 import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.jobs.PeriodicJob.Plan;
 import dev.regent.node.network.tls.TestCertificates;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
@@ -29,6 +27,7 @@ import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -57,7 +56,7 @@ public final class TestMember implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration STREAMING_TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   public final MemberId me;
   public final PostgresSettings settings;
@@ -240,9 +239,11 @@ public final class TestMember implements AutoCloseable {
   /** Waits until the standby streams from this member. */
   public void awaitStreaming(TestMember standby) throws Exception {
     String name = standby.copy().applicationName();
-    assertThat(Polling.until(STREAMING_TIMEOUT, LOOK, () -> standby(name).equals("streaming")))
-        .as("%s streams", name)
-        .isTrue();
+    new Await(POLL_INTERVAL)
+        .until(
+            "%s streams".formatted(name),
+            STREAMING_TIMEOUT,
+            () -> standby(name).equals("streaming"));
   }
 
   /** Returns the standby's state, which is empty if a busy machine has made the query time out. */

@@ -11,23 +11,23 @@ class OncePerMinuteTest {
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
   private long now;
-  private final OncePerMinute<String> said = new OncePerMinute<>(() -> now);
+  private final OncePerMinute<String> output = new OncePerMinute<>(() -> now);
 
   @Test
   void eachNameIsDueOnceAMinute() {
-    assertThat(said.tryAcquire(D)).isTrue();
+    assertThat(output.tryAcquire(D)).isTrue();
     now = MINUTE - 1;
-    assertThat(said.tryAcquire(D)).isFalse();
-    assertThat(said.tryAcquire("e")).isTrue();
+    assertThat(output.tryAcquire(D)).isFalse();
+    assertThat(output.tryAcquire("e")).isTrue();
     now = MINUTE;
-    assertThat(said.tryAcquire(D)).isTrue();
+    assertThat(output.tryAcquire(D)).isTrue();
   }
 
   @Test
   void theNumberOfRememberedNamesIsBounded() {
-    IntStream.range(0, 1000).forEach(i -> said.tryAcquire("x" + i));
-    assertThat(said.tryAcquire(D)).isFalse();
+    IntStream.range(0, 1000).forEach(i -> output.tryAcquire("x" + i));
+    assertThat(output.tryAcquire(D)).isFalse();
     now = MINUTE;
-    assertThat(said.tryAcquire(D)).isTrue();
+    assertThat(output.tryAcquire(D)).isTrue();
   }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class UnprivilegedTest {
-  private static final List<String> LOOK =
+  private static final List<String> INSPECTION =
       List.of("grep", "-E", "^(CapAmb|NoNewPrivs):", "/proc/self/status");
 
   private static String run(List<String> command) throws Exception {
@@ -46,10 +46,10 @@ class UnprivilegedTest {
     List<String> asInTheUnit =
         new ArrayList<>(
             List.of("setpriv", "--inh-caps=+net_admin", "--ambient-caps=+net_admin", "--"));
-    asInTheUnit.addAll(LOOK);
+    asInTheUnit.addAll(INSPECTION);
     assumeTrue(run(asInTheUnit).contains("CapAmb:\t0000000000001000"), "only root can give it");
     asInTheUnit.subList(4, asInTheUnit.size()).clear();
-    asInTheUnit.addAll(Unprivileged.command(LOOK));
+    asInTheUnit.addAll(Unprivileged.command(INSPECTION));
     assertThat(run(asInTheUnit)).contains("CapAmb:\t0000000000000000", "NoNewPrivs:\t1");
   }
 }

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.regent.node.Main;
 import dev.regent.node.database.config.ArchiveCommand;
 import dev.regent.node.postgres.Binaries;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.FreePorts;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -85,9 +85,7 @@ class RunningSecretsIT {
     // The archive command prints this file too, although no reload has read it.
     Files.writeString(folder.resolve("secrets/added"), secrets.plant("SECRET\n"));
     long failures = archiveFailures();
-    assertThat(
-            Polling.until(TIMEOUT, Duration.ofSeconds(1), () -> archiveFailures() > failures + 1))
-        .isTrue();
+    new Await(Duration.ofSeconds(1)).until(TIMEOUT, () -> archiveFailures() > failures + 1);
 
     configure(secrets.plant(SETTINGS + ARCHIVE));
     assertThat(command("reload")).contains("repo1-s3-key-secret = (hidden) is in force");
@@ -193,10 +191,9 @@ class RunningSecretsIT {
   }
 
   private void await(String route, String text) throws Exception {
-    Polling.until(
-        TIMEOUT,
-        Duration.ofSeconds(1),
-        () -> get(route).contains(text) || !nodes.stream().allMatch(Process::isAlive));
+    new Await(Duration.ofSeconds(1))
+        .holdsWithin(
+            TIMEOUT, () -> get(route).contains(text) || !nodes.stream().allMatch(Process::isAlive));
     assertThat(get(route))
         .as("%s", read("a.log").lines().filter(it -> !it.contains(" DEBUG ")).toList())
         .contains(text);

@@ -17,8 +17,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Runs the writer as a separate process. */
-public final class Load implements AutoCloseable {
+/**
+ * Runs the writer as a separate process.
+ *
+ * @param log the file with its progress lines and errors
+ * @param output the file with its report
+ */
+public record Load(Path log, Path output, Process process) implements AutoCloseable {
   private static final Pattern ACKNOWLEDGED = Pattern.compile("acknowledged (\\d+)");
 
   /** The maximum duration of a run. Normally {@link #finish} stops the writer earlier. */
@@ -28,16 +33,6 @@ public final class Load implements AutoCloseable {
 
   /** Milliseconds between progress lines, which tests use to detect that writes continue. */
   private static final String PROGRESS = "250";
-
-  private final Path log;
-  private final Path output;
-  private final Process process;
-
-  private Load(Path log, Path output, Process process) {
-    this.log = log;
-    this.output = output;
-    this.process = process;
-  }
 
   /** Starts a writer with the given number of rows per second. */
   public static Load start(Cluster cluster, int rate) {
@@ -94,11 +89,6 @@ public final class Load implements AutoCloseable {
   public long acknowledged() {
     Matcher matcher = ACKNOWLEDGED.matcher(read(log));
     return matcher.results().mapToLong(found -> Long.parseLong(found.group(1))).max().orElse(0);
-  }
-
-  /** Returns the progress lines and errors that the writer has printed so far. */
-  public String log() {
-    return read(log);
   }
 
   /**

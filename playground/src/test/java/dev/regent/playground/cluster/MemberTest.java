@@ -18,9 +18,9 @@ class MemberTest {
     Member member = new Member(MemberAddress.of(1, 0).getFirst(), folder, List.of());
     assertThat(member.logTail()).as("it never ran").isEmpty();
 
-    List<String> said = IntStream.rangeClosed(1, 30).mapToObj(line -> "line " + line).toList();
-    Files.write(member.log(), said);
+    List<String> output = IntStream.rangeClosed(1, 30).mapToObj(line -> "line " + line).toList();
+    Files.write(member.log(), output);
 
-    assertThat(member.logTail().lines()).isEqualTo(said.subList(5, 30));
+    assertThat(member.logTail().lines()).isEqualTo(output.subList(5, 30));
   }
 }

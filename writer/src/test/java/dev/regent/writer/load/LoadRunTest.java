@@ -33,7 +33,7 @@ class LoadRunTest {
 
   private final ActorTestKit kit = ActorTestKit.create();
   private final FakeServers servers = new FakeServers();
-  private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
 
   @TempDir Path directory;
 
@@ -63,7 +63,7 @@ class LoadRunTest {
     try (LedgerFile ledger = ledger()) {
       assertThat(write(ledger, Duration.ofMillis(300)).join().counts().acknowledged()).isZero();
     }
-    assertThat(said.toString(UTF_8))
+    assertThat(output.toString(UTF_8))
         .contains("nothing was written: permission denied for schema public");
   }
 
@@ -84,7 +84,7 @@ class LoadRunTest {
                 servers,
                 List.of(MASTER, SLAVE),
                 RunStatistics.blank(RUN, 0),
-                new Console(new PrintStream(said, true, UTF_8), false, LIMIT),
+                new Console(new PrintStream(output, true, UTF_8), false, LIMIT),
                 report::complete)));
     return report;
   }

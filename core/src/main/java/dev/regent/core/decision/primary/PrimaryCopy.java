@@ -62,7 +62,11 @@ public final class PrimaryCopy {
   public static void logProblemOnce(Facts before, DecisionContext context) {
     Optional<String> trouble = problem(context.facts(), context.me());
     if (!trouble.equals(problem(before, context.me()))) {
-      trouble.ifPresent(sentence -> context.warn("%s", sentence));
+      String lastResort =
+          isRolledBack(context.facts())
+              ? ""
+              : ", or choose the new primary: regent promote --accept-data-loss";
+      trouble.ifPresent(sentence -> context.warn("%s%s", sentence, lastResort));
     }
   }
 
@@ -91,8 +95,7 @@ public final class PrimaryCopy {
         .map(
             recorded ->
                 ("the recorded primary had copy %s, and this member has %s: it cannot be elected. If no other"
-                        + " member is elected, put the recorded copy back, or choose the new primary: regent"
-                        + " promote --accept-data-loss")
+                        + " member is elected, put the recorded copy back")
                     .formatted(recorded, here));
   }
 }

@@ -24,7 +24,7 @@ public final class Database {
   private static final long STOP_DEADLINE = 3 * Scheduler.SECOND;
   private static final long START_DEADLINE = 20 * Scheduler.SECOND;
   private static final long DRAIN_TIME = 400 * Scheduler.MILLI;
-  private static final long LOOK = 5 * Scheduler.MILLI;
+  private static final long POLL_INTERVAL = 5 * Scheduler.MILLI;
   private static final Duration REPLAY_PATIENCE = Duration.ofMillis(500);
 
   private final Node node;
@@ -247,7 +247,7 @@ public final class Database {
   private void awaitSuccessor(Life stopped, Copy successor) {
     scheduler.in(
         stopped,
-        LOOK,
+        POLL_INTERVAL,
         () -> {
           if (server.hasAll(successor)) {
             server.completeShutdown();
@@ -268,7 +268,7 @@ public final class Database {
   private void awaitDrained(Life stopped, long until, long lingers) {
     scheduler.in(
         stopped,
-        LOOK,
+        POLL_INTERVAL,
         () -> {
           if (server.isDrained() && scheduler.now() >= lingers) {
             var end = server.directory().flushed().position();

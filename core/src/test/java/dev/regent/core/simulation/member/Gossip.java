@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /** Models this member's gossip, which reports unreachable members and is occasionally wrong. */
 final class Gossip {
-  private static final long LOOK = 100 * Scheduler.MILLI;
+  private static final long POLL_INTERVAL = 100 * Scheduler.MILLI;
 
   private final Node node;
   private final Scheduler scheduler;
@@ -50,6 +50,6 @@ final class Gossip {
       lost = missing;
       node.tell(new Event.GossipObserved(missing));
     }
-    node.later(LOOK, this::look);
+    node.later(POLL_INTERVAL, this::look);
   }
 }

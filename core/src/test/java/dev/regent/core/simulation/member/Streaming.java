@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
 /** Executes effects that concern replication, in the same steps as {@code JdbcPostgres}. */
 final class Streaming {
   private static final long DEADLINE = 2 * Scheduler.SECOND;
-  private static final long LOOK = 10 * Scheduler.MILLI;
+  private static final long POLL_INTERVAL = 10 * Scheduler.MILLI;
   private static final long WALSENDERS = 300 * Scheduler.MILLI;
   private static final long DETACH_DEADLINE = 10 * Scheduler.SECOND;
 
@@ -98,7 +98,7 @@ final class Streaming {
   private void awaitSilence(Epoch epoch, int silent, long since) {
     step(
         Operation.DETACH,
-        LOOK / Scheduler.MILLI,
+        POLL_INTERVAL / Scheduler.MILLI,
         () -> {
           boolean quiet =
               !server.isReceiving()

@@ -4,7 +4,6 @@ import dev.regent.node.cli.command.FindingText;
 import dev.regent.node.cli.command.MemberAddresses;
 import dev.regent.node.cli.command.MemberHttp;
 import dev.regent.node.observation.doctor.Report;
-import dev.regent.node.observation.doctor.comparison.Answer;
 import dev.regent.node.observation.doctor.comparison.Clocks;
 import dev.regent.node.observation.doctor.comparison.Comparison;
 import dev.regent.node.observation.doctor.comparison.DifferentArchitectures;
@@ -12,6 +11,7 @@ import dev.regent.node.observation.doctor.comparison.DifferentAuthorities;
 import dev.regent.node.observation.doctor.comparison.DifferentSettings;
 import dev.regent.node.observation.doctor.comparison.DifferentSoftware;
 import dev.regent.node.observation.doctor.comparison.PostgresVersions;
+import dev.regent.node.observation.doctor.comparison.TimedReport;
 import dev.regent.node.observation.status.RootCauses;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.MemberClient;
@@ -47,7 +47,7 @@ final class DoctorClient {
 
   private final MemberClient<ClusterStatus> statusClient;
   private final MemberClient<Report> client;
-  private final List<Answer> answers = new ArrayList<>();
+  private final List<TimedReport> answers = new ArrayList<>();
   private final List<Finding> findings = new ArrayList<>();
   private final Map<String, String> silent = new LinkedHashMap<>();
   private final List<String> sites = new ArrayList<>();
@@ -216,7 +216,7 @@ final class DoctorClient {
       case MemberClient.Answer.Missing<Report>(String why, boolean isSlow) ->
           silent.put(heard.member(), why);
       case MemberClient.Answer.Received<Report>(String text, Report report) ->
-          answers.add(new Answer(report, heard.asked(), heard.came()));
+          answers.add(new TimedReport(report, heard.asked(), heard.came()));
     }
   }
 }

@@ -2,12 +2,16 @@ package dev.regent.node.database.wal;
 
 import dev.regent.protocol.values.Lsn;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * The parts of a WAL record that show whether a client caused it. The layout and the numbers are
- * those of PostgreSQL's {@code xlogrecord.h}, {@code rmgrlist.h} and the headers of its resource
- * managers, REL_16_STABLE to REL_19_STABLE.
+ * The parts of a WAL record that show whether a client caused it, and when. The layout and the
+ * numbers are those of PostgreSQL's {@code xlogrecord.h}, {@code rmgrlist.h} and the headers of its
+ * resource managers, REL_16_STABLE to REL_19_STABLE.
  *
  * @param manager the resource manager id
  * @param operation the resource manager's operation code
@@ -15,12 +19,18 @@ import java.util.Set;
  * @param data the first bytes after the header; valid until the next record is read
  */
 public record WalRecord(int manager, int operation, int transaction, ByteBuffer data) {
+  /** The length of a record's header. */
+  public static final int HEADER = 24;
+
+  private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
+
   /** How many bytes of the data are kept. They cover the first block reference. */
   static final int BEGINNING = 64;
 
   private static final int XLOG = 0;
   private static final int TRANSACTION = 1;
   private static final int STORAGE = 2;
+  private static final int DATABASE = 4;
   private static final int TABLESPACE = 5;
   private static final int MULTIXACT = 6;
   private static final int HEAP2 = 9;
@@ -48,6 +58,12 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   private static final Set<Integer> COMMITS = Set.of(0x00, 0x10, 0x30);
   private static final int SHUTDOWN_CHECKPOINT = 0x00;
   private static final int ONLINE_CHECKPOINT = 0x10;
+  private static final int SWITCH = 0x40;
+  private static final int RESTORE_POINT = 0x70;
+  private static final int END_OF_RECOVERY = 0x90;
+  private static final int PREPARE = 0x10;
+  private static final int ABORT_PREPARED = 0x40;
+  private static final int DROP_DIRECTORY = 0x20;
   private static final int TRUNCATE = 0x20;
   private static final int TRUNCATE_MULTIXACTS = 0x30;
   private static final int IN_PLACE = 0x70;
@@ -74,6 +90,15 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   /** The end of the logical message that the node writes to force a WAL flush. */
   private static final byte[] OWN_MESSAGE = {'r', 'e', 'g', 'e', 'n', 't', 0};
 
+  /** Reads the fields of {@code XLogRecord}. */
+  public static WalRecord of(ByteBuffer header, ByteBuffer data) {
+    return new WalRecord(
+        header.get(17),
+        header.get(16) & 0xF0,
+        header.getInt(4),
+        data.order(ByteOrder.nativeOrder()));
+  }
+
   /**
    * Whether the record is of a kind that vacuum, {@code analyze}, checkpoints or the node itself
    * write. Returns false if that is uncertain. Any change to data, schema, sequences or roles
@@ -95,6 +120,44 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   /** Whether the record commits or prepares a transaction. */
   public boolean isCommit() {
     return manager == TRANSACTION && COMMITS.contains(operation & WITHOUT_FLAG);
+  }
+
+  public boolean isPrepare() {
+    return manager == TRANSACTION && (operation & WITHOUT_FLAG) == PREPARE;
+  }
+
+  public boolean isRollbackPrepared() {
+    return manager == TRANSACTION && (operation & WITHOUT_FLAG) == ABORT_PREPARED;
+  }
+
+  /** Whether the WAL continues in the next segment. */
+  public boolean isSwitch() {
+    return manager == XLOG && operation == SWITCH;
+  }
+
+  public boolean isRestorePoint() {
+    return manager == XLOG && operation == RESTORE_POINT;
+  }
+
+  /** Returns the new timeline if this is the record of a promotion. */
+  public Optional<Integer> promotion() {
+    return manager == XLOG && operation == END_OF_RECOVERY
+        ? Optional.of(data.getInt(mainData() + Long.BYTES))
+        : Optional.empty();
+  }
+
+  /**
+   * {@code ALTER DATABASE SET TABLESPACE} deletes the old directory after its commit. Unlike the
+   * record of {@code DROP DATABASE}, that record has no transaction.
+   */
+  public boolean endsMoveOfDatabase() {
+    return manager == DATABASE && operation == DROP_DIRECTORY && transaction == 0;
+  }
+
+  /** Returns the timestamp of a transaction's end, a restore point or a promotion. */
+  public Instant time() {
+    return POSTGRES_EPOCH.plus(
+        data.getLong(mainData() + (isPrepare() ? 16 : 0)), ChronoUnit.MICROS);
   }
 
   public boolean isShutdownCheckpoint() {
@@ -145,10 +208,8 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
 
   /** The offset of the main data in a record that has no block references. */
   private int mainData() {
-    int at = 0;
-    while (data.get(at) == ORIGIN || data.get(at) == TOP_LEVEL_TRANSACTION) {
-      at += data.get(at) == ORIGIN ? 3 : 5;
-    }
+    int at = data.get(0) == ORIGIN ? 3 : 0;
+    at += data.get(at) == TOP_LEVEL_TRANSACTION ? 5 : 0;
     return at + (data.get(at) == SHORT_DATA ? 2 : 5);
   }
 

@@ -5,7 +5,6 @@ import dev.regent.node.disk.Folders;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -27,36 +26,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WalTail {
   private static final long NO_PAGE = -1;
-  private static final int HEADER = 24;
-  private static final int LONG_HEADER = 40;
 
-  /** This and the next three constants are offsets in a page header. */
-  private static final int INFO = 2;
-
-  private static final int ADDRESS = 8;
-  private static final int REMAINING = 16;
-  private static final int BLOCK_SIZE = 36;
-  private static final int MAX_BLOCK_SIZE = 65_536;
-  private static final int CONTINUES = 1;
-  private static final int OVERWRITES = 8;
-
-  /** This and the next three constants are offsets in a record header. */
+  // These are offsets in a record's header.
   private static final int PREVIOUS = 8;
-
-  private static final int TRANSACTION = 4;
-  private static final int KIND = 16;
   private static final int CHECKSUM = 20;
-  private static final int RECORD_HEADER = 24;
-  private static final int OPERATION_MASK = 0xF0;
-  private static final int SWITCH = 0x40;
-  private static final int WAL_MANAGER = 0;
 
   private final Path wal;
   private final Timelines timelines;
   private final long checkpoint;
   private final int blockSize;
   private final int segmentSize;
-  private final ByteBuffer page;
+  private final WalPage page;
 
   /** The first bytes after the header of the last record. */
   private final byte[] beginning = new byte[WalRecord.BEGINNING];
@@ -95,7 +75,7 @@ public final class WalTail {
     this.reached = reached;
     this.checkpoint = checkpoint.value();
     timelines = Timelines.inWalFolder(wal);
-    page = ByteBuffer.allocate(blockSize).order(ByteOrder.nativeOrder());
+    page = new WalPage(blockSize, segmentSize);
   }
 
   /** Creates a reader for the WAL of a base backup that begins at this position. */
@@ -110,15 +90,11 @@ public final class WalTail {
    */
   public static WalTail ofCopies(Path folder, Position start) throws IOException {
     Path segment = Folders.list(folder, "[0-9A-F]".repeat(24)).getFirst();
-    try (InputStream in = Files.newInputStream(segment)) {
-      ByteBuffer header =
-          ByteBuffer.wrap(in.readNBytes(LONG_HEADER)).order(ByteOrder.nativeOrder());
-      int blockSize = header.getInt(BLOCK_SIZE);
-      if (Integer.bitCount(blockSize) != 1 || blockSize > MAX_BLOCK_SIZE) {
-        throw new IOException(segment + " has a damaged header");
-      }
-      return new WalTail(
-          folder, blockSize, Math.toIntExact(Files.size(segment)), start, start.lsn());
+    try (FileChannel file = FileChannel.open(segment)) {
+      WalPage page =
+          WalPage.forSegment(file, file.size())
+              .orElseThrow(() -> new IOException(segment + " has a damaged header"));
+      return new WalTail(folder, page.bytes().capacity(), page.segmentSize(), start, start.lsn());
     }
   }
 
@@ -137,7 +113,7 @@ public final class WalTail {
     began = timelines.newest(reached);
     try {
       seek(startBefore(known.value()));
-      byte[] header = new byte[RECORD_HEADER];
+      byte[] header = new byte[WalRecord.HEADER];
       while (advance(header)) {}
     } finally {
       close();
@@ -172,7 +148,7 @@ public final class WalTail {
    */
   public Optional<Lsn> read(Lsn from, Predicate<WalRecord> passes) throws IOException {
     began = timelines.newest(reached);
-    byte[] header = new byte[RECORD_HEADER];
+    byte[] header = new byte[WalRecord.HEADER];
     try {
       seek(from.value());
       while (advance(header)) {
@@ -189,7 +165,7 @@ public final class WalTail {
   /** Returns the end of the record that begins here, if it is valid and passes the predicate. */
   public Optional<Lsn> endOf(Lsn start, Predicate<WalRecord> passes) throws IOException {
     began = timelines.newest(reached);
-    byte[] header = new byte[RECORD_HEADER];
+    byte[] header = new byte[WalRecord.HEADER];
     try {
       seek(start.value());
       return advance(header) && last != 0 && passes.test(lastRecord(header))
@@ -208,12 +184,8 @@ public final class WalTail {
 
   private WalRecord lastRecord(byte[] header) {
     ByteBuffer fields = ByteBuffer.wrap(header).order(ByteOrder.nativeOrder());
-    int kept = Math.min(fields.getInt(0) - RECORD_HEADER, beginning.length);
-    return new WalRecord(
-        header[KIND + 1],
-        header[KIND] & OPERATION_MASK,
-        fields.getInt(TRANSACTION),
-        ByteBuffer.wrap(beginning, 0, kept).order(ByteOrder.nativeOrder()));
+    int kept = Math.min(fields.getInt(0) - WalRecord.HEADER, beginning.length);
+    return WalRecord.of(fields, ByteBuffer.wrap(beginning, 0, kept));
   }
 
   /**
@@ -227,15 +199,12 @@ public final class WalTail {
     }
     for (long at = known - 1 - (known - 1) % blockSize; at > checkpoint; at -= blockSize) {
       if (read(at)) {
-        boolean continues = (page.getShort(INFO) & CONTINUES) != 0;
-        long behind = at + (at % segmentSize == 0 ? LONG_HEADER : HEADER);
+        boolean continues = page.continues();
         long start =
-            continues
-                ? behind + ((Integer.toUnsignedLong(page.getInt(REMAINING)) + 7) & ~7L)
-                : behind;
+            at + page.bytes().position() + (continues ? WalPage.padded(page.remaining()) : 0);
         // Only zeros follow the rest of a switch record, and the WAL continues in the next segment.
-        boolean hasRecord = start < at + blockSize && page.getInt((int) (start - at)) != 0;
-        if (hasRecord && start + RECORD_HEADER <= known) {
+        boolean hasRecord = start < at + blockSize && page.bytes().getInt((int) (start - at)) != 0;
+        if (hasRecord && start + WalRecord.HEADER <= known) {
           return continues ? start : at;
         }
       }
@@ -248,40 +217,39 @@ public final class WalTail {
     CRC32C checksum = new CRC32C();
     long at = next;
     long start = at;
-    long length = RECORD_HEADER;
+    long length = WalRecord.HEADER;
     long done = 0;
     while (done < length) {
       if (!read(at - at % blockSize)) {
         return false;
       }
       if (at % blockSize == 0) {
-        int info = page.getShort(INFO);
-        if (done > 0 && (info & OVERWRITES) != 0) { // The previous record was never completed.
+        if (done > 0 && page.overwrites()) {
           next = at;
           return true;
         }
-        boolean continues = (info & CONTINUES) != 0;
-        if (continues != done > 0 || (continues && page.getInt(REMAINING) != length - done)) {
+        boolean continues = page.continues();
+        if (continues != done > 0 || (continues && page.remaining() != length - done)) {
           return false;
         }
-        at += at % segmentSize == 0 ? LONG_HEADER : HEADER;
+        at += page.bytes().position();
       }
       int offset = (int) (at % blockSize);
       if (done == 0) {
         start = at;
-        length = Integer.toUnsignedLong(page.getInt(offset));
-        if (length < RECORD_HEADER) {
+        length = Integer.toUnsignedLong(page.bytes().getInt(offset));
+        if (length < WalRecord.HEADER) {
           return false;
         }
       }
       int size = (int) Math.min(length - done, blockSize - offset);
-      int ofHeader = Math.clamp(RECORD_HEADER - done, 0, size);
-      page.get(offset, header, (int) Math.min(done, RECORD_HEADER), ofHeader);
-      checksum.update(page.array(), offset + ofHeader, size - ofHeader);
-      int behind = (int) Math.min(done + ofHeader - RECORD_HEADER, beginning.length);
+      int ofHeader = Math.clamp(WalRecord.HEADER - done, 0, size);
+      page.bytes().get(offset, header, (int) Math.min(done, WalRecord.HEADER), ofHeader);
+      checksum.update(page.bytes().array(), offset + ofHeader, size - ofHeader);
+      int behind = (int) Math.min(done + ofHeader - WalRecord.HEADER, beginning.length);
       if (behind >= 0 && behind < beginning.length) {
         int kept = Math.min(size - ofHeader, beginning.length - behind);
-        page.get(offset + ofHeader, beginning, behind, kept);
+        page.bytes().get(offset + ofHeader, beginning, behind, kept);
       }
       done += size;
       at += size;
@@ -293,9 +261,9 @@ public final class WalTail {
       return false;
     }
     last = start;
-    end = (at + 7) & ~7L;
-    boolean fills = (header[KIND] & OPERATION_MASK) == SWITCH && header[KIND + 1] == WAL_MANAGER;
-    next = fills ? end + (segmentSize - end % segmentSize) % segmentSize : end;
+    end = WalPage.padded(at);
+    next =
+        lastRecord(header).isSwitch() ? end + (segmentSize - end % segmentSize) % segmentSize : end;
     end = next;
     return true;
   }
@@ -307,17 +275,7 @@ public final class WalTail {
     }
     buffered = NO_PAGE;
     FileChannel file = fileOf(address);
-    if (file == null) {
-      return false;
-    }
-    page.clear();
-    long offset = address % segmentSize;
-    while (page.hasRemaining()) {
-      if (file.read(page, offset + page.position()) < 0) {
-        return false;
-      }
-    }
-    if (page.getLong(ADDRESS) != address) {
+    if (file == null || !page.read(file, address)) {
       return false;
     }
     buffered = address;

@@ -61,6 +61,8 @@ public record VacuumCounters(Sessions sessions, BooleanSupplier isPrimary) {
     Deadline end = Deadline.after(PART);
     long last = after;
     try (Session session = sessions.open(database, TIMEOUT)) {
+      // A major upgrade ends every writing session that has none of the node's usual names.
+      session.run("set application_name = regent_analyze");
       session.run("set vacuum_cost_delay = '2ms'; set lock_timeout = '100ms'");
       while (!end.hasPassed()) {
         long millis = Duration.ofNanos(System.nanoTime() - promotedAt).toMillis();

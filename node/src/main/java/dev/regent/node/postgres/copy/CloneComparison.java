@@ -68,8 +68,8 @@ record CloneComparison(Path old, Path copy, Lsn walStart, Lsn walEnd) {
         ByteBuffer page = read(file, block);
         // An earlier clone may have copied the same damage.
         if (page.equals(ZEROS)
-            ? hasRows(oldPage(name, block)) && !mayBeVacuumed(name, block)
-            : !isPlausible(page) && !page.equals(oldPage(name, block))) {
+            ? oldPage(name, block).map(this::hasRows).orElse(true) && !mayBeVacuumed(name, block)
+            : !isPlausible(page) && !oldPage(name, block).equals(Optional.of(page))) {
           return true;
         }
       }
@@ -105,11 +105,12 @@ record CloneComparison(Path old, Path copy, Lsn walStart, Lsn walEnd) {
     }
   }
 
-  private ByteBuffer oldPage(String name, long block) {
+  /** Returns empty after an I/O error, which may pass, so the page may still have rows. */
+  private Optional<ByteBuffer> oldPage(String name, long block) {
     try (FileChannel file = FileChannel.open(old.resolve(name))) {
-      return read(file, block);
+      return Optional.of(read(file, block));
     } catch (IOException e) {
-      return ZEROS; // A damaged directory must not prevent its own replacement.
+      return Optional.empty();
     }
   }
 

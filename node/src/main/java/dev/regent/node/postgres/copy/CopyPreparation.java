@@ -28,6 +28,7 @@ public record CopyPreparation(MemberId me, DataFolder folder, Configuration conf
     int major = folder.checkVersion(side);
     CopyFile file = new CopyFile(me, side);
     file.forget();
+    configuration.forgetFiles(side);
     new PromotionMark(side).remove();
     new AsynchronousMark(side).remove();
     Durable.delete(side.resolve("recovery.signal"));

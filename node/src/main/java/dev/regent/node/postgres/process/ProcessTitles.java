@@ -81,6 +81,12 @@ public final class ProcessTitles {
       title(
           "(walsender replicator|walreceiver|startup( recovering| waiting|$)|regent \\S+ \\[local]).*");
 
+  /** Matches the activity of the startup process, and captures the segment that it replays. */
+  public static final Pattern RECOVERING = Pattern.compile("recovering ([0-9A-F]{24})");
+
+  /** Matches the activity of the WAL receiver, and captures its position. */
+  public static final Pattern STREAMING = Pattern.compile("streaming ([0-9A-F]+/[0-9A-F]+)");
+
   private final Optional<String> prefix;
 
   /** What a process is. */
@@ -141,6 +147,16 @@ public final class ProcessTitles {
   /** Whether this is the title of a session over TCP that is waiting for its client's request. */
   static boolean isIdleSession(String title) {
     return IDLE.matcher(title).matches();
+  }
+
+  public static boolean isWaiting(String activity) {
+    return activity.endsWith(" waiting");
+  }
+
+  /** Whether this is the title of a client's session that runs a statement or has a transaction. */
+  public boolean isBusySession(String title) {
+    return !title.endsWith(" idle")
+        && List.of(Kind.CLIENT, Kind.LOCAL_SESSION).contains(kindOf(title));
   }
 
   public Kind kindOf(String title) {

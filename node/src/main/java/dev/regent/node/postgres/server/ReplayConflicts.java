@@ -165,24 +165,14 @@ public final class ReplayConflicts {
 
   /** Without a login the blockers are unknown, so every session that is not idle is terminated. */
   private void terminateBusySessions() {
-    if (server.receives()
-        || server.replay().at().filter(title -> title.endsWith(" waiting")).isEmpty()) {
+    if (server.receives() || server.replay().at().filter(ProcessTitles::isWaiting).isEmpty()) {
       return;
     }
     ProcessTitles titles = new ProcessTitles(postmaster.titles());
     List<ProcessHandle> busy =
         postmaster
             .children()
-            .filter(
-                child ->
-                    Processes.title(child)
-                        .filter(title -> !title.endsWith(" idle"))
-                        .map(titles::kindOf)
-                        .filter(
-                            kind ->
-                                kind == ProcessTitles.Kind.CLIENT
-                                    || kind == ProcessTitles.Kind.LOCAL_SESSION)
-                        .isPresent())
+            .filter(child -> Processes.title(child).filter(titles::isBusySession).isPresent())
             .toList();
     busy.forEach(ProcessHandle::destroy);
     logTermination(

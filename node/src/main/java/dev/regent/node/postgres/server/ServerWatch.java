@@ -17,15 +17,12 @@ import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.List;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Observes the running server through its files and process titles. This needs no login, which a
  * lock, a missing database or too many connections could prevent.
  */
 public final class ServerWatch {
-  private static final Pattern SEGMENT = Pattern.compile("recovering ([0-9A-F]{24})");
-  private static final Pattern STREAMING = Pattern.compile("streaming ([0-9A-F]+/[0-9A-F]+)");
 
   private final DataFolder folder;
   private final Postmaster postmaster;
@@ -150,13 +147,13 @@ public final class ServerWatch {
   private boolean noteTitles() throws InterruptedException {
     int timeline = known.timeline();
     Lsn lsn = known.lsn();
-    Matcher at = SEGMENT.matcher(startup.at().orElse(""));
+    Matcher at = ProcessTitles.RECOVERING.matcher(startup.at().orElse(""));
     if (at.matches()) {
       WalSegment segment = WalSegment.named(at.group(1), ControlFile.of(folder.data).segmentSize());
       timeline = Math.max(timeline, segment.timeline());
       lsn = Lsn.max(lsn, segment.start());
     }
-    Matcher streaming = STREAMING.matcher(receiver.at().orElse(""));
+    Matcher streaming = ProcessTitles.STREAMING.matcher(receiver.at().orElse(""));
     boolean receiving = streaming.matches();
     if (receiving) {
       lsn = Lsn.max(lsn, Lsn.parse(streaming.group(1)));

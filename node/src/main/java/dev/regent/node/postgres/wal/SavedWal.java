@@ -1,6 +1,5 @@
 package dev.regent.node.postgres.wal;
 
-import dev.regent.core.report.Change;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.wal.Timelines;
@@ -10,76 +9,38 @@ import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.runtime.Failures;
-import dev.regent.protocol.status.ClusterStatus;
-import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.status.SavedWalFolder;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Saves the WAL that a rewind or a clone is about to discard, if it contains a commit (S16). Each
- * time, the WAL is saved to a new folder in {@code <data>.kept}. The status and the history name
- * every folder, because PostgreSQL reports success to a client that cancels its wait for a standby.
- * A folder whose commits a standby may have confirmed, or that did not wait for one, is also a
- * problem, and is never deleted. Of the other folders, the newest ones are kept.
- */
+/** Saves the WAL that a rewind or a clone is about to discard, if it contains a commit (S16). */
 public final class SavedWal {
   private static final Logger LOG = LoggerFactory.getLogger(SavedWal.class);
-  private static final String PREFIX = "timeline-";
-  private static final String UNCONFIRMED = "unconfirmed-";
-  private static final int MAX_UNCONFIRMED = 5;
-
-  /** This limit keeps the status within the largest message that the transport sends. */
-  private static final int MAX_LISTED = 20;
-
-  /** A folder's name has the timeline and the LSN at which its WAL ends. */
-  private static final Pattern NAME =
-      Pattern.compile("[a-z]+-(\\d{1,9})-(\\p{XDigit}{1,8})-(\\p{XDigit}{1,8})");
-
-  private static final String README = "README";
-  private static final Pattern START = Pattern.compile("--start=(\\S+)");
-
-  /** The file with the number of commits. Versions before 0.6.0 did not write it. */
-  private static final String COMMITS = "commits";
 
   /** The disk space, in segments, that is left for the rewind. */
   private static final int RESERVED_SEGMENTS = 4;
 
   private final Path data;
   private final Path kept;
-  private volatile Consumer<Change> history = change -> {};
-
-  /** The folders that the last {@link #refresh} has found, the oldest one first. */
-  private volatile List<SavedWalFolder> known = List.of();
+  private final SavedWalFolders folders;
 
   public SavedWal(Path data) {
     this.data = data;
     this.kept = data.resolveSibling(data.getFileName() + ".kept");
+    this.folders = new SavedWalFolders(kept);
   }
 
-  /** Sets the listener for the history entries about WAL that is saved, deleted or lost. */
-  public void onChange(Consumer<Change> listener) {
-    history = listener;
+  public SavedWalFolders folders() {
+    return folders;
   }
 
   /**
@@ -99,18 +60,13 @@ public final class SavedWal {
     Position end = tail.end();
     Optional<Lsn> from =
         branch(new Timelines(data).startLsns(end.timeline()), recorded).filter(end.lsn()::isAfter);
-    Path folder =
-        kept.resolve(
-            (reason.isPresent() ? PREFIX : UNCONFIRMED)
-                + end.timeline()
-                + "-"
-                + end.lsn().toString().replace('/', '-'));
+    Path folder = folders.folderFor(end, reason.isPresent());
     if (from.isEmpty() || Files.exists(folder)) {
       return;
     }
     // The files are listed before the count, so a segment that is recycled later fails the copy.
     List<Path> files = files(from.get(), end, control.segmentSize());
-    Optional<Long> commits = count(tail, from.get(), end.lsn());
+    Optional<Long> commits = SavedWalFolders.count(tail, from.get(), end.lsn());
     if (commits.equals(Optional.of(0L))) {
       return;
     }
@@ -127,7 +83,7 @@ public final class SavedWal {
       copy(files, readme(reason, commits, from.get(), end, folder), folder);
     } catch (IOException | PostgresException e) {
       if (reason.isEmpty()) { // With a reason, the caller keeps the whole data directory instead.
-        record(
+        folders.record(
             "wal-not-saved",
             "cannot save WAL with %s that the primary lacks: %s; %s"
                 .formatted(
@@ -140,157 +96,7 @@ public final class SavedWal {
     reason.ifPresent(
         it ->
             LOG.warn("saved the WAL from {} to {} in {}, because {}", from.get(), end, folder, it));
-    added(folder, commits);
-  }
-
-  /**
-   * Counts the commits, except for the node's WAL flushes; empty if a part of the WAL is missing.
-   */
-  private static Optional<Long> count(WalTail wal, Lsn from, Lsn end) throws IOException {
-    Set<Integer> flushes = new HashSet<>();
-    AtomicLong commits = new AtomicLong();
-    Optional<Lsn> reached =
-        wal.read(
-            from,
-            record -> {
-              if (record.isOwnMessage() && record.transaction() != 0) {
-                flushes.add(record.transaction());
-              } else if (!flushes.remove(record.transaction()) && record.isCommit()) {
-                commits.incrementAndGet();
-              }
-              return true;
-            });
-    return reached.filter(end::equals).map(it -> commits.get());
-  }
-
-  private synchronized void added(Path folder, Optional<Long> commits) {
-    try {
-      refresh(Map.of(folder.toString(), commits));
-      List<SavedWalFolder> older =
-          known.stream()
-              .filter(it -> isUnconfirmed(it) && !it.folder().equals(folder.toString()))
-              .toList();
-      int places = MAX_UNCONFIRMED - (folder.toFile().getName().startsWith(UNCONFIRMED) ? 1 : 0);
-      for (SavedWalFolder each : older.subList(0, Math.max(0, older.size() - places))) {
-        record(
-            "wal-deleted",
-            "deleting the saved WAL with %s, because %d newer folders exist"
-                .formatted(each.describe(), MAX_UNCONFIRMED),
-            Optional.of(each.folder()),
-            each.commits());
-        Durable.deleteTree(Path.of(each.folder()));
-      }
-      refresh(Map.of());
-    } catch (IOException e) { // The new WAL is safe, so the rewind or clone may continue.
-      LOG.warn("cannot list or delete the older WAL in {}: {}", kept, Failures.describe(e));
-    }
-  }
-
-  /**
-   * Lists the folders, and adds each new one to the history. A folder is new until it has the file
-   * {@link #COMMITS}, which also covers the folders of earlier versions and a crash after the copy.
-   *
-   * @param counted the numbers of commits that need not be counted again, by folder
-   */
-  private synchronized void refresh(Map<String, Optional<Long>> counted) throws IOException {
-    List<Path> folders =
-        Files.isDirectory(kept)
-            ? Folders.list(kept, "{%s,%s}*".formatted(PREFIX, UNCONFIRMED))
-            : List.of();
-    List<SavedWalFolder> found = new ArrayList<>();
-    for (Path folder :
-        folders.stream()
-            .filter(Files::isDirectory)
-            .sorted(Comparator.comparing(SavedWal::endOf))
-            .toList()) {
-      String name = folder.toString();
-      found.add(
-          stored(folder)
-              // The file is missing if the disk was full, and the history must not repeat itself.
-              .or(() -> known.stream().filter(it -> it.folder().equals(name)).findFirst())
-              .orElseGet(
-                  () ->
-                      announce(
-                          folder, counted.containsKey(name) ? counted.get(name) : count(folder))));
-    }
-    known = List.copyOf(found);
-  }
-
-  private static Optional<SavedWalFolder> stored(Path folder) {
-    try {
-      return Optional.of(
-          new SavedWalFolder(
-              folder.toString(),
-              Optional.of(Files.readString(folder.resolve(COMMITS)).strip())
-                  .filter(it -> it.matches("\\d{1,18}"))
-                  .map(Long::valueOf)));
-    } catch (IOException e) {
-      return Optional.empty();
-    }
-  }
-
-  private SavedWalFolder announce(Path folder, Optional<Long> commits) {
-    SavedWalFolder saved = new SavedWalFolder(folder.toString(), commits);
-    if (hasCommits(saved)) {
-      record(
-          "wal-saved",
-          "saved WAL with %s; %s".formatted(saved.describe(), SavedWalFolder.MEANING),
-          Optional.of(saved.folder()),
-          commits);
-    }
-    try {
-      Durable.write(folder.resolve(COMMITS), commits.map(String::valueOf).orElse("unknown") + "\n");
-    } catch (IOException e) {
-      LOG.warn("cannot store the number of commits in {}: {}", folder, Failures.describe(e));
-    }
-    return saved;
-  }
-
-  /** Counts the commits in a folder; empty if its files are incomplete or damaged. */
-  private static Optional<Long> count(Path folder) {
-    try {
-      Position end = endOf(folder);
-      String start =
-          START
-              .matcher(Files.readString(folder.resolve(README)))
-              .results()
-              .findFirst()
-              .orElseThrow()
-              .group(1);
-      Lsn from = Lsn.parse(start);
-      return count(WalTail.ofCopies(folder, new Position(end.timeline(), from)), from, end.lsn());
-    } catch (IOException | RuntimeException e) { // The files may be damaged in any way.
-      LOG.warn("cannot count the commits in {}: {}", folder, Failures.describe(e));
-      return Optional.empty();
-    }
-  }
-
-  private static Position endOf(Path folder) {
-    Matcher name = NAME.matcher(folder.toFile().getName());
-    return name.matches()
-        ? new Position(
-            Integer.parseInt(name.group(1)), Lsn.parse(name.group(2) + "/" + name.group(3)))
-        : Position.NONE;
-  }
-
-  /** Whether Regent may delete the folder. It never deletes one that an operator has renamed. */
-  private static boolean isUnconfirmed(SavedWalFolder saved) {
-    Path folder = Path.of(saved.folder());
-    return folder.toFile().getName().startsWith(UNCONFIRMED)
-        && !endOf(folder).equals(Position.NONE);
-  }
-
-  /** Versions before 0.6.0 also saved WAL whose only commits were the node's WAL flushes. */
-  private static boolean hasCommits(SavedWalFolder saved) {
-    return !saved.commits().equals(Optional.of(0L));
-  }
-
-  private void record(
-      String step, String sentence, Optional<String> folder, Optional<Long> commits) {
-    Map<String, Object> facts = new HashMap<>(Map.of("step", step));
-    folder.ifPresent(it -> facts.put("folder", it));
-    commits.ifPresent(it -> facts.put("commits", it));
-    history.accept(new Change(Change.Kind.REJOIN, sentence, facts));
+    folders.added(folder, commits);
   }
 
   private static String readme(
@@ -314,7 +120,7 @@ public final class SavedWal {
             reason.isPresent()
                 ? "Regent never deletes this folder: delete it yourself when you have checked these commits"
                 : "Regent keeps only the newest %d folders of this kind: move this one elsewhere to keep it"
-                    .formatted(MAX_UNCONFIRMED),
+                    .formatted(SavedWalFolders.MAX_UNCONFIRMED),
             SavedWalFolder.count(commits));
   }
 
@@ -363,45 +169,8 @@ public final class SavedWal {
     for (Path file : files) {
       Files.copy(file, partial.resolve(file.getFileName()));
     }
-    Durable.write(partial.resolve(README), readme);
+    Durable.write(partial.resolve(SavedWalFolders.README), readme);
     Durable.syncTree(partial);
     Durable.rename(partial, folder);
-  }
-
-  /** Returns the newest folders that have commits, without reading the disk. */
-  public List<SavedWalFolder> folders() {
-    List<SavedWalFolder> all = known.stream().filter(SavedWal::hasCommits).toList();
-    return all.subList(Math.max(0, all.size() - MAX_LISTED), all.size());
-  }
-
-  /**
-   * Reports the folders with saved WAL, until they are deleted. Unconfirmed WAL is only a hint,
-   * because most failovers under load leave the commits that were waiting for a standby.
-   */
-  public List<Finding> caveats() throws IOException {
-    refresh(Map.of());
-    return Stream.concat(
-            report(
-                known.stream().filter(it -> !isUnconfirmed(it)).toList(),
-                ClusterStatus.Tone.WARNING,
-                "these commits may have been acknowledged to clients before a failover",
-                "recover the rows that you need as the README there describes, then delete the saved WAL with rm -r"),
-            report(
-                known.stream().filter(it -> isUnconfirmed(it) && hasCommits(it)).toList(),
-                ClusterStatus.Tone.GOOD,
-                SavedWalFolder.MEANING,
-                "check these commits as the README there describes; Regent keeps the newest %d such folders"
-                    .formatted(MAX_UNCONFIRMED)))
-        .toList();
-  }
-
-  private static Stream<Finding> report(
-      List<SavedWalFolder> folders, ClusterStatus.Tone tone, String meaning, String remedy) {
-    String all =
-        folders.stream().map(SavedWalFolder::describe).collect(Collectors.joining(", and "));
-    return folders.isEmpty()
-        ? Stream.of()
-        : Stream.of(
-            Finding.of(ProblemCode.WAL_KEPT, tone, "has saved WAL with " + all, meaning, remedy));
   }
 }

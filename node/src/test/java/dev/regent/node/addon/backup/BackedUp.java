@@ -1,6 +1,5 @@
 package dev.regent.node.addon.backup;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.Config;
@@ -17,8 +16,8 @@ import dev.regent.node.addon.backup.restore.Dump;
 import dev.regent.node.database.config.ArchiveCommand;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.SettingsReader;
+import dev.regent.testing.Await;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -93,8 +92,7 @@ public final class BackedUp implements AutoCloseable {
   /** Creates the database and the stanza. */
   public BackedUp asFirstPrimary() throws Exception {
     member.asFirstPrimary();
-    assertThat(Polling.until(Duration.ofMinutes(1), Duration.ofMillis(100), this::createStanza))
-        .isTrue();
+    new Await(Duration.ofMillis(100)).until(Duration.ofMinutes(1), this::createStanza);
     return this;
   }
 
@@ -145,12 +143,8 @@ public final class BackedUp implements AutoCloseable {
   /** Waits until a session waits for the checkpointer, which the test has suspended. */
   public void awaitCheckpointRequest() throws Exception {
     String waiting = "select count(*) from pg_stat_activity where wait_event = 'CheckpointStart'";
-    assertThat(
-            Polling.until(
-                Duration.ofMinutes(2),
-                Duration.ofMillis(20),
-                () -> member.superuserText(waiting).equals("1")))
-        .isTrue();
+    new Await(Duration.ofMillis(20))
+        .until(Duration.ofMinutes(2), () -> member.superuserText(waiting).equals("1"));
   }
 
   /** Restores a database as of this time, and returns the lines of its dump. */

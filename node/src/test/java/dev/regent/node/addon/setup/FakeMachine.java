@@ -32,7 +32,7 @@ public final class FakeMachine implements Programs, Network {
       Set.of("systemctl", "nft", "chown", "regent", "pg_lsclusters", "pgbackrest");
 
   public final Path root;
-  public final List<String> said = new ArrayList<>();
+  public final List<String> printed = new ArrayList<>();
 
   /** The simulated commands that have run. */
   public final List<String> commands = new ArrayList<>();
@@ -84,7 +84,7 @@ public final class FakeMachine implements Programs, Network {
 
   /** Returns this machine with other programs. */
   public Host host(Programs programs) {
-    return new Host(root, programs, this, environment, Main.addOns(), said::add);
+    return new Host(root, programs, this, environment, Main.addOns(), printed::add);
   }
 
   public Path write(String file, String text) throws IOException {

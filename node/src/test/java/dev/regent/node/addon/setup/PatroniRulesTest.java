@@ -232,4 +232,12 @@ class PatroniRulesTest {
 
     assertThat(found.isEmpty()).isEqualTo(mayReturn);
   }
+
+  @ParameterizedTest
+  @CsvSource({"archive_cleanup_command", "recovery_end_command"})
+  void aCommandThatOnlyReplicasRunIsAnnounced(String name) throws IOException {
+    assertThat(new Equivalents(cluster).notes()).noneMatch(it -> it.contains(name));
+    set("/settings/postgresql/recovery_conf", "{\"%s\": \"true\"}".formatted(name));
+    assertThat(new Equivalents(cluster).notes()).anyMatch(it -> it.contains(name));
+  }
 }

@@ -35,7 +35,7 @@ class PauseCommandTest {
           200,
           question -> "{\"clusterState\": {\"paused\": %s}}".formatted(orders.get() < 2));
 
-      assertThat(member.types(folder, "resume"))
+      assertThat(member.exec(folder, "resume"))
           .isEqualTo(new TypedCommand(0, "resumed: failover is automatic again\n", ""));
     }
     assertThat(orders).as("accepted, given again, and once more when it is in force").hasValue(3);
@@ -56,7 +56,7 @@ class PauseCommandTest {
           });
       member.answers("/regent/status", 200, question -> "{\"clusterState\": {\"paused\": false}}");
 
-      assertThat(member.types(folder, words.split(" ", -1)).status()).isZero();
+      assertThat(member.exec(folder, words.split(" ", -1)).status()).isZero();
     }
     assertThat(sent).isNotEmpty().allMatch(order -> order.contains("\"force\":" + force));
   }

@@ -48,8 +48,7 @@ class PromoteCommandTest {
                       orders.isEmpty() ? "\"standby\"" : state, othersAnswer.getAsBoolean()));
       List<String> words = new ArrayList<>(List.of("promote", "--accept-data-loss", "p"));
       words.addAll(List.of(off));
-      return member.types(
-          folder, ConfigFactory.parseString(settings), words.toArray(String[]::new));
+      return member.exec(folder, ConfigFactory.parseString(settings), words.toArray(String[]::new));
     }
   }
 

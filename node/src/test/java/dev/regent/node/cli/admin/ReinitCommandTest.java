@@ -44,7 +44,7 @@ class ReinitCommandTest {
             row("none", "cloning: 450 of 500 MB (90 %), about 1 s left", "s_1"),
             row("none", "PostgreSQL starts", "s_2"),
             row("standby", "following p", "s_2"));
-    assertThat(member.types(folder, "reinit", "s", "--yes"))
+    assertThat(member.exec(folder, "reinit", "s", "--yes"))
         .isEqualTo(
             new TypedCommand(
                 0,
@@ -62,14 +62,14 @@ class ReinitCommandTest {
   @Test
   void theJsonOutputMatchesTheApiDocument() throws IOException {
     member.after = List.of(row("standby", "following p", "s_2"));
-    TypedCommand run = member.types(folder, "reinit", "s", "--yes", "--json");
+    TypedCommand run = member.exec(folder, "reinit", "s", "--yes", "--json");
     ApiDocument.read().describes(new ObjectMapper().readTree(run.out()), "regent-reinit");
   }
 
   @Test
   void reinitFailsIfTheMemberKeepsItsOldCopy() {
     member.after = List.of(row("none", "cloning", "s_1"), OLD);
-    TypedCommand run = member.types(folder, "reinit", "s", "--yes", "--json");
+    TypedCommand run = member.exec(folder, "reinit", "s", "--yes", "--json");
     assertThat(run)
         .isEqualTo(
             new TypedCommand(
@@ -81,20 +81,20 @@ class ReinitCommandTest {
   @Test
   void reinitStopsWaitingWhenTheMemberBecomesThePrimary() {
     member.after = List.of(row("primary", "accepts clients", "s_2"));
-    assertThat(member.types(folder, "reinit", "s", "--yes", "--timeout", "5").out())
+    assertThat(member.exec(folder, "reinit", "s", "--yes", "--timeout", "5").out())
         .endsWith("s has a new copy, and is the primary\n");
     member.after = List.of(row("primary", "accepts clients", "s_1"));
     member.orders.clear();
-    assertThat(member.types(folder, "reinit", "s", "--yes", "--timeout", "5").err())
+    assertThat(member.exec(folder, "reinit", "s", "--yes", "--timeout", "5").err())
         .contains("s has kept its old copy");
   }
 
   @Test
   void aRejectionAndAnUnknownMemberAreReported() {
     member.answer = "{\"accepted\": false, \"reason\": \"nobody but s could take over from p\"}";
-    assertThat(member.types(folder, "reinit", "s", "--yes"))
+    assertThat(member.exec(folder, "reinit", "s", "--yes"))
         .isEqualTo(new TypedCommand(1, "", "regent: nobody but s could take over from p\n"));
-    assertThat(member.types(folder, "reinit", "x", "--yes").err()).contains("x is not a member");
+    assertThat(member.exec(folder, "reinit", "x", "--yes").err()).contains("x is not a member");
     assertThat(member.orders).hasSize(1);
   }
 
@@ -104,7 +104,7 @@ class ReinitCommandTest {
     InputStream terminal = System.in;
     System.setIn(InputStream.nullInputStream());
     try {
-      TypedCommand run = member.types(folder, "reinit", "s");
+      TypedCommand run = member.exec(folder, "reinit", "s");
       assertThat(run.status()).isEqualTo(2);
       assertThat(run.out()).contains("Type its name to confirm");
     } finally {

@@ -17,16 +17,16 @@ class ReloadCommandTest {
   }
 
   private static TypedCommand reload(Path folder, String... changes) throws Exception {
-    return types(folder, new String[] {"reload"}, changes);
+    return exec(folder, new String[] {"reload"}, changes);
   }
 
-  private static TypedCommand types(Path folder, String[] words, String... changes)
+  private static TypedCommand exec(Path folder, String[] words, String... changes)
       throws Exception {
     try (FakeMember member = FakeMember.start()) {
       String document =
           "{\"accepted\": true, \"changes\": [%s]}".formatted(String.join(", ", changes));
       member.answers("/regent/orders", 200, order -> document);
-      return member.types(folder, words);
+      return member.exec(folder, words);
     }
   }
 
@@ -62,8 +62,8 @@ class ReloadCommandTest {
     TypedCommand typed = reload(folder, differs);
     assertThat(typed.status()).isZero();
     assertThat(typed.out()).contains("The members have different settings");
-    assertThat(types(folder, strictly, differs).status()).isOne();
-    assertThat(types(folder, strictly).status()).isZero();
+    assertThat(exec(folder, strictly, differs).status()).isOne();
+    assertThat(exec(folder, strictly).status()).isZero();
   }
 
   @Test

@@ -52,7 +52,7 @@ class SwitchoverCommandTest {
             return "{\"accepted\": %s, \"reason\": \"%s\", \"passing\": %s}"
                 .formatted(command.contains("catch-up"), answer, !answer.equals(PAUSED));
           });
-      return member.types(folder, ConfigFactory.empty(), words);
+      return member.exec(folder, ConfigFactory.empty(), words);
     }
   }
 

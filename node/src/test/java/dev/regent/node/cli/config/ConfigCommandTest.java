@@ -31,7 +31,7 @@ class ConfigCommandTest {
   @TempDir Path folder;
   private final List<String> requests = new CopyOnWriteArrayList<>();
 
-  private TypedCommand types(SettingsReport report, String... words) throws Exception {
+  private TypedCommand exec(SettingsReport report, String... words) throws Exception {
     try (FakeMember member = FakeMember.start()) {
       member.answers(
           "/regent/config",
@@ -40,7 +40,7 @@ class ConfigCommandTest {
             requests.add(request);
             return Json.line(Map.of("accepted", true, "result", report));
           });
-      return member.types(folder, words);
+      return member.exec(folder, words);
     }
   }
 
@@ -58,7 +58,7 @@ class ConfigCommandTest {
                 value("s", "needs-postgres-restart", "150")),
             List.of(),
             List.of(new SettingsReport.Missing("a", "unreachable", "it does not answer")));
-    assertThat(types(report, "config", "set", "max_connections", "200"))
+    assertThat(exec(report, "config", "set", "max_connections", "200"))
         .isEqualTo(
             new TypedCommand(
                 0,
@@ -74,10 +74,10 @@ class ConfigCommandTest {
   @ParameterizedTest
   @CsvSource({"45s, 0", "2m, 1", "120000, 1", "5 minutes, 1"})
   void aVeryLongLeaseNeedsConfirmation(String lease, int status) throws Exception {
-    assertThat(types(NONE, "config", "set", "--json", "timing.lease", lease).status())
+    assertThat(exec(NONE, "config", "set", "--json", "timing.lease", lease).status())
         .isEqualTo(status);
     assertThat(requests).hasSize(1 - status);
-    assertThat(types(NONE, "config", "set", "--yes", "timing.lease", lease).status()).isZero();
+    assertThat(exec(NONE, "config", "set", "--yes", "timing.lease", lease).status()).isZero();
   }
 
   @Test
@@ -85,16 +85,16 @@ class ConfigCommandTest {
     SettingsReport report =
         new SettingsReport(
             "stored", List.of(value("p", "not-applied", "no")), List.of(), List.of());
-    TypedCommand typed = types(report, "config", "set", "max_connections", "200", "--json");
+    TypedCommand typed = exec(report, "config", "set", "max_connections", "200", "--json");
     assertThat(typed.status()).isOne();
     ApiDocument.read().describes(new ObjectMapper().readTree(typed.out()), "ConfigResult");
   }
 
   @Test
   void onlyAListTakesSeveralArguments() throws Exception {
-    assertThat(types(NONE, "config", "set", "search_path", "a,", "b").status()).isEqualTo(2);
-    types(NONE, "config", "set", "postgres.clients", "10.0.0.0/8", "fd00::/8");
-    types(NONE, "config", "set", "log_temp_files", "-1");
+    assertThat(exec(NONE, "config", "set", "search_path", "a,", "b").status()).isEqualTo(2);
+    exec(NONE, "config", "set", "postgres.clients", "10.0.0.0/8", "fd00::/8");
+    exec(NONE, "config", "set", "log_temp_files", "-1");
     assertThat(requests.getFirst()).contains("\"value\":[\"10.0.0.0/8\",\"fd00::/8\"]");
     assertThat(requests.getLast()).contains("\"value\":\"-1\"");
     ApiDocument.read().describes(new ObjectMapper().readTree(requests.getFirst()), "ConfigRequest");
@@ -123,16 +123,16 @@ class ConfigCommandTest {
           work_mem:@@x                          | @@x
           """)
   void theKeyAndTheValueMayBeWrittenAsInPostgres(String arguments, String value) throws Exception {
-    types(NONE, ("config:set:" + arguments).split(":", -1));
+    exec(NONE, ("config:set:" + arguments).split(":", -1));
     assertThat(requests).containsExactly(Json.line(ConfigRequest.Body.set("work_mem", value)));
   }
 
   @Test
   void aMissingOrHugeValueIsRejectedWithoutARequest() throws Exception {
-    assertThat(types(NONE, "config", "set", "work_mem").err()).contains("the value is missing");
-    assertThat(types(NONE, "config", "set", "work_mem", "=").status()).isEqualTo(2);
-    assertThat(types(NONE, "config", "set", "=", "1").status()).isEqualTo(2);
-    assertThat(types(NONE, "config", "set", "event_source", "x".repeat(100_000)).err())
+    assertThat(exec(NONE, "config", "set", "work_mem").err()).contains("the value is missing");
+    assertThat(exec(NONE, "config", "set", "work_mem", "=").status()).isEqualTo(2);
+    assertThat(exec(NONE, "config", "set", "=", "1").status()).isEqualTo(2);
+    assertThat(exec(NONE, "config", "set", "event_source", "x".repeat(100_000)).err())
         .contains("8000 characters");
     assertThat(requests).isEmpty();
   }
@@ -145,9 +145,9 @@ class ConfigCommandTest {
     ClusterSettingsFile file = ClusterSettingsFile.in(folder);
     file.write(new ClusterSettings(List.of(broken)));
     try (FakeMember stopped = FakeMember.start()) {
-      assertThat(stopped.types(folder, "config", "unset", "work_mem", "--offline").err())
+      assertThat(stopped.exec(folder, "config", "unset", "work_mem", "--offline").err())
           .contains("is not a cluster setting", KEY);
-      assertThat(stopped.types(folder, "config", "unset", "max_connections", "--offline").status())
+      assertThat(stopped.exec(folder, "config", "unset", "max_connections", "--offline").status())
           .isZero();
     }
     assertThat(file.read().merge(List.of(broken)).value(KEY)).isEmpty();

@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Named.named;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.regent.core.report.Remedies;
+import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.addresses.PathProbe.Port;
 import dev.regent.node.observation.status.Incident;
 import dev.regent.node.observation.status.RootCauses;
@@ -227,10 +228,6 @@ class FaultsTest {
             "could not access file \"pg_cron\": No such file or directory",
             "install its package"),
         start(
-            "the data directory is moved away",
-            "its data directory has disappeared",
-            "data disk is mounted"),
-        start(
             "a power cut damaged the WAL",
             "could not locate a valid checkpoint record",
             "files are damaged"),
@@ -240,7 +237,10 @@ class FaultsTest {
                 .down(S, REFUSED)
                 .in(P, "none", PhaseCode.POSTGRES_DOWN, "PostgreSQL is down and will be restarted")
                 .reports(
-                    P, startFailed("could not set the cipher list (no valid ciphers available)")),
+                    P,
+                    startFailed(
+                        ProcessFailure.of(
+                            "could not set the cipher list (no valid ciphers available)"))),
             "POSTGRES_START_FAILED p",
             "regent config unset ssl_ciphers"));
   }
@@ -279,9 +279,9 @@ class FaultsTest {
                         ProblemCode.BACKUP_FAILED,
                         "the scheduled backup failed",
                         Remedies.forRepository(
-                            "was canceled, because it copied no file for 5 min"))),
+                            "the WAL segment was not archived before the timeout"))),
             "BACKUP_FAILED s",
-            "the backup hung"));
+            "does not archive its WAL in time"));
   }
 
   private static List<Fault> ofInterruptions() {
@@ -311,7 +311,7 @@ class FaultsTest {
     Incident incident =
         withoutStandby()
             .in(S, "none", PhaseCode.POSTGRES_DOWN, "PostgreSQL is down and will be restarted")
-            .reports(S, startFailed(error));
+            .reports(S, startFailed(ProcessFailure.of(error)));
     return new Fault(name, incident, "POSTGRES_START_FAILED s", advice);
   }
 
@@ -435,10 +435,16 @@ class FaultsTest {
   void repeatedFailedStartsAreOneProblem() {
     String error = "PostgreSQL exited during startup; its log: [%d] postmaster FATAL:  no socket";
 
-    assertThat(startFailed(error.formatted(7513)))
-        .isEqualTo(startFailed(error.formatted(7520)))
+    assertThat(startFailed(ProcessFailure.of(error.formatted(7513))))
+        .isEqualTo(startFailed(ProcessFailure.of(error.formatted(7520))))
         .extracting(Finding::problem)
         .isEqualTo("PostgreSQL does not start: FATAL:  no socket");
+  }
+
+  @Test
+  void damageThatTheNodeHasFoundGetsTheAdviceForDamagedFiles() {
+    assertThat(startFailed(ProcessFailure.ofDamage("any text")).toString())
+        .contains("files are damaged");
   }
 
   @Test

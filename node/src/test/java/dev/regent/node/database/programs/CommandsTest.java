@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.FileCommand;
-import dev.regent.node.postgres.process.Polling;
+import dev.regent.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CommandsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   @TempDir Path folder;
 
@@ -34,13 +34,13 @@ class CommandsTest {
                 ended.complete(true);
               }
             });
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> Files.exists(child))).isTrue();
+    new Await(POLL_INTERVAL).until(TIMEOUT, () -> Files.exists(child));
     long pid = Long.parseLong(Files.readString(child).strip());
     assertThat(runs(pid)).isTrue();
 
     commands.cancel();
     assertThat(ended).succeedsWithin(TIMEOUT);
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> !runs(pid))).isTrue();
+    new Await(POLL_INTERVAL).until(TIMEOUT, () -> !runs(pid));
   }
 
   @Test

@@ -6,9 +6,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LastLinesTest {
-  private static String reasonOf(String... said) {
+  private static String reasonOf(String... output) {
     LastLines lines = new LastLines();
-    Stream.of(said).forEach(lines::add);
+    Stream.of(output).forEach(lines::add);
     return lines.reason();
   }
 

@@ -27,7 +27,7 @@ class LogLineTest {
         "@ PANIC:  WAL contains references to invalid pages",
       })
   void anErrorCausedByTheDataIsBlamedOnTheData(String line) {
-    assertThat(failureIn(line)).hasValueSatisfying(said -> assertThat(said.ofData()).isTrue());
+    assertThat(failureIn(line)).hasValueSatisfying(output -> assertThat(output.ofData()).isTrue());
   }
 
   @ParameterizedTest
@@ -44,7 +44,7 @@ class LogLineTest {
         "[7] startup FATAL:  directory \"/invalid page in block\" does not exist",
       })
   void anErrorWithAnotherCauseIsNotBlamedOnTheData(String line) {
-    assertThat(failureIn(line)).hasValueSatisfying(said -> assertThat(said.ofData()).isFalse());
+    assertThat(failureIn(line)).hasValueSatisfying(output -> assertThat(output.ofData()).isFalse());
   }
 
   /** Any client that logs in, or only tries to, can cause these lines to be logged. */

@@ -3,6 +3,7 @@ package dev.regent.node.database.programs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.testing.Await;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,9 +118,7 @@ class ProcessesTest {
           .invoke(null, data, signals, new long[0]);
       assertThat(Processes.isStopped(victim.pid())).isTrue();
       processes.getMethod("resume", Path.class, shell).invoke(null, data, signals);
-      while (Processes.isStopped(victim.pid())) {
-        Thread.onSpinWait(); // The signal is on its way.
-      }
+      new Await().until(Duration.ofMinutes(1), () -> !Processes.isStopped(victim.pid()));
     }
     processes.getMethod("kill", Path.class).invoke(null, data);
     assertThat(victim.waitFor(1, TimeUnit.MINUTES)).isTrue();

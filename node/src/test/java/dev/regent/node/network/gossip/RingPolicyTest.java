@@ -169,8 +169,8 @@ class RingPolicyTest {
 
   /** Accepts any reason that the policy gives. */
   private static Arguments renewed(String name, Standing standing, Event event) {
-    Move said = new RingPolicy(Members.ringMembers(B, A, B, C)).decide(standing, event).move();
-    Move expected = said instanceof Renew ? said : new Renew(name);
+    Move output = new RingPolicy(Members.ringMembers(B, A, B, C)).decide(standing, event).move();
+    Move expected = output instanceof Renew ? output : new Renew(name);
     return new Row(name, standing, event).then(new Renewing(), expected);
   }
 

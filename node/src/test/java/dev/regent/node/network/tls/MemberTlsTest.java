@@ -9,6 +9,7 @@ import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,11 +121,7 @@ class MemberTlsTest {
   void replacedFilesAreUsedWithoutARestart() throws Exception {
     Object before = certificateOf(slave);
     certificates.issue(SLAVE.name(), Instant.now());
-    long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-    while (certificateOf(slave).equals(before)) {
-      assertThat(System.nanoTime()).isLessThan(deadline);
-      Thread.onSpinWait();
-    }
+    new Await().until(Duration.ofMinutes(1), () -> !certificateOf(slave).equals(before));
   }
 
   @Test

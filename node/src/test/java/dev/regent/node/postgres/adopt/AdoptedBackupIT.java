@@ -15,11 +15,11 @@ import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.OddBinaries;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.copy.ProgramBaseBackup;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.Tls;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Area("postgres")
 class AdoptedBackupIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   @TempDir Path folder;
 
@@ -163,7 +163,7 @@ class AdoptedBackupIT {
                 }
               },
               Thread::startVirtualThread);
-      assertThat(Polling.until(LIMIT, LOOK, () -> Files.exists(begun))).isTrue();
+      new Await(POLL_INTERVAL).until(LIMIT, () -> Files.exists(begun));
       three.ask("detach", three.postgres.replication().detach());
       three.promote(new Epoch(2));
       one.app("create table lost as select generate_series(1, 100000) as n");

@@ -9,9 +9,9 @@ import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.OddBinaries;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Area("postgres")
 class AdoptedStandbyIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   @TempDir Path folder;
 
@@ -54,10 +54,8 @@ class AdoptedStandbyIT {
     primary.awaitStreaming(standby);
     primary.app("create table streamed (n int)");
     String streamed = "select n from later where to_regclass('streamed') is not null";
-    assertThat(
-            Polling.until(
-                TIMEOUT, LOOK, () -> FormerServer.text(standby.app(), streamed).equals("7")))
-        .isTrue();
+    new Await(POLL_INTERVAL)
+        .until(TIMEOUT, () -> FormerServer.text(standby.app(), streamed).equals("7"));
     standby.ask("detach", standby.postgres.replication().detach());
     standby.promote(new Epoch(2));
     standby.app("drop table streamed");

@@ -140,7 +140,7 @@ class AdoptionIT {
   }
 
   @Test
-  @Area(Area.CORE)
+  @Area(Area.VERIFY)
   void adoptedPrimaryIsClonedAndFollowed() throws Exception {
     try (TestMember one = TestMember.member("one", folder);
         TestMember two = TestMember.member("two", folder)) {

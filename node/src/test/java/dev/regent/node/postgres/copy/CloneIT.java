@@ -11,9 +11,9 @@ import dev.regent.node.database.sql.Session;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.status.Finding;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CloneIT {
   private static final int CONNECTIONS = 14;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   @TempDir Path folder;
 
@@ -76,7 +76,7 @@ class CloneIT {
       ProcessHandle.allProcesses()
           .flatMap(each -> Processes.title(each).stream())
           .forEach(all::add);
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
     } while (!done.isDone());
     done.join();
     return all;
@@ -96,18 +96,14 @@ class CloneIT {
           .containsExactly(
               "public.damaged in the database app has damaged pages, both here and on one");
       one.app("truncate damaged");
-      assertThat(
-              Polling.until(
-                  TIMEOUT,
-                  LOOK,
-                  () -> two.ask("caveats", two.postgres.diagnostics().caveats()).isEmpty()))
-          .isTrue();
+      new Await(POLL_INTERVAL)
+          .until(TIMEOUT, () -> two.ask("caveats", two.postgres.diagnostics().caveats()).isEmpty());
     }
   }
 
   /** The server replays all WAL from the time of the clone before it starts to stream. */
   @Test
-  @Area(Area.CORE)
+  @Area(Area.VERIFY)
   void walWrittenAfterACloneIsRetainedUntilTheCloneStreams() throws Exception {
     Map<String, String> sparing = Map.of("wal_keep_size", "0", "max_connections", "20");
     try (TestMember one = TestMember.member("one", folder, sparing).asFirstPrimary();
@@ -160,16 +156,14 @@ class CloneIT {
       try (Session session = one.superuser()) {
         session.run("select pg_reload_conf()");
       }
-      assertThat(
-              Polling.until(
-                  TIMEOUT,
-                  LOOK,
-                  () -> {
-                    try (Session session = one.sessions().rewind(one.upstream(), "test", TIMEOUT)) {
-                      return session.text("select current_database()").equals("postgres");
-                    }
-                  }))
-          .isTrue();
+      new Await(POLL_INTERVAL)
+          .until(
+              TIMEOUT,
+              () -> {
+                try (Session session = one.sessions().rewind(one.upstream(), "test", TIMEOUT)) {
+                  return session.text("select current_database()").equals("postgres");
+                }
+              });
       two.asStandbyOf(one);
     }
   }
@@ -182,14 +176,14 @@ class CloneIT {
         Map.of("log_destination", log, "logging_collector", log.equals("csvlog") ? "on" : "off");
     try (TestMember one = TestMember.primary("one", folder);
         TestMember two = TestMember.member("two", folder, own).asStandbyOf(one)) {
-      List<ProcessFailure> said = new CopyOnWriteArrayList<>();
-      two.postgres.replication().onComplaint(said::add);
+      List<ProcessFailure> output = new CopyOnWriteArrayList<>();
+      two.postgres.replication().onComplaint(output::add);
       two.ask("stop", two.postgres.server().stop());
       Durable.deleteTree(two.settings.dataDirectory().resolve("pg_wal"));
       Files.createDirectory(two.settings.dataDirectory().resolve("pg_wal"));
       assertThatThrownBy(() -> two.ask("start", two.postgres.server().start()))
           .hasMessageContaining("could not locate required checkpoint record");
-      assertThat(said.getLast()).matches(ProcessFailure::ofData);
+      assertThat(output.getLast()).matches(ProcessFailure::ofData);
     }
   }
 

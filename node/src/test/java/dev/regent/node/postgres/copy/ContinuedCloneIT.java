@@ -13,10 +13,10 @@ import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.OddBinaries;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 @Area("postgres")
 class ContinuedCloneIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration LOOK = Duration.ofMillis(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
   private static final int ENOUGH = 280 << 20;
 
   @TempDir Path folder;
@@ -76,7 +76,7 @@ class ContinuedCloneIT {
     two.postgres = two.with(OddBinaries.copyingUntilCancelled(two));
     CompletableFuture<DataDirectory.Present> clone =
         two.postgres.directory().cloneFrom(one.upstream(), Retention.NONE).toCompletableFuture();
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> isNearlyComplete(begun))).isTrue();
+    new Await(POLL_INTERVAL).until(TIMEOUT, () -> isNearlyComplete(begun));
     two.ask("stop", two.postgres.server().stop());
     assertThatThrownBy(clone::join).hasMessageContaining("cloning one");
     two.postgres = two.reborn();
@@ -120,15 +120,15 @@ class ContinuedCloneIT {
 
   private static long megabytesSentBy(Callable<?> clone) throws Exception {
     Logger log = (Logger) LoggerFactory.getLogger(SqlBaseBackup.class);
-    ListAppender<ILoggingEvent> said = new ListAppender<>();
-    said.start();
-    log.addAppender(said);
+    ListAppender<ILoggingEvent> output = new ListAppender<>();
+    output.start();
+    log.addAppender(output);
     clone.call();
-    log.detachAppender(said);
-    synchronized (said) {
+    log.detachAppender(output);
+    synchronized (output) {
       // Other test classes log their clones at the same time, but none reuses this much.
       List<Object[]> sizes =
-          said.list.stream()
+          output.list.stream()
               .filter(event -> event.getMessage().startsWith("reused "))
               .map(ILoggingEvent::getArgumentArray)
               .filter(megabytes -> (Long) megabytes[0] > ENOUGH >> 20)
@@ -158,9 +158,10 @@ class ContinuedCloneIT {
   private static void assertSame(TestMember one, TestMember two) throws Exception {
     String sum = "select count(*) || ' ' || sum(hashtext(t::text)::bigint) from t";
     String expected = one.appText(sum);
-    assertThat(
-            Polling.until(TIMEOUT, Duration.ofMillis(50), () -> two.appText(sum).equals(expected)))
-        .as("%s has what %s has", two.me, one.me)
-        .isTrue();
+    new Await(Duration.ofMillis(50))
+        .until(
+            "%s has what %s has".formatted(two.me, one.me),
+            TIMEOUT,
+            () -> two.appText(sum).equals(expected));
   }
 }

@@ -12,11 +12,11 @@ import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.directory.DataMove;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Area("postgres")
 class RewindIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final String SUMS = "select count(*) || ' ' || coalesce(sum(n), 0) from t";
 
   @TempDir Path folder;
@@ -50,9 +50,8 @@ class RewindIT {
     one.app("create table t (n bigint primary key, filler text)");
     one.app("insert into t select n, repeat('x', 100) from generate_series(1, 20000) n");
     String there = "select to_regclass('t') is not null"; // Asking for its rows would fail.
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> two.appText(there).equals("t"))).isTrue();
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> two.appText(SUMS).equals(one.appText(SUMS))))
-        .isTrue();
+    new Await(POLL_INTERVAL).until(TIMEOUT, () -> two.appText(there).equals("t"));
+    new Await(POLL_INTERVAL).until(TIMEOUT, () -> two.appText(SUMS).equals(one.appText(SUMS)));
     two.ask("detach", two.postgres.replication().detach());
     one.app("insert into t select -n, repeat('y', 100) from generate_series(1, 5000) n");
     one.app("delete from t where n between 1 and 100");
@@ -81,9 +80,11 @@ class RewindIT {
     two.app("insert into t values (1000000, 'last')");
     String expected = two.appText(SUMS);
     assertThat(expected).startsWith("30001 ");
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> one.appText(SUMS).equals(expected)))
-        .as("%s, as %s has", expected, two.me)
-        .isTrue();
+    new Await(POLL_INTERVAL)
+        .until(
+            "%s, as %s has".formatted(expected, two.me),
+            TIMEOUT,
+            () -> one.appText(SUMS).equals(expected));
   }
 
   @Test

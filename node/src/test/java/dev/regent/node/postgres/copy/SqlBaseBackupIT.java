@@ -11,12 +11,12 @@ import dev.regent.node.disk.Durable;
 import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import dev.regent.testing.SpeedLimit;
 import dev.regent.testing.Timed;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Area("postgres")
 class SqlBaseBackupIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   @TempDir Path folder;
 
@@ -60,9 +60,11 @@ class SqlBaseBackupIT {
 
       String sums = "select count(*) || ' ' || sum(n) || ' ' || sum(length(filler)) from t";
       String expected = one.appText(sums);
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> two.appText(sums).equals(expected)))
-          .as("%s, as %s has", expected, one.me)
-          .isTrue();
+      new Await(POLL_INTERVAL)
+          .until(
+              "%s, as %s has".formatted(expected, one.me),
+              TIMEOUT,
+              () -> two.appText(sums).equals(expected));
       assertThat(two.appText("select count(*) from t where n > 0"))
           .isEqualTo(Long.toString(writer.join()));
       assertThat(two.settings.dataDirectory().resolve("backup_label")).doesNotExist();
@@ -77,7 +79,7 @@ class SqlBaseBackupIT {
       one.checkpoint();
       assertThat(told(one)).isEqualTo(read(one));
       Position end = one.ask("stop", one.postgres.server().stop()).orElseThrow();
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> replayed(two).equals(end.lsn()))).isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> replayed(two).equals(end.lsn()));
       two.checkpoint();
       assertThat(told(two)).isEqualTo(read(two));
       assertThat(read(two).minimumRecoveryEnd()).isNotEqualTo(Position.NONE);
@@ -93,7 +95,7 @@ class SqlBaseBackupIT {
       Path grown = two.settings.dataDirectory().resolveSibling("data.regent/clone/base");
       CompletableFuture<DataDirectory.Present> clone =
           two.postgres.directory().cloneFrom(one.upstream(), Retention.NONE).toCompletableFuture();
-      assertThat(Polling.until(TIMEOUT, Duration.ofMillis(2), () -> Files.exists(grown))).isTrue();
+      new Await(Duration.ofMillis(2)).until(TIMEOUT, () -> Files.exists(grown));
       assertThat(one.appText("select slot_name || ' ' || wal_status from pg_replication_slots"))
           .as("this member's own slot, which stays")
           .isEqualTo("regent_two reserved");
@@ -130,7 +132,7 @@ class SqlBaseBackupIT {
       superuser.run("select pg_reload_conf()");
       // Replication connections accept this command only in upper case.
       String shown = "SHOW idle_session_timeout";
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> one.appText(shown).equals("1min"))).isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> one.appText(shown).equals("1min"));
       try (Session reservation = one.sessions().replicator(one.upstream(), TIMEOUT)) {
         assertThat(reservation.text(shown)).isEqualTo("0");
       }

@@ -10,9 +10,9 @@ import dev.regent.node.postgres.FormerServer;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.OddBinaries;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Area("postgres")
 class StandbyCloneIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final String SUMS = "select count(*) || ' ' || coalesce(sum(n), 0) from t";
 
   @TempDir Path folder;
@@ -40,9 +40,11 @@ class StandbyCloneIT {
   }
 
   private static void assertHas(TestMember member, String sql, String expected) throws Exception {
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> text(member, sql).equals(expected)))
-        .as("%s on %s: %s", sql, member.me, expected)
-        .isTrue();
+    new Await(POLL_INTERVAL)
+        .until(
+            "%s on %s: %s".formatted(sql, member.me, expected),
+            TIMEOUT,
+            () -> text(member, sql).equals(expected));
   }
 
   private static String text(TestMember member, String sql) {
@@ -159,7 +161,7 @@ class StandbyCloneIT {
       one.app("create table t as select generate_series(1, 1000) as n");
       assertHas(two, SUMS, text(one, SUMS));
       one.checkpoint();
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> isOnDisk(two, 3))).isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> isOnDisk(two, 3));
       Files.createFile(on);
 
       assertThatThrownBy(clone::join).hasMessageContaining("two went from timeline 2 to 3");
@@ -188,7 +190,7 @@ class StandbyCloneIT {
     Path grown = clone.settings.dataDirectory().resolveSibling("data.regent/clone/base");
     CompletableFuture<?> begun =
         slow.directory().cloneFrom(source.upstream(), Retention.NONE).toCompletableFuture();
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> Files.exists(grown))).isTrue();
+    new Await(POLL_INTERVAL).until(TIMEOUT, () -> Files.exists(grown));
     assertThat(begun).isNotDone();
     return begun;
   }

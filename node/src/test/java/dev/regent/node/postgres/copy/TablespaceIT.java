@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ class TablespaceIT {
   private static final String SUM = "select count(*) || ' ' || sum(n) from far";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   @TempDir Path folder;
 
@@ -63,7 +63,7 @@ class TablespaceIT {
       two.ask("start", two.postgres.server().start());
       two.ask("follow", two.postgres.replication().follow(one.upstream()));
       Path data = two.settings.dataDirectory();
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> !Processes.any(data))).isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> !Processes.any(data));
       assertThatThrownBy(() -> two.ask("start", two.postgres.server().start()))
           .hasMessageContaining("directory \"%s\" does not exist".formatted(space));
     }

@@ -8,7 +8,7 @@ import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.sql.WalWrite;
 import dev.regent.node.postgres.JdbcPostgres;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -27,7 +27,7 @@ class ProbesIT {
   /** This is long enough for more than two checks of an open session. */
   private static final Duration LONG = Duration.ofMillis(2500);
 
-  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final String EACH =
@@ -86,7 +86,7 @@ class ProbesIT {
       long postmaster = Processes.postmaster(one.settings.dataDirectory());
       Processes.signal("STOP", postmaster);
       // The signal takes effect only when the postmaster is next scheduled.
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> Processes.isStopped(postmaster))).isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> Processes.isStopped(postmaster));
       assertThat(operator.isTrue("select true")).as("old sessions work").isTrue();
       assertThat(one.ask("probe", one.postgres.diagnostics().probe()))
           .isInstanceOf(Health.Stopped.class);
@@ -114,16 +114,16 @@ class ProbesIT {
     long later = System.nanoTime() + LONG.toNanos();
     while (System.nanoTime() - later < 0) {
       one.postgres.diagnostics().probe().toCompletableFuture().join();
-      Thread.sleep(LOOK);
+      Thread.sleep(POLL_INTERVAL);
     }
     assertThat(comesTo(one.postgres, Health.Well.class)).as(situation).isTrue();
   }
 
   private static boolean comesTo(JdbcPostgres postgres, Class<? extends Health> kind)
       throws Exception {
-    return Polling.until(
-        TIMEOUT,
-        LOOK,
-        () -> kind.isInstance(postgres.diagnostics().probe().toCompletableFuture().join()));
+    return new Await(POLL_INTERVAL)
+        .holdsWithin(
+            TIMEOUT,
+            () -> kind.isInstance(postgres.diagnostics().probe().toCompletableFuture().join()));
   }
 }

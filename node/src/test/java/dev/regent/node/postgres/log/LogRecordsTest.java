@@ -41,8 +41,8 @@ class LogRecordsTest {
   void aClientCannotForgeAServerLogRecord() {
     String forged =
         CSV.formatted("", "PANIC", "could not locate a valid checkpoint record", "startup");
-    String said = "x\n" + forged.replace("\"", "\"\"");
-    assertThat(read("a.csv", CSV.formatted("app", "ERROR", said, "client backend")))
+    String output = "x\n" + forged.replace("\"", "\"\"");
+    assertThat(read("a.csv", CSV.formatted("app", "ERROR", output, "client backend")))
         .singleElement()
         .asString()
         .startsWith("[4711] client backend ERROR:  x ");

@@ -6,6 +6,7 @@ import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,13 +41,11 @@ class InternalWritersIT {
         ProcessHandle postmaster = ProcessHandle.of(backend).orElseThrow().parent().orElseThrow();
 
         one.postgres.server().admitInside(false);
-        assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> Processes.isStopped(backend)))
-            .isTrue();
+        new Await(POLL_INTERVAL).until(TIMEOUT, () -> Processes.isStopped(backend));
         assertThat(suspended(postmaster)).containsExactly(backend);
 
         one.postgres.server().admitInside(true);
-        assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> suspended(postmaster).isEmpty()))
-            .isTrue();
+        new Await(POLL_INTERVAL).until(TIMEOUT, () -> suspended(postmaster).isEmpty());
       }
     }
   }
@@ -111,7 +110,7 @@ class InternalWritersIT {
   }
 
   private static void await(Callable<Boolean> condition) throws Exception {
-    assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, condition::call)).isTrue();
+    new Await(POLL_INTERVAL).until(TIMEOUT, condition);
   }
 
   private static List<Long> suspended(ProcessHandle postmaster) {

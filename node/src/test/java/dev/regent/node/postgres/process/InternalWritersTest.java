@@ -3,6 +3,7 @@ package dev.regent.node.postgres.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.database.programs.Processes;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -53,12 +54,10 @@ class InternalWritersTest {
           new InternalWriters(() -> Stream.of(session.toHandle()), child -> false, pid -> false);
 
       inside.suspend(Duration.ZERO);
-      assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> Processes.isStopped(session.pid())))
-          .isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> Processes.isStopped(session.pid()));
 
       inside.resume();
-      assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> !Processes.isStopped(session.pid())))
-          .isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> !Processes.isStopped(session.pid()));
     } finally {
       session.destroyForcibly();
     }

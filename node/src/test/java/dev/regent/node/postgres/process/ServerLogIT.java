@@ -9,6 +9,7 @@ import ch.qos.logback.core.AppenderBase;
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -73,10 +74,10 @@ class ServerLogIT {
   }
 
   private void awaitLine(String message) throws Exception {
-    Polling.until(
-        Duration.ofMinutes(1),
-        Duration.ofMillis(10),
-        () -> lines.stream().anyMatch(line -> line.matches(PREFIX + message)));
+    new Await(Duration.ofMillis(10))
+        .holdsWithin(
+            Duration.ofMinutes(1),
+            () -> lines.stream().anyMatch(line -> line.matches(PREFIX + message)));
     assertThat(lines).anyMatch(line -> line.matches(PREFIX + message), message);
   }
 }

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.regent.core.values.ReplicationView;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,9 +154,9 @@ class BackupServerIT {
       String isOff = "select current_setting('synchronous_commit') = 'off'";
       Files.writeString(data.resolve("postgresql.auto.conf"), "synchronous_commit = off\n");
       admin.run("select pg_reload_conf()");
-      assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> isTrueInNewSession(isOff))).isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> isTrueInNewSession(isOff));
       one.ask("maintenance", one.postgres.runMaintenance());
-      assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> !isTrueInNewSession(isOff))).isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> !isTrueInNewSession(isOff));
     }
   }
 
@@ -215,7 +215,7 @@ class BackupServerIT {
         "select count(*) = %d from pg_stat_replication where usename = 'barman' and %s"
             .formatted(count, condition);
     try (Session admin = one.superuser()) {
-      return Polling.until(TIMEOUT, POLL_INTERVAL, () -> admin.isTrue(query));
+      return new Await(POLL_INTERVAL).holdsWithin(TIMEOUT, () -> admin.isTrue(query));
     }
   }
 }

@@ -7,11 +7,11 @@ import dev.regent.node.database.config.LogicalSlots;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.observation.doctor.slots.MissingSlots;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -186,13 +186,13 @@ class IdleFailoverSlotIT {
                   + " from pg_replication_slots where synced and not temporary")
               .formatted(first.text("select pg_current_wal_insert_lsn()"));
       boolean copied =
-          Polling.until(
-              TIMEOUT,
-              POLL_INTERVAL,
-              () -> {
-                standby.postgres.replication().poll().toCompletableFuture().join();
-                return second.isTrue(complete);
-              });
+          new Await(POLL_INTERVAL)
+              .holdsWithin(
+                  TIMEOUT,
+                  () -> {
+                    standby.postgres.replication().poll().toCompletableFuture().join();
+                    return second.isTrue(complete);
+                  });
       assertThat(copied).as("%s has copies of both slots", standby.me).isTrue();
       assertThat(findings(standby)).isEmpty();
     }
@@ -205,13 +205,13 @@ class IdleFailoverSlotIT {
             member.postgres.diagnostics().logicalSlots().stream()
                 .map(it -> it.name() + " " + it.state())
                 .toList();
-    Polling.until(
-        TIMEOUT,
-        POLL_INTERVAL,
-        () -> {
-          member.postgres.replication().poll().toCompletableFuture().join();
-          return listed.get().equals(List.of(slots));
-        });
+    new Await(POLL_INTERVAL)
+        .holdsWithin(
+            TIMEOUT,
+            () -> {
+              member.postgres.replication().poll().toCompletableFuture().join();
+              return listed.get().equals(List.of(slots));
+            });
     assertThat(listed.get()).containsExactly(slots);
   }
 

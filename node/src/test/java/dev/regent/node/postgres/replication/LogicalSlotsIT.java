@@ -8,11 +8,11 @@ import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.PendingSetting;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LogicalSlotsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration SHORTLY = Duration.ofMillis(500);
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Map<String, String> LOGICAL =
       Map.of("wal_level", "logical", "max_connections", "20");
   private static final String CREATE =
@@ -46,7 +46,7 @@ class LogicalSlotsIT {
   }
 
   private static void await(String what, Session session, String condition) throws Exception {
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> session.isTrue(condition))).as(what).isTrue();
+    new Await(POLL_INTERVAL).until(what, TIMEOUT, () -> session.isTrue(condition));
   }
 
   @Test
@@ -78,14 +78,15 @@ class LogicalSlotsIT {
             first,
             "select not exists(select from pg_stat_activity where state = 'idle in transaction')");
         boolean copied =
-            Polling.until(
-                TIMEOUT,
-                LOOK,
-                () -> {
-                  first.run("select pg_log_standby_snapshot()");
-                  first.run("select pg_replication_slot_advance('capture', pg_current_wal_lsn())");
-                  return second.isTrue(COPIED);
-                });
+            new Await(POLL_INTERVAL)
+                .holdsWithin(
+                    TIMEOUT,
+                    () -> {
+                      first.run("select pg_log_standby_snapshot()");
+                      first.run(
+                          "select pg_replication_slot_advance('capture', pg_current_wal_lsn())");
+                      return second.isTrue(COPIED);
+                    });
         assertThat(copied).as("the standby has it, as its reader goes on").isTrue();
         one.ask("slots", one.postgres.replication().awaitCopiedSlots(two.upstream(), SHORTLY));
 
@@ -101,13 +102,13 @@ class LogicalSlotsIT {
       two.awaitStreaming(one);
       try (Session first = one.superuser()) {
         boolean copied =
-            Polling.until(
-                TIMEOUT,
-                LOOK,
-                () -> {
-                  one.postgres.replication().poll().toCompletableFuture().join();
-                  return first.isTrue(COPIED);
-                });
+            new Await(POLL_INTERVAL)
+                .holdsWithin(
+                    TIMEOUT,
+                    () -> {
+                      one.postgres.replication().poll().toCompletableFuture().join();
+                      return first.isTrue(COPIED);
+                    });
         assertThat(copied).as("the former primary has a copy").isTrue();
       }
       aSlotCannotBeCreatedBetweenTheCheckAndTheShutdown(two, one);

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Area("postgres")
 class PeersIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Upstream THREE = new Upstream(new MemberId("three"), "192.0.2.3", 5432);
 
   @TempDir Path folder;
@@ -79,7 +79,7 @@ class PeersIT {
   private static void removes(TestMember one) throws Exception {
     serve(one, THREE);
     String streams = "select count(*) from pg_stat_replication";
-    assertThat(Polling.until(TIMEOUT, LOOK, () -> one.superuserText(streams).equals("0"))).isTrue();
+    new Await(POLL_INTERVAL).until(TIMEOUT, () -> one.superuserText(streams).equals("0"));
     one.ask("slots", one.postgres.runMaintenance());
     assertThat(slots(one)).isEqualTo("regent_three");
     assertThat(addresses(one)).contains("192.0.2.3").doesNotContain("127.0.0.1");

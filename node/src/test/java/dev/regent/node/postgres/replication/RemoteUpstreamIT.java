@@ -6,12 +6,12 @@ import dev.regent.core.values.ReplicationView;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -19,6 +19,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Area("postgres")
 class RemoteUpstreamIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   @TempDir Path folder;
 
@@ -159,7 +160,7 @@ class RemoteUpstreamIT {
     }
   }
 
-  private static void await(Polling.Condition condition) throws Exception {
-    assertThat(Polling.until(LIMIT, LOOK, condition)).isTrue();
+  private static void await(Callable<Boolean> condition) throws Exception {
+    new Await(POLL_INTERVAL).until(LIMIT, condition);
   }
 }

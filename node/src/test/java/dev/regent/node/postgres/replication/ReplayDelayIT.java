@@ -6,18 +6,19 @@ import dev.regent.core.values.ReplicationView;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Area("postgres")
 class ReplayDelayIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   @TempDir Path folder;
 
@@ -143,7 +144,7 @@ class ReplayDelayIT {
     }
   }
 
-  private static void await(Polling.Condition condition) throws Exception {
-    assertThat(Polling.until(LIMIT, LOOK, condition)).isTrue();
+  private static void await(Callable<Boolean> condition) throws Exception {
+    new Await(POLL_INTERVAL).until(LIMIT, condition);
   }
 }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.core.values.ReplicationView;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,16 +48,14 @@ class ReplayWaitIT {
       one.app("create table sale (id int)");
 
       delay(two, standby, "3s");
-      assertThat(
-              Polling.until(
-                  TIMEOUT,
-                  POLL_INTERVAL,
-                  () -> {
-                    primary.run("select pg_logical_emit_message(true, '', repeat('x', 100000))");
-                    poll(one);
-                    return one.postgres.replication().synchronousCommit().equals("on");
-                  }))
-          .isTrue();
+      new Await(POLL_INTERVAL)
+          .until(
+              TIMEOUT,
+              () -> {
+                primary.run("select pg_logical_emit_message(true, '', repeat('x', 100000))");
+                poll(one);
+                return one.postgres.replication().synchronousCommit().equals("on");
+              });
       ReplicationView.Standby seen = poll(one);
       assertThat(seen.confirmed()).isEqualTo(seen.flushed());
       assertThat(seen.isAwaited()).isFalse();
@@ -77,20 +75,18 @@ class ReplayWaitIT {
   }
 
   private static void awaitLevel(TestMember primary, String level) throws Exception {
-    assertThat(
-            Polling.until(
-                TIMEOUT,
-                POLL_INTERVAL,
-                () -> {
-                  poll(primary);
-                  try (Connection client = primary.app();
-                      Statement query = client.createStatement();
-                      ResultSet rows = query.executeQuery("show synchronous_commit")) {
-                    return Session.Reader.text(rows).equals(level);
-                  }
-                }))
-        .as("clients use %s", level)
-        .isTrue();
+    new Await(POLL_INTERVAL)
+        .until(
+            "clients use %s".formatted(level),
+            TIMEOUT,
+            () -> {
+              poll(primary);
+              try (Connection client = primary.app();
+                  Statement query = client.createStatement();
+                  ResultSet rows = query.executeQuery("show synchronous_commit")) {
+                return Session.Reader.text(rows).equals(level);
+              }
+            });
   }
 
   private static void delay(TestMember standby, Session session, String delay) throws Exception {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Area("postgres")
 class SlotsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Map<String, String> SPARING =
       Map.of("wal_keep_size", "0", "max_connections", "20", "max_slot_wal_keep_size", "160MB");
 
@@ -35,7 +35,7 @@ class SlotsIT {
   }
 
   @Test
-  @Area(Area.CORE)
+  @Area(Area.VERIFY)
   void aPromotedStandbyHasTheWalThatAnAbsentStandbyNeeds() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one);
@@ -76,7 +76,7 @@ class SlotsIT {
       assertThat(admin.isTrue(isUsed)).isFalse();
 
       runMaintenance(two);
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> admin.isTrue(isUsed))).isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> admin.isTrue(isUsed));
     }
   }
 
@@ -155,10 +155,10 @@ class SlotsIT {
       two.ask("start", two.postgres.server().start());
       two.ask("follow", two.postgres.replication().follow(one.upstream()));
       assertThat(
-              Polling.until(
-                  Duration.ofSeconds(3),
-                  Duration.ofMillis(10),
-                  () -> two.ask("look", two.postgres.replication().poll()).receiving()))
+              new Await(Duration.ofMillis(10))
+                  .holdsWithin(
+                      Duration.ofSeconds(3),
+                      () -> two.ask("look", two.postgres.replication().poll()).receiving()))
           .isFalse();
     }
   }
@@ -170,23 +170,21 @@ class SlotsIT {
     settings.putAll(Map.of("logging_collector", "on", "log_line_prefix", "%u@%d "));
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = TestMember.member("two", folder, settings).asStandbyOf(one)) {
-      List<ProcessFailure> said = new CopyOnWriteArrayList<>();
-      two.postgres.replication().onComplaint(said::add);
+      List<ProcessFailure> output = new CopyOnWriteArrayList<>();
+      two.postgres.replication().onComplaint(output::add);
       one.app("create table t (n int)");
       two.ask("stop", two.postgres.server().stop());
       writeSegments(one, 13);
       two.ask("start", two.postgres.server().start());
       two.ask("follow", two.postgres.replication().follow(one.upstream()));
-      assertThat(
-              Polling.until(
-                  TIMEOUT,
-                  LOOK,
-                  () -> {
-                    two.ask("look", two.postgres.replication().poll());
-                    return said.stream().anyMatch(ProcessFailure::isWalRemoved);
-                  }))
-          .isTrue();
-      assertThat(said).filteredOn(ProcessFailure::isWalRemoved).allMatch(ProcessFailure::ofData);
+      new Await(POLL_INTERVAL)
+          .until(
+              TIMEOUT,
+              () -> {
+                two.ask("look", two.postgres.replication().poll());
+                return output.stream().anyMatch(ProcessFailure::isWalRemoved);
+              });
+      assertThat(output).filteredOn(ProcessFailure::isWalRemoved).allMatch(ProcessFailure::ofData);
     }
   }
 
@@ -212,15 +210,12 @@ class SlotsIT {
 
   private static void awaitReplayed(TestMember primary, TestMember standby) throws Exception {
     Lsn end = Lsn.parse(primary.superuserText("select pg_current_wal_flush_lsn()"));
-    assertThat(
-            Polling.until(
-                TIMEOUT,
-                LOOK,
-                () ->
-                    Lsn.parse(standby.superuserText("select pg_last_wal_replay_lsn()"))
-                            .compareTo(end)
-                        >= 0))
-        .isTrue();
+    new Await(POLL_INTERVAL)
+        .until(
+            TIMEOUT,
+            () ->
+                Lsn.parse(standby.superuserText("select pg_last_wal_replay_lsn()")).compareTo(end)
+                    >= 0);
   }
 
   @Test
@@ -229,8 +224,7 @@ class SlotsIT {
     String holders = "select count(*) from pg_replication_slots where xmin is not null";
     try (TestMember one = TestMember.member("one", folder, feedback).asFirstPrimary();
         TestMember two = TestMember.member("two", folder, feedback).asStandbyOf(one)) {
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> one.superuserText(holders).equals("1")))
-          .isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> one.superuserText(holders).equals("1"));
       // The copy has the same xmin, like the slot of a standby outside the cluster.
       one.superuserText("select pg_copy_physical_replication_slot('regent_two', 'outside')");
       Lsn needed = kept(one, "outside");

@@ -7,7 +7,6 @@ import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.api.Replication;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
@@ -15,6 +14,7 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +24,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
 class SubscriptionsIT {
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionsIT.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final String LEVEL =
       "select subsynccommit from pg_subscription where subname = 's'";
 
@@ -285,8 +286,8 @@ class SubscriptionsIT {
         () -> Files.readString(Path.of("/proc", process, "stat")).contains(") T "));
   }
 
-  private static void await(String what, Polling.Condition condition) throws Exception {
-    assertThat(Polling.until(TIMEOUT, LOOK, condition)).as(what).isTrue();
+  private static void await(String what, Callable<Boolean> condition) throws Exception {
+    new Await(POLL_INTERVAL).until(what, TIMEOUT, condition);
   }
 
   /** A publisher and a primary, each with a table {@code t}. */

@@ -10,12 +10,12 @@ import dev.regent.node.database.roles.Passwords;
 import dev.regent.node.database.roles.RewindRights;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +95,7 @@ class RolesIT {
     Duration timeout = Duration.ofSeconds(30);
     try (TestMember one = TestMember.primary("one", folder);
         Session work = one.sessions().open("app", timeout)) {
-      assertThat(Polling.until(timeout, Duration.ofMillis(100), () -> work.isTrue(isOld))).isTrue();
+      new Await(Duration.ofMillis(100)).until(timeout, () -> work.isTrue(isOld));
 
       one.ask("keep", one.postgres.runMaintenance());
 
@@ -169,7 +169,7 @@ class RolesIT {
   }
 
   @Test
-  @Area(Area.CORE)
+  @Area(Area.VERIFY)
   void everyPasswordIsChangedWhileTheServerServes() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Connection client = one.app()) {
@@ -214,13 +214,10 @@ class RolesIT {
     // A member whose own server cannot tell asks the primary.
     PasswordCheck newMember =
         new PasswordCheck(new Secrets(secrets, one.settings.dataDirectory()), one.sessions());
-    assertThat(
-            Polling.until(
-                TIMEOUT,
-                Duration.ofMillis(100),
-                () ->
-                    !newMember.findings(query -> List.of(), Optional.of(one.upstream())).isEmpty()))
-        .isTrue();
+    new Await(Duration.ofMillis(100))
+        .until(
+            TIMEOUT,
+            () -> !newMember.findings(query -> List.of(), Optional.of(one.upstream())).isEmpty());
 
     Files.writeString(secrets.resolve("replicator"), "third replicator");
     assertThat(one.sessions().position(one.upstream(), TIMEOUT).timeline()).isPositive();

@@ -7,9 +7,9 @@ import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.OddBinaries;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,7 +34,7 @@ import org.postgresql.replication.PGReplicationConnection;
 @NeedsPostgres
 class DemotionIT {
   private static final Duration LIMIT = Duration.ofSeconds(10);
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   @TempDir Path folder;
 
@@ -114,18 +114,16 @@ class DemotionIT {
       assertThat(one.ask("probe", one.postgres.diagnostics().probe()))
           .as("that it is asked nothing is no bad sign")
           .isNotInstanceOf(Health.Unresponsive.class);
-      assertThat(
-              Polling.until(
-                  LIMIT,
-                  LOOK,
-                  () ->
-                      one.postgres
-                          .replication()
-                          .poll()
-                          .handle((view, no) -> no == null)
-                          .toCompletableFuture()
-                          .join()))
-          .isTrue();
+      new Await(POLL_INTERVAL)
+          .until(
+              LIMIT,
+              () ->
+                  one.postgres
+                      .replication()
+                      .poll()
+                      .handle((view, no) -> no == null)
+                      .toCompletableFuture()
+                      .join());
     }
   }
 

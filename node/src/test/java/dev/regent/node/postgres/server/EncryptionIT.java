@@ -8,10 +8,10 @@ import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.network.tls.TestCertificates;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsPostgres
 class EncryptionIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** PostgreSQL's SSLRequest. */
   private static final byte[] SSL_REQUEST = {0, 0, 0, 8, 0x04, (byte) 0xD2, 0x16, 0x2F};
@@ -121,7 +121,7 @@ class EncryptionIT {
       new TestCertificates(folder.resolve("certificates")).issue(one.me, Instant.now());
       one.ask("keep", one.postgres.runMaintenance());
 
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> !serialNumber(one).equals(before))).isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> !serialNumber(one).equals(before));
       assertThat(session.isTrue("select true")).as("the session from before").isTrue();
     }
   }
@@ -149,15 +149,13 @@ class EncryptionIT {
       String reconnected =
           "select exists(select from pg_stat_replication where state = 'streaming' and pid <> %s)"
               .formatted(sender);
-      assertThat(Polling.until(Duration.ofMinutes(1), LOOK, () -> session.isTrue(reconnected)))
-          .isTrue();
+      new Await(POLL_INTERVAL).until(Duration.ofMinutes(1), () -> session.isTrue(reconnected));
       assertThat(two.postgres.context().sessions().position(one.upstream(), TIMEOUT)).isNotNull();
 
       one.ask("keep", one.postgres.runMaintenance());
       company.issue(name, "db.example.org", Instant.now());
       one.ask("keep", one.postgres.runMaintenance());
-      assertThat(Polling.until(TIMEOUT, LOOK, () -> !serialNumber(one, files).equals(first)))
-          .isTrue();
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> !serialNumber(one, files).equals(first));
 
       // A server that does not ask for the password has not proved that it knows the verifier.
       Path hba = one.settings.dataDirectory().resolve("pg_hba.conf");

@@ -9,8 +9,8 @@ import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.OddBinaries;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -26,6 +26,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Area("postgres")
 class HbaClientAccessIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final String REFUSED = "28000";
   private static final String BUSY = "select count(*) from generate_series(1, 2000000000)";
 
@@ -290,8 +291,8 @@ class HbaClientAccessIT {
         of.superuserText("select count(*) from pg_stat_activity where " + condition));
   }
 
-  private static void await(Polling.Condition condition) throws Exception {
-    assertThat(Polling.until(TIMEOUT, LOOK, condition)).isTrue();
+  private static void await(Callable<Boolean> condition) throws Exception {
+    new Await(POLL_INTERVAL).until(TIMEOUT, condition);
   }
 
   /** Avoids the common pool, whose only thread is also needed to report a process's exit. */

@@ -9,7 +9,6 @@ import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.process.Calls;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
@@ -19,6 +18,7 @@ import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,6 +30,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Area("postgres")
 class NoLoginIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
-  private static final Duration LOOK = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private static final String LOCK =
       "begin; lock table pg_class, pg_attribute, pg_type, pg_proc, pg_authid, pg_database"
@@ -265,7 +266,7 @@ class NoLoginIT {
     }
   }
 
-  private static void await(Polling.Condition condition) throws Exception {
-    assertThat(Polling.until(LIMIT, LOOK, condition)).isTrue();
+  private static void await(Callable<Boolean> condition) throws Exception {
+    new Await(POLL_INTERVAL).until(LIMIT, condition);
   }
 }

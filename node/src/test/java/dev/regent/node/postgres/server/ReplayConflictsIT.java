@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -19,6 +19,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -128,21 +129,19 @@ class ReplayConflictsIT {
   }
 
   /** Polls the replication state, as a node does, until the condition holds. */
-  private static void await(TestMember member, Polling.Condition condition) throws Exception {
-    assertThat(
-            Polling.until(
-                TIMEOUT,
-                POLL_INTERVAL,
-                () -> {
-                  member
-                      .postgres
-                      .replication()
-                      .poll()
-                      .toCompletableFuture()
-                      .exceptionally(failure -> null)
-                      .join();
-                  return condition.holds();
-                }))
-        .isTrue();
+  private static void await(TestMember member, Callable<Boolean> condition) throws Exception {
+    new Await(POLL_INTERVAL)
+        .until(
+            TIMEOUT,
+            () -> {
+              member
+                  .postgres
+                  .replication()
+                  .poll()
+                  .toCompletableFuture()
+                  .exceptionally(failure -> null)
+                  .join();
+              return condition.call();
+            });
   }
 }

@@ -9,9 +9,9 @@ import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -157,14 +157,10 @@ class ServerLifeIT {
       one.ask("probe", one.postgres.diagnostics().probe());
       Processes.signal("STOP", pid);
       // On a busy machine, the signal takes effect slightly later.
-      assertThat(
-              Polling.until(
-                  Duration.ofMinutes(1),
-                  Duration.ofMillis(50),
-                  () ->
-                      one.ask("probe", one.postgres.diagnostics().probe())
-                          instanceof Health.Stopped))
-          .isTrue();
+      new Await(Duration.ofMillis(50))
+          .until(
+              Duration.ofMinutes(1),
+              () -> one.ask("probe", one.postgres.diagnostics().probe()) instanceof Health.Stopped);
       one.ask("kill", one.postgres.server().kill());
       assertThat(Processes.any(one.settings.dataDirectory())).isFalse();
     }
@@ -214,12 +210,10 @@ class ServerLifeIT {
       try (Connection client = one.app()) {
         long pid = client.unwrap(PGConnection.class).getBackendPID();
         one.postgres.server().admitInside(false);
-        assertThat(
-                Polling.until(
-                    Duration.ofMinutes(1),
-                    Duration.ofMillis(5),
-                    () -> Files.readString(Path.of("/proc", pid + "", "stat")).contains(") T ")))
-            .isTrue();
+        new Await(Duration.ofMillis(5))
+            .until(
+                Duration.ofMinutes(1),
+                () -> Files.readString(Path.of("/proc", pid + "", "stat")).contains(") T "));
         one.ask("block", one.postgres.server().admit(false));
         assertThat(ProcessHandle.of(pid)).isEmpty();
       }

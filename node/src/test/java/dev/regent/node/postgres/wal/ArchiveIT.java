@@ -6,13 +6,13 @@ import dev.regent.core.values.FetchedWal;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.WalUsage.Archive;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Area("backup")
 class ArchiveIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   @TempDir Path folder;
 
@@ -196,14 +197,14 @@ class ArchiveIT {
 
   /** Stops the standby once it reports that the primary has removed WAL that it needs. */
   private static void lacksWal(TestMember standby, TestMember primary) throws InterruptedException {
-    CompletableFuture<Boolean> said = new CompletableFuture<>();
+    CompletableFuture<Boolean> output = new CompletableFuture<>();
     standby
         .postgres
         .replication()
         .onComplaint(
             failure -> {
               if (failure.restartMayHelp()) {
-                said.complete(true);
+                output.complete(true);
               }
             });
     standby.ask("follow", standby.postgres.replication().follow(primary.upstream()));
@@ -213,7 +214,7 @@ class ArchiveIT {
                     Duration.ofMillis(100),
                     () -> {
                       standby.ask("poll", standby.postgres.replication().poll());
-                      return said.isDone();
+                      return output.isDone();
                     }))
         .isTrue();
     standby.ask("kill", standby.postgres.server().kill());
@@ -296,8 +297,8 @@ class ArchiveIT {
     return last;
   }
 
-  private static void await(String what, Polling.Condition condition) throws Exception {
-    assertThat(Polling.until(TIMEOUT, LOOK, condition)).as(what).isTrue();
+  private static void await(String what, Callable<Boolean> condition) throws Exception {
+    new Await(POLL_INTERVAL).until(what, TIMEOUT, condition);
   }
 
   private static int rows(TestMember member) throws SQLException {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class ForeignHistoryIT {
 
       Path foreign = history(kept, PRIMARYS_TIMELINE);
       kept.ask("follow", kept.postgres.replication().follow(primary.upstream()));
-      assertThat(Polling.until(LIMIT, POLL_INTERVAL, () -> Files.exists(foreign))).isTrue();
+      new Await(POLL_INTERVAL).until(LIMIT, () -> Files.exists(foreign));
       assertThat(kept.ask("detach", kept.postgres.replication().detach())).isEqualTo(end);
       assertThat(restart(kept, kept.postgres.server().kill())).isEqualTo(end);
 
@@ -97,7 +97,7 @@ class ForeignHistoryIT {
   private static Position restart(TestMember member, CompletionStage<?> stopping) throws Exception {
     member.ask("stop", stopping);
     Position end = member.ask("start", member.postgres.server().start());
-    assertThat(Polling.until(LIMIT, POLL_INTERVAL, () -> hasRow(member))).isTrue();
+    new Await(POLL_INTERVAL).until(LIMIT, () -> hasRow(member));
     return end;
   }
 

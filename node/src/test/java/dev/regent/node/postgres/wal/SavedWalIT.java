@@ -18,7 +18,6 @@ import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.postgres.TestMember;
 import dev.regent.node.postgres.directory.ConfirmedWal;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.status.ClusterStatus.Tone;
@@ -30,6 +29,7 @@ import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import dev.regent.protocol.values.PromotionRecord;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -133,14 +133,14 @@ class SavedWalIT {
       Map<Integer, Lsn> recorded = new HashMap<>(new Timelines(data).startLsns(2));
       List<Change> history = new ArrayList<>();
       SavedWal wal = new SavedWal(data);
-      wal.onChange(history::add);
+      wal.folders().onChange(history::add);
       session.run("create table public.paid (id int)");
       WalWrite.flush(session);
       recorded.put(3, Lsn.parse(session.text("select pg_current_wal_insert_lsn()")));
 
       WalWrite.replicate(session);
       wal.save(recorded, DOUBT);
-      assertThat(wal.caveats()).as("the node's own commit is not saved").isEmpty();
+      assertThat(wal.folders().caveats()).as("the node's own commit is not saved").isEmpty();
 
       session.run("begin; insert into public.paid values (0); rollback");
       session.run("select pg_switch_wal()");
@@ -151,11 +151,11 @@ class SavedWalIT {
         session.run(commit);
         wal.save(recorded, Optional.empty());
       }
-      List<SavedWalFolder> kept = wal.folders();
+      List<SavedWalFolder> kept = wal.folders().newest();
       assertThat(kept)
           .extracting(it -> it.commits().orElseThrow())
           .containsExactly(2L, 3L, 4L, 5L, 6L);
-      assertThat(wal.caveats()).extracting(Finding::tone).containsExactly(Tone.GOOD);
+      assertThat(wal.folders().caveats()).extracting(Finding::tone).containsExactly(Tone.GOOD);
       String first = (String) history.getFirst().facts().get("folder");
       assertThat(Path.of(first)).doesNotExist();
       assertThat(history).hasSize(7);
@@ -172,9 +172,9 @@ class SavedWalIT {
       history.clear();
       for (int start = 0; start < 2; start++) {
         SavedWal restarted = new SavedWal(data);
-        restarted.onChange(history::add);
-        restarted.caveats();
-        assertThat(restarted.folders())
+        restarted.folders().onChange(history::add);
+        restarted.folders().caveats();
+        assertThat(restarted.folders().newest())
             .startsWith(new SavedWalFolder(kept.getFirst().folder(), Optional.empty()))
             .containsAll(kept.subList(1, 5));
       }
@@ -256,7 +256,7 @@ class SavedWalIT {
     }
     SavedWal wal = new SavedWal(data);
     List<Change> history = new ArrayList<>();
-    wal.onChange(history::add);
+    wal.folders().onChange(history::add);
     for (Optional<String> doubt : List.of(DOUBT, Optional.<String>empty())) {
       assertThatThrownBy(() -> wal.save(recorded, doubt))
           .hasMessageStartingWith("pg_wal no longer has all WAL from " + recorded.get(4));
@@ -274,7 +274,7 @@ class SavedWalIT {
       assertThat(primary.ask("probe", primary.postgres.diagnostics().probe()))
           .isInstanceOf(Health.Unresponsive.class);
       assertThat(exited).succeedsWithin(LIMIT);
-      assertThat(Polling.until(LIMIT, POLL_INTERVAL, () -> !open.isValid(0))).isTrue();
+      new Await(POLL_INTERVAL).until(LIMIT, () -> !open.isValid(0));
     }
   }
 

@@ -26,7 +26,7 @@ import java.util.Optional;
 public record Backup(
     String label,
     String type,
-    DatabaseSystem system,
+    ArchivedSystem system,
     int archiveId,
     Instant start,
     Instant stop,
@@ -46,7 +46,7 @@ public record Backup(
    */
   public record Verification(Instant time, Duration took, Optional<String> failure) {}
 
-  Backup withSystem(DatabaseSystem other) {
+  Backup withSystem(ArchivedSystem other) {
     return new Backup(
         label,
         type,

@@ -38,6 +38,9 @@ public final class BackupException extends IOException {
         // These are pgBackRest's codes for a protocol, connection, lock and service error.
         "ERROR: \\[(039|049|050|101)]|HostConnectError|ServiceError"),
 
+    /** The backup has copied no file for too long. */
+    STALLED,
+
     /** The primary did not answer a request, or runs a version that does not know the request. */
     PRIMARY_UNANSWERED;
 

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public final class Catalog {
   private final Stanza stanza;
-  private final Map<DatabaseSystem, SystemWal> systems = new HashMap<>();
+  private final Map<ArchivedSystem, SystemWal> systems = new HashMap<>();
 
   /** One period for each timeline of each database system, sorted by the time of the promotion. */
   private final List<Period> periods = new ArrayList<>();
@@ -55,10 +55,10 @@ public final class Catalog {
     }
   }
 
-  public Catalog(Stanza stanza, Map<DatabaseSystem, WalFiles> files, WalArchive archive)
+  public Catalog(Stanza stanza, Map<ArchivedSystem, WalFiles> files, WalArchive archive)
       throws IOException, InterruptedException {
     this.stanza = stanza;
-    Map<DatabaseSystem, Instant> earliest = new HashMap<>();
+    Map<ArchivedSystem, Instant> earliest = new HashMap<>();
     for (Backup backup : stanza.backups().reversed()) {
       backup
           .tablespaceCreated()
@@ -66,7 +66,7 @@ public final class Catalog {
               time -> earliest.merge(backup.system(), time, (a, b) -> a.isBefore(b) ? a : b));
       newTablespaces.compute(backup, (key, none) -> earliest.get(backup.system()));
     }
-    for (Map.Entry<DatabaseSystem, WalFiles> each : files.entrySet()) {
+    for (Map.Entry<ArchivedSystem, WalFiles> each : files.entrySet()) {
       SystemWal wal = new SystemWal(each.getKey(), each.getValue(), archive, stanza.segmentSize());
       systems.put(each.getKey(), wal);
       periods.addAll(wal.periods(stanza.backups()));

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param segmentSize the size of a WAL segment in bytes
  */
 public record Stanza(
-    NavigableMap<Integer, DatabaseSystem> systems, List<Backup> backups, int segmentSize) {
+    NavigableMap<Integer, ArchivedSystem> systems, List<Backup> backups, int segmentSize) {
   public static final String TABLESPACE_CREATED = "regent-tablespace-created";
   public static final String VERIFIED_AT = "regent-verified-at";
   public static final String VERIFIED_MILLIS = "regent-verified-millis";
@@ -39,7 +39,7 @@ public record Stanza(
   }
 
   /** Returns the only system whose WAL and backups the stanza currently accepts. */
-  public Optional<DatabaseSystem> current() {
+  public Optional<ArchivedSystem> current() {
     return exists() ? Optional.of(systems.lastEntry().getValue()) : Optional.empty();
   }
 
@@ -48,7 +48,7 @@ public record Stanza(
    * that returns to the stanza gets a new archive ID. {@code archive-get} rejects identical copies
    * of a segment in two archives if their IDs differ in length, such as 9 and 11.
    */
-  public boolean rejectsSecondCopies(DatabaseSystem system) {
+  public boolean rejectsSecondCopies(ArchivedSystem system) {
     if (!systems.containsValue(system)) {
       return false;
     }
@@ -97,7 +97,7 @@ public record Stanza(
   /** Builds a stanza from the output of {@code pgbackrest info}, one backup at a time. */
   public static final class Parser {
     /** pgBackRest lists the systems after the backups, so a backup gets its system later. */
-    private static final DatabaseSystem UNKNOWN = new DatabaseSystem("", 0);
+    private static final ArchivedSystem UNKNOWN = new ArchivedSystem("", 0);
 
     private final List<Backup> backups = new ArrayList<>();
     private int segmentSize = USUAL_SEGMENT_SIZE;
@@ -112,12 +112,12 @@ public record Stanza(
 
     /** Completes the stanza with the other fields of the output. */
     public Stanza finish(JsonNode stanza) {
-      NavigableMap<Integer, DatabaseSystem> systems = new TreeMap<>();
+      NavigableMap<Integer, ArchivedSystem> systems = new TreeMap<>();
       for (JsonNode db : stanza.path("db")) {
         if (isInFirstRepository(db)) {
           systems.put(
               db.path("id").asInt(),
-              new DatabaseSystem(db.path("system-id").asText(), db.path("version").asInt()));
+              new ArchivedSystem(db.path("system-id").asText(), db.path("version").asInt()));
         }
       }
       List<Backup> known =
@@ -132,7 +132,7 @@ public record Stanza(
     return node.path("repo-key").asInt(1) == 1;
   }
 
-  private static Backup backup(JsonNode backup, DatabaseSystem system) {
+  private static Backup backup(JsonNode backup, ArchivedSystem system) {
     return new Backup(
         backup.path("label").asText(),
         backup.path("type").asText(),

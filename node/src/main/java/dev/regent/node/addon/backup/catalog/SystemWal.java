@@ -20,7 +20,7 @@ final class SystemWal {
    */
   private static final int FORCED_GAP = 50;
 
-  private final DatabaseSystem system;
+  private final ArchivedSystem system;
   private final WalFiles files;
   private final WalArchive archive;
   private final int segmentSize;
@@ -43,14 +43,14 @@ final class SystemWal {
    *     between
    */
   record Period(
-      DatabaseSystem system,
+      ArchivedSystem system,
       int timeline,
       Instant start,
       TimelineHistory path,
       Lsn end,
       Optional<Instant> completeUntil) {}
 
-  SystemWal(DatabaseSystem system, WalFiles files, WalArchive archive, int segmentSize)
+  SystemWal(ArchivedSystem system, WalFiles files, WalArchive archive, int segmentSize)
       throws IOException, InterruptedException {
     this.system = system;
     this.files = files;

@@ -8,9 +8,9 @@ import java.time.Instant;
 /** Reads archived WAL files. The methods block, and fail if the file is missing. */
 public interface WalArchive {
   /** Returns the content of a timeline's history file. */
-  String history(DatabaseSystem system, int timeline) throws IOException, InterruptedException;
+  String history(ArchivedSystem system, int timeline) throws IOException, InterruptedException;
 
   /** Summarizes the segment's records that start before the position, up to the target time. */
-  SegmentSummary summary(DatabaseSystem system, WalSegment segment, Lsn before, Instant target)
+  SegmentSummary summary(ArchivedSystem system, WalSegment segment, Lsn before, Instant target)
       throws IOException, InterruptedException;
 }

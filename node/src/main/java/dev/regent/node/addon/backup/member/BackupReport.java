@@ -1,8 +1,8 @@
 package dev.regent.node.addon.backup.member;
 
+import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Catalog;
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.database.values.WalUsage.Archive;
@@ -60,7 +60,7 @@ record BackupReport(RepositoryWatch watch, BackupProblems problems) {
     boolean isPreparing = watch.isPreparingStanza();
     boolean isNew =
         systemId(status)
-            .map(id -> DatabaseSystem.createdAt(id).plus(grace))
+            .map(id -> ArchivedSystem.createdAt(id).plus(grace))
             .filter(Instant.now()::isBefore)
             .isPresent();
     boolean awaitsFirst =

@@ -34,8 +34,11 @@ record EditedConfiguration(Path folder) implements Check {
    */
   void moveReplacedTo(KeptFiles kept) throws IOException {
     for (GeneratedFile file : files()) {
-      for (Path copy : file.copies().reversed()) {
+      List<Path> copies = file.copies();
+      for (Path copy : copies) {
         kept.copyEdited(file.path(), Files.readAllBytes(copy), SETTING);
+      }
+      for (Path copy : copies.reversed()) { // A gap in the numbers would hide the later ones.
         Durable.delete(copy);
       }
     }

@@ -1,9 +1,9 @@
 package dev.regent.node.addon.backup.member;
 
+import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Catalog;
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.member.BackupProblems.Activity;
 import dev.regent.node.addon.backup.repository.Repository;
@@ -170,7 +170,7 @@ final class RepositoryWatch {
         StanzaKeeper.removeStopFile(repository);
       }
       Scratch.deleteAbandoned(repository.settings().folder());
-      Optional<DatabaseSystem> own = keeper.ownSystem(repository, status);
+      Optional<ArchivedSystem> own = keeper.ownSystem(repository, status);
       Stanza stanza = repository.stanza();
       Optional<Finding> substitute = keeper.rejectSubstitute(repository, stanza);
       if (substitute.isEmpty()) {
@@ -200,7 +200,7 @@ final class RepositoryWatch {
   /** Makes the cluster use whichever repository is at the location now. For the primary only. */
   synchronized void startAgain(Repository repository, MemberStatus status)
       throws IOException, InterruptedException {
-    DatabaseSystem own =
+    ArchivedSystem own =
         keeper
             .ownSystem(repository, status)
             .orElseThrow(() -> new BackupException("PostgreSQL is not ready: see regent status"));

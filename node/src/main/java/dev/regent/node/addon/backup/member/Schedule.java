@@ -1,7 +1,7 @@
 package dev.regent.node.addon.backup.member;
 
+import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.Backup;
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
@@ -39,7 +39,7 @@ record Schedule(BackupSettings.Schedule settings) {
    * @param needsNewBase whether the newest backup cannot be replayed to the end of the archive
    */
   Optional<DueBackup> backup(Stanza stanza, boolean needsNewBase, Instant now) {
-    Optional<DatabaseSystem> system = stanza.current();
+    Optional<ArchivedSystem> system = stanza.current();
     if (settings.interval().isEmpty() || system.isEmpty()) {
       return Optional.empty();
     }

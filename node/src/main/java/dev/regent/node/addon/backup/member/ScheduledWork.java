@@ -2,6 +2,7 @@ package dev.regent.node.addon.backup.member;
 
 import dev.regent.core.report.Remedies;
 import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.Formats;
@@ -169,8 +170,11 @@ final class ScheduledWork {
   }
 
   private static String remedy(Throwable failure, String command) {
-    return "%s. Then run %s on this member"
-        .formatted(Remedies.forRepository(Failures.describe(failure)), command);
+    String advice =
+        failure instanceof IOException e && BackupException.Kind.STALLED.matches(e)
+            ? "the backup hung, and Regent repeats it. If it hangs again, check the repository's storage, and whether a checkpoint on the primary ends"
+            : Remedies.forRepository(Failures.describe(failure));
+    return "%s. Then run %s on this member".formatted(advice, command);
   }
 
   private Duration dueFor() {

@@ -1,8 +1,8 @@
 package dev.regent.node.addon.backup.member;
 
 import dev.regent.core.report.Remedies;
+import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.member.BackupProblems.Activity;
 import dev.regent.node.addon.backup.repository.Repository;
@@ -66,7 +66,7 @@ final class StanzaKeeper {
    * Returns the database system that this member runs. Returns empty until the member is ready, and
    * knows which repository the cluster has used.
    */
-  Optional<DatabaseSystem> ownSystem(Repository repository, MemberStatus status)
+  Optional<ArchivedSystem> ownSystem(Repository repository, MemberStatus status)
       throws InterruptedException {
     if (!status.ready() || !record.refresh()) {
       return Optional.empty();
@@ -74,7 +74,7 @@ final class StanzaKeeper {
     Path data = data(repository);
     try {
       int major = VersionFile.major(data);
-      return Optional.of(new DatabaseSystem(ControlFile.of(data).systemId(), major));
+      return Optional.of(new ArchivedSystem(ControlFile.of(data).systemId(), major));
     } catch (IOException | PostgresException | NumberFormatException e) {
       return Optional.empty(); // The data directory is being replaced.
     }
@@ -115,7 +115,7 @@ final class StanzaKeeper {
    *
    * @throws BackupException if another command holds pgBackRest's lock
    */
-  Stanza use(Repository repository, Stanza found, DatabaseSystem own, MemberStatus status)
+  Stanza use(Repository repository, Stanza found, ArchivedSystem own, MemberStatus status)
       throws IOException, InterruptedException {
     removeStopFile(repository);
     preventSecondCopies(repository, found.rejectsSecondCopies(own));
@@ -150,7 +150,7 @@ final class StanzaKeeper {
 
   /** Returns whether the stanza was changed. */
   private boolean prepare(
-      Repository repository, Stanza stanza, DatabaseSystem own, MemberStatus status)
+      Repository repository, Stanza stanza, ArchivedSystem own, MemberStatus status)
       throws IOException, InterruptedException {
     if (stanza.current().equals(Optional.of(own))) {
       absenceGrace.renew();
@@ -190,7 +190,7 @@ final class StanzaKeeper {
   }
 
   private static Succession succession(
-      Repository repository, DatabaseSystem own, MemberStatus status) throws IOException {
+      Repository repository, ArchivedSystem own, MemberStatus status) throws IOException {
     return new Succession(
         own,
         new TakeoverMark(data(repository)).text(),

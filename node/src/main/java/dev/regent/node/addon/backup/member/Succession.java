@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import java.util.Optional;
@@ -16,13 +16,13 @@ import java.util.function.Predicate;
  * @param former the system from before the last upgrade or restore, until that is finished
  */
 record Succession(
-    DatabaseSystem own,
+    ArchivedSystem own,
     Optional<String> takeover,
     Predicate<String> clusterHasHad,
     Optional<String> former) {
 
   boolean mayUpgrade(Stanza stanza) {
-    DatabaseSystem current = stanza.current().orElseThrow();
+    ArchivedSystem current = stanza.current().orElseThrow();
     boolean isRelated = clusterHasHad.test(current.id());
     if (stanza.systems().containsValue(own)) {
       // This system has used the stanza before. If the stanza's current system never belonged to
@@ -51,7 +51,7 @@ record Succession(
   }
 
   /** The upper 32 bits of a system identifier are the time at which the system was created. */
-  private boolean isNewerThan(DatabaseSystem other) {
+  private boolean isNewerThan(ArchivedSystem other) {
     return Long.compareUnsigned(
             Long.parseUnsignedLong(own.id()), Long.parseUnsignedLong(other.id()))
         > 0;

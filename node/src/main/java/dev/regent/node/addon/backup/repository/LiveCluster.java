@@ -212,6 +212,7 @@ public final class LiveCluster {
             () -> {
               if (stall.hasPassed()) {
                 throw new BackupException(
+                    BackupException.Kind.STALLED,
                     "the backup that started on %s at %s was canceled, because it copied no file for %s"
                         .formatted(source(), Formats.time(start), Formats.duration(limit)));
               }

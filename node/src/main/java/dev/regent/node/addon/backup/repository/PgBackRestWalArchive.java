@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.repository;
 
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.SegmentReader;
 import dev.regent.node.addon.backup.catalog.SegmentSummary;
 import dev.regent.node.addon.backup.catalog.WalArchive;
@@ -32,7 +32,7 @@ final class PgBackRestWalArchive implements WalArchive {
   }
 
   @Override
-  public String history(DatabaseSystem system, int timeline)
+  public String history(ArchivedSystem system, int timeline)
       throws IOException, InterruptedException {
     List<Object> key = List.of(system, timeline);
     String history = histories.get(key);
@@ -47,7 +47,7 @@ final class PgBackRestWalArchive implements WalArchive {
 
   @Override
   public SegmentSummary summary(
-      DatabaseSystem system, WalSegment segment, Lsn before, Instant target)
+      ArchivedSystem system, WalSegment segment, Lsn before, Instant target)
       throws IOException, InterruptedException {
     long end = Math.min(before.value(), segment.end().value());
     List<Object> key = List.of(system, segment, end, target);
@@ -74,7 +74,7 @@ final class PgBackRestWalArchive implements WalArchive {
    * decide which database system's archive to use. This machine may have no data directory of that
    * system, so a minimal control file is written to the scratch directory.
    */
-  private Path fetch(DatabaseSystem system, String name, Scratch scratch)
+  private Path fetch(ArchivedSystem system, String name, Scratch scratch)
       throws IOException, InterruptedException {
     Files.createDirectory(scratch.path.resolve("global"));
     Files.write(

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.backup.repository;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.Catalog;
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.catalog.WalFiles;
 import dev.regent.node.database.sql.Sessions;
@@ -165,14 +165,14 @@ public final class Repository {
    */
   public Catalog catalog() throws IOException, InterruptedException {
     Stanza info = stanza();
-    Map<DatabaseSystem, WalFiles> first = list(info);
+    Map<ArchivedSystem, WalFiles> first = list(info);
     Catalog catalog = new Catalog(info, first, wal);
     if (!settings.archivesInParallel() || catalog.reach().isEmpty()) {
       return catalog;
     }
     for (int i = 0; i < UPLOAD_CHECKS && !catalog.reachesEnd(); i++) {
       Deadline.pause(UPLOAD_CHECK_INTERVAL);
-      Map<DatabaseSystem, WalFiles> files = list(info);
+      Map<ArchivedSystem, WalFiles> files = list(info);
       // Under load, every listing may end with new uploads in progress.
       files.forEach((system, it) -> it.dropRangesAfter(first.getOrDefault(system, new WalFiles())));
       catalog = new Catalog(info, files, wal);
@@ -185,8 +185,8 @@ public final class Repository {
     return new Catalog(info, list(info), wal);
   }
 
-  private Map<DatabaseSystem, WalFiles> list(Stanza info) throws IOException, InterruptedException {
-    Map<DatabaseSystem, WalFiles> files = new HashMap<>();
+  private Map<ArchivedSystem, WalFiles> list(Stanza info) throws IOException, InterruptedException {
+    Map<ArchivedSystem, WalFiles> files = new HashMap<>();
     if (info.exists()) {
       pgBackRest.run(
           List.of("repo-ls", "--recurse", "archive/" + stanza),
@@ -208,9 +208,9 @@ public final class Repository {
     return names.toString().contains(label + ".manifest");
   }
 
-  private static void add(String line, Stanza info, Map<DatabaseSystem, WalFiles> files) {
+  private static void add(String line, Stanza info, Map<ArchivedSystem, WalFiles> files) {
     Matcher name = ARCHIVED.matcher(line);
-    DatabaseSystem system =
+    ArchivedSystem system =
         name.matches() ? info.systems().get(Integer.parseInt(name.group("system"))) : null;
     if (system == null) {
       return;

@@ -1,7 +1,7 @@
 package dev.regent.node.addon.backup.rollback;
 
+import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
@@ -193,9 +193,9 @@ public final class Staging {
             "update pg_subscription set subenabled = false where subenabled returning subname");
     new RestoreMark(work).set("");
     // Without the stanza's owner, the database cannot take over even if the setting changes later.
-    Optional<DatabaseSystem> owner =
+    Optional<ArchivedSystem> owner =
         repository.settings().isReadOnly() ? Optional.empty() : repository.stanza().current();
-    new TakeoverMark(work).set(owner.map(DatabaseSystem::id).orElse(""));
+    new TakeoverMark(work).set(owner.map(ArchivedSystem::id).orElse(""));
     new CopyFile(me, work).write(copy);
     return new StagedRestore(
         recovered.time(),

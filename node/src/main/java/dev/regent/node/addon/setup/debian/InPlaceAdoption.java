@@ -89,7 +89,7 @@ public record InPlaceAdoption(
       throw new SetupException(
           "%s\n%s cannot be adopted and keeps running as before: fix the problems above, then run"
               + " this command again",
-          adopt.errors().strip().replaceFirst("^regent: ", ""), cluster.title());
+          adopt.reason(), cluster.title());
     }
     return PlainJson.mapper().readTree(adopt.text());
   }

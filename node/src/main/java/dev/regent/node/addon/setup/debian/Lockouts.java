@@ -36,7 +36,7 @@ public record Lockouts(Host host, LocalServer cluster) {
       select rolname, rolcanlogin, coalesce(rolpassword, '') as verifier,
         exists (select from pg_database where datname = '%s') as was_member
       from pg_authid
-      where rolcanlogin or rolname in ('app', 'regent', 'replicator', 'rewind')
+      where rolcanlogin or rolname in ('app', 'regent', 'regent_pooler', 'replicator', 'rewind')
       order by rolname"""
           .formatted(HostAuthentication.MEMBERS_DATABASE);
 
@@ -220,7 +220,7 @@ public record Lockouts(Host host, LocalServer cluster) {
     boolean isReused =
         !cluster.supervisedMembers().isEmpty()
             && (wasMember || fits(verifier, name, PasswordText.of(secrets.getOrDefault(name, ""))));
-    if (List.of("regent", "replicator", "rewind").contains(name) && !isReused) {
+    if (List.of("regent", "regent_pooler", "replicator", "rewind").contains(name) && !isReused) {
       return Optional.of(
           "the role %s is reserved for members, so its clients would be rejected: rename it"
               .formatted(name));

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * Compares the parameters of a running server with Regent's defaults. It keeps those that safety
@@ -188,6 +189,9 @@ public final class Parameters implements SettingSource {
     } catch (InterruptedException e) {
       throw new InterruptedIOException();
     }
+    Stream.of("archive_cleanup_command", "recovery_end_command")
+        .filter(this::isSet)
+        .forEach(names::add);
     names.retainAll(loaded.keySet());
     names.removeAll(kept().keySet());
     // Regent runs a kept pair of commands itself.

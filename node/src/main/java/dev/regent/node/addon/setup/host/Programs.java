@@ -37,6 +37,11 @@ public interface Programs {
           .strip();
     }
 
+    /** Returns the errors without the name of the command, which the caller prints again. */
+    public String reason() {
+      return errors.strip().replaceFirst("(?m)^regent( setup)?: ", "");
+    }
+
     /** Returns this result if the program has succeeded, and throws otherwise. */
     public Result orFail() {
       if (!succeeded()) {

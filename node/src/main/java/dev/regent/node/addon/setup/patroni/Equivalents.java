@@ -137,6 +137,11 @@ public record Equivalents(PatroniCluster cluster) {
     if (cluster.members().stream().skip(1).noneMatch(this::mayBePromoted)) {
       notes.add("no replica may be promoted because of its tags, so the cluster cannot fail over");
     }
+    for (String command : List.of("archive_cleanup_command", "recovery_end_command")) {
+      if (cluster.setting("/postgresql/recovery_conf").hasNonNull(command)) {
+        notes.add("the replicas will no longer run their " + command);
+      }
+    }
     if (!cluster.isSynchronous()) {
       notes.add(
           "commits will wait for a standby. To keep asynchronous replication, run afterwards: regent"

@@ -175,7 +175,7 @@ public record AddMember(Host host) {
                 "--management-port=" + ports.http(),
                 "--postgres-port=" + ports.postgres());
     if (!add.succeeded()) {
-      throw new SetupException(add.errors().strip().replaceFirst("^regent: ", ""));
+      throw new SetupException(add.reason());
     }
     host.say("%s is a member.", added.name());
   }

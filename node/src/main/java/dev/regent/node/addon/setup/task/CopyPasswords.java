@@ -55,7 +55,7 @@ public record CopyPasswords(Host host) {
     Programs.Result applied = host.programs().run("regent", "passwords");
     if (!applied.succeeded() && applied.text().isEmpty()) {
       throw new SetupException(
-          "no file was copied, because regent passwords failed: %s", reason(applied));
+          "no file was copied, because regent passwords failed: %s", applied.reason());
     }
     host.say("%s", applied.text());
     List<String> missed = new ArrayList<>();
@@ -63,7 +63,7 @@ public record CopyPasswords(Host host) {
       String member = row.path("member").asText();
       Programs.Result copy =
           ssh(row.path("host").asText(), new Request(settings.cluster(), member, files));
-      host.say("%s: %s", member, copy.succeeded() ? copy.text() : reason(copy));
+      host.say("%s: %s", member, copy.succeeded() ? copy.text() : copy.reason());
       if (!copy.succeeded()) {
         missed.add(member);
       }
@@ -76,7 +76,7 @@ public record CopyPasswords(Host host) {
           String.join(", ", missed), settings.postgres().secrets());
     }
     if (!applied.succeeded()) {
-      throw new SetupException("the files were copied, but %s", reason(applied));
+      throw new SetupException("the files were copied, but %s", applied.reason());
     }
   }
 
@@ -100,10 +100,6 @@ public record CopyPasswords(Host host) {
         .run(
             List.of("ssh", "-o", "ConnectTimeout=10", "--", machine, "regent", "setup", RECEIVE),
             new String(new ObjectMapper().writeValueAsBytes(request), StandardCharsets.ISO_8859_1));
-  }
-
-  private static String reason(Programs.Result result) {
-    return result.errors().strip().replaceFirst("(?m)^regent( setup)?: ", "");
   }
 
   /** Runs on each other data member, and replaces the files that differ from the primary's. */

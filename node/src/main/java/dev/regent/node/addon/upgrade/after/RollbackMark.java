@@ -6,15 +6,13 @@ import dev.regent.node.database.directory.CopyFile;
 import dev.regent.node.database.sql.PersistentSession;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.wal.Timelines;
-import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Mark;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -102,23 +100,24 @@ public final class RollbackMark {
   }
 
   void clear() throws IOException {
-    Durable.delete(data.resolve(NAME));
+    new Mark(data, NAME).remove();
   }
 
   private static void write(Path directory, Copy copy) throws IOException {
     int timeline = new Timelines(directory).next(1);
-    Durable.write(directory.resolve(NAME), "%s\n%d\n".formatted(copy, timeline));
+    new Mark(directory, NAME).set("%s\n%d\n".formatted(copy, timeline));
   }
 
   /** Returns the file's lines; empty if the file is missing or belongs to another directory. */
   private List<String> lines() throws IOException {
-    try {
-      List<String> lines = Files.readAllLines(data.resolve(NAME));
-      Optional<String> own = new CopyFile(me, data).read().map(Copy::toString);
-      return lines.size() == 2 && own.equals(Optional.of(lines.getFirst())) ? lines : List.of();
-    } catch (NoSuchFileException e) {
-      return List.of();
-    }
+    List<String> lines = new Mark(data, NAME).text().orElse("").lines().toList();
+    boolean isOwn =
+        lines.size() == 2
+            && new CopyFile(me, data)
+                .read()
+                .map(Copy::toString)
+                .equals(Optional.of(lines.getFirst()));
+    return isOwn ? lines : List.of();
   }
 
   private boolean belongsTo(Optional<String> systemId) throws InterruptedException {

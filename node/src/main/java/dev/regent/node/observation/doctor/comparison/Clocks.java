@@ -14,8 +14,8 @@ public final class Clocks implements Comparison {
   private static final Duration TOLERATED = Duration.ofSeconds(1);
 
   @Override
-  public List<Finding> findings(List<Answer> answers) {
-    List<Answer> skewed = answers.stream().filter(it -> isLarge(skew(it))).toList();
+  public List<Finding> findings(List<TimedReport> answers) {
+    List<TimedReport> skewed = answers.stream().filter(it -> isLarge(skew(it))).toList();
     LongSummaryStatistics skews = skewed.stream().mapToLong(Clocks::skew).summaryStatistics();
     // If most members agree with each other, the clock that this command uses is the wrong one.
     if (2 * skewed.size() > answers.size()
@@ -31,7 +31,7 @@ public final class Clocks implements Comparison {
         .toList();
   }
 
-  private static Finding finding(Answer answer, long skewMillis, String reference) {
+  private static Finding finding(TimedReport answer, long skewMillis, String reference) {
     return Finding.warning(
             ProblemCode.CLOCK_SKEW,
             "its clock differs by %d s from %s".formatted(Math.abs(skewMillis) / 1000, reference),
@@ -47,7 +47,7 @@ public final class Clocks implements Comparison {
    * Returns by how many milliseconds the member's clock is at least ahead, or behind if negative.
    * The member read its clock at an unknown time between the request and the response.
    */
-  private static long skew(Answer answer) {
+  private static long skew(TimedReport answer) {
     long clock = answer.report().clockMillis();
     return Math.max(0, clock - answer.cameMillis()) + Math.min(0, clock - answer.askedMillis());
   }

@@ -7,5 +7,5 @@ import java.util.List;
 @FunctionalInterface
 public interface Comparison {
 
-  List<Finding> findings(List<Answer> answers);
+  List<Finding> findings(List<TimedReport> answers);
 }

@@ -13,9 +13,12 @@ import java.util.stream.Collectors;
  */
 public final class DifferentArchitectures implements Comparison {
   @Override
-  public List<Finding> findings(List<Answer> answers) {
+  public List<Finding> findings(List<TimedReport> answers) {
     List<Report> reports =
-        answers.stream().map(Answer::report).filter(it -> !architecture(it).isEmpty()).toList();
+        answers.stream()
+            .map(TimedReport::report)
+            .filter(it -> !architecture(it).isEmpty())
+            .toList();
     if (reports.stream().map(DifferentArchitectures::hasSignedChar).distinct().count() < 2) {
       return List.of();
     }

@@ -10,9 +10,12 @@ import java.util.Map;
 /** Finds a member that has no certificate authority in common with at least half of the members. */
 public final class DifferentAuthorities implements Comparison {
   @Override
-  public List<Finding> findings(List<Answer> answers) {
+  public List<Finding> findings(List<TimedReport> answers) {
     List<Report> reports =
-        answers.stream().map(Answer::report).filter(it -> !it.authorities().isEmpty()).toList();
+        answers.stream()
+            .map(TimedReport::report)
+            .filter(it -> !it.authorities().isEmpty())
+            .toList();
     return reports.stream()
         .filter(report -> 2 * strangers(report, reports).size() >= reports.size())
         .map(report -> finding(report, strangers(report, reports)))

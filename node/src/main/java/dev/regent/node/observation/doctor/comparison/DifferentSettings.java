@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
  */
 public final class DifferentSettings implements Comparison {
   @Override
-  public List<Finding> findings(List<Answer> answers) {
-    List<Report> reports = answers.stream().map(Answer::report).toList();
+  public List<Finding> findings(List<TimedReport> answers) {
+    List<Report> reports = answers.stream().map(TimedReport::report).toList();
     return reports.stream()
         .flatMap(report -> report.settings().keySet().stream())
         .distinct()

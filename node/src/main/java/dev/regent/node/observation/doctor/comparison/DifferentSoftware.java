@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
  */
 public final class DifferentSoftware implements Comparison {
   @Override
-  public List<Finding> findings(List<Answer> answers) {
+  public List<Finding> findings(List<TimedReport> answers) {
     List<Report> reports =
         answers.stream()
-            .map(Answer::report)
+            .map(TimedReport::report)
             .filter(report -> !report.installed().isEmpty())
             .toList();
     String different =

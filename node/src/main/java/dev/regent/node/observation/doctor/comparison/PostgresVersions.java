@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 /** Finds differing PostgreSQL versions: a standby with an older minor version lacks bug fixes. */
 public final class PostgresVersions implements Comparison {
   @Override
-  public List<Finding> findings(List<Answer> answers) {
+  public List<Finding> findings(List<TimedReport> answers) {
     List<Report> data =
-        answers.stream().map(Answer::report).filter(it -> !it.postgres().isEmpty()).toList();
+        answers.stream().map(TimedReport::report).filter(it -> !it.postgres().isEmpty()).toList();
     if (data.stream().map(Report::postgres).distinct().count() < 2) {
       return List.of();
     }

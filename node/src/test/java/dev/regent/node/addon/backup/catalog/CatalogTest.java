@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Test;
 /** Chooses backups and timelines in a model of an archive. Times are in seconds. */
 class CatalogTest {
   private static final int SIZE = 100;
-  private static final DatabaseSystem OLD = new DatabaseSystem("1", 17);
-  private static final DatabaseSystem NEW = new DatabaseSystem("2", 18);
+  private static final ArchivedSystem OLD = new ArchivedSystem("1", 17);
+  private static final ArchivedSystem NEW = new ArchivedSystem("2", 18);
 
-  private final Map<DatabaseSystem, WalFiles> files = new HashMap<>();
+  private final Map<ArchivedSystem, WalFiles> files = new HashMap<>();
   private final Map<List<Object>, Timeline> timelines = new HashMap<>();
   private final List<Backup> backups = new ArrayList<>();
   private int archiveId = 1;
@@ -74,7 +74,7 @@ class CatalogTest {
         .isTrue();
   }
 
-  private static Optional<ClusterState> promoted(DatabaseSystem system, int timeline, long lsn) {
+  private static Optional<ClusterState> promoted(ArchivedSystem system, int timeline, long lsn) {
     MemberId primary = new MemberId("p");
     return Optional.of(
         ClusterState.founding(primary, Voters.of(List.of(primary)))
@@ -259,18 +259,18 @@ class CatalogTest {
   private record Entry(Instant time, int promotion) {}
 
   private final class Timeline {
-    final DatabaseSystem system;
+    final ArchivedSystem system;
     final int number;
     final TreeMap<Long, Entry> records = new TreeMap<>();
     String history = "";
 
-    Timeline(DatabaseSystem system, int number) {
+    Timeline(ArchivedSystem system, int number) {
       this.system = system;
       this.number = number;
       timelines.put(List.of(system, number), this);
     }
 
-    Timeline(DatabaseSystem system, int number, long promotedAt) {
+    Timeline(ArchivedSystem system, int number, long promotedAt) {
       this(system, number);
       records.put(1L, new Entry(Instant.ofEpochSecond(promotedAt), number));
     }
@@ -329,13 +329,13 @@ class CatalogTest {
 
   private final class Model implements WalArchive {
     @Override
-    public String history(DatabaseSystem system, int timeline) {
+    public String history(ArchivedSystem system, int timeline) {
       return Objects.requireNonNull(timelines.get(List.of(system, timeline))).history;
     }
 
     @Override
     public SegmentSummary summary(
-        DatabaseSystem system, WalSegment segment, Lsn before, Instant target) {
+        ArchivedSystem system, WalSegment segment, Lsn before, Instant target) {
       reads++;
       assertThat(
               Objects.requireNonNull(files.get(system)).has(segment.timeline(), segment.number()))

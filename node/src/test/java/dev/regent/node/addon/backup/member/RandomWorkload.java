@@ -8,9 +8,9 @@ import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -237,12 +237,8 @@ final class RandomWorkload implements AutoCloseable {
     log.add("failover");
     String end = primary.member.superuserText("select pg_current_wal_flush_lsn()");
     String hasAll = "select pg_last_wal_replay_lsn() >= '%s'".formatted(end);
-    assertThat(
-            Polling.until(
-                TIMEOUT,
-                Duration.ofMillis(20),
-                () -> standby.member.superuserText(hasAll).equals("t")))
-        .isTrue();
+    new Await(Duration.ofMillis(20))
+        .until(TIMEOUT, () -> standby.member.superuserText(hasAll).equals("t"));
     BackedUp old = primary;
     old.member.ask("kill", old.member.postgres.server().kill());
     open.forEach(Session::abort);

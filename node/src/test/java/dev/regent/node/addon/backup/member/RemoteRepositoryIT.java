@@ -14,12 +14,12 @@ import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.restore.Dump;
 import dev.regent.node.database.config.ArchiveCommand;
 import dev.regent.node.network.tls.TestCertificates;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.node.runtime.Output;
 import dev.regent.node.runtime.RunningProgram;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -182,7 +182,7 @@ class RemoteRepositoryIT {
   }
 
   private static void awaitPort(String host, int port) throws Exception {
-    assertThat(Polling.until(TIMEOUT, POLL_INTERVAL, () -> listens(host, port))).isTrue();
+    new Await(POLL_INTERVAL).until(TIMEOUT, () -> listens(host, port));
   }
 
   private static boolean listens(String host, int port) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.backup.BackedUp;
+import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.Backup;
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.database.directory.ControlFile;
@@ -63,7 +63,7 @@ class RepositoryWatchIT {
       // After regent upgrade --back or regent restore --undo, the cluster has had both systems.
       assertThat(problems(one, List.of(systemId(two)))).isEmpty();
       assertThat(one.repository.stanza().systems().values())
-          .extracting(DatabaseSystem::id)
+          .extracting(ArchivedSystem::id)
           .containsExactly(systemId(one), systemId(two), systemId(one));
 
       one.archiveNow();

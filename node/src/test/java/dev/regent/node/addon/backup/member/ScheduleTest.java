@@ -2,11 +2,11 @@ package dev.regent.node.addon.backup.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Backup.Verification;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.Catalog;
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
 import dev.regent.node.addon.backup.catalog.SegmentSummary;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.catalog.WalArchive;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
-  private static final DatabaseSystem SYSTEM = new DatabaseSystem("1", 17);
+  private static final ArchivedSystem SYSTEM = new ArchivedSystem("1", 17);
   private static final Duration WEEK = Duration.ofDays(7);
   private static final Schedule DAILY =
       new Schedule(
@@ -49,7 +49,7 @@ class ScheduleTest {
 
   @Test
   void theFirstBackupOfADatabaseIsImmediateAndExpiresNothing() {
-    DatabaseSystem upgraded = new DatabaseSystem("2", 18);
+    ArchivedSystem upgraded = new ArchivedSystem("2", 18);
 
     assertThat(due(stanza(SYSTEM), "01T12:00")).isEqualTo(LiveCluster.FULL_IF_MISSING);
     assertThat(due(stanza(upgraded, backup("full", "01T01:05", "")), "01T12:00"))
@@ -87,13 +87,13 @@ class ScheduleTest {
     WalArchive unused =
         new WalArchive() {
           @Override
-          public String history(DatabaseSystem system, int timeline) {
+          public String history(ArchivedSystem system, int timeline) {
             throw new AssertionError();
           }
 
           @Override
           public SegmentSummary summary(
-              DatabaseSystem system, WalSegment segment, Lsn before, Instant target) {
+              ArchivedSystem system, WalSegment segment, Lsn before, Instant target) {
             throw new AssertionError();
           }
         };
@@ -183,7 +183,7 @@ class ScheduleTest {
         .orElse("");
   }
 
-  private static Stanza stanza(DatabaseSystem current, Backup... backups) {
+  private static Stanza stanza(ArchivedSystem current, Backup... backups) {
     return new Stanza(new TreeMap<>(Map.of(1, current)), List.of(backups), 16 << 20);
   }
 

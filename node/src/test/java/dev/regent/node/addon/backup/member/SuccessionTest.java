@@ -2,7 +2,7 @@ package dev.regent.node.addon.backup.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.addon.backup.catalog.DatabaseSystem;
+import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import java.util.List;
 import java.util.Optional;
@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SuccessionTest {
-  private static final DatabaseSystem OWNER = system(100, 17);
-  private static final DatabaseSystem EMPTY = system(200, 18);
-  private static final DatabaseSystem RESTORED = system(300, 17);
+  private static final ArchivedSystem OWNER = system(100, 17);
+  private static final ArchivedSystem EMPTY = system(200, 18);
+  private static final ArchivedSystem RESTORED = system(300, 17);
 
   /** Its identifier is negative as a signed number, like all that are created after 2038. */
-  private static final DatabaseSystem UPGRADED = system(1L << 31, 18);
+  private static final ArchivedSystem UPGRADED = system(1L << 31, 18);
 
   @Test
   void aRestoredDatabaseTakesOverOnlyFromTheSystemThatTheRestoreFound() {
@@ -59,33 +59,33 @@ class SuccessionTest {
     assertThat(restored(RESTORED, OWNER).mayUpgrade(stanza(OWNER, RESTORED, OWNER))).isFalse();
   }
 
-  private static Succession plain(DatabaseSystem own, DatabaseSystem... related) {
+  private static Succession plain(ArchivedSystem own, ArchivedSystem... related) {
     return new Succession(own, Optional.empty(), ids(related)::contains, Optional.empty());
   }
 
   private static Succession restored(
-      DatabaseSystem own, DatabaseSystem takeover, DatabaseSystem... related) {
+      ArchivedSystem own, ArchivedSystem takeover, ArchivedSystem... related) {
     return new Succession(
         own, Optional.of(takeover.id()), ids(related)::contains, Optional.empty());
   }
 
   /** Returns the upgrade of a cluster that has had both its own and a restored database. */
-  private static Succession upgradedFrom(DatabaseSystem former) {
+  private static Succession upgradedFrom(ArchivedSystem former) {
     return new Succession(
         UPGRADED, Optional.empty(), ids(EMPTY, RESTORED)::contains, Optional.of(former.id()));
   }
 
-  private static List<String> ids(DatabaseSystem... systems) {
-    return Stream.of(systems).map(DatabaseSystem::id).toList();
+  private static List<String> ids(ArchivedSystem... systems) {
+    return Stream.of(systems).map(ArchivedSystem::id).toList();
   }
 
-  private static DatabaseSystem system(long createdAt, int major) {
-    return new DatabaseSystem(Long.toUnsignedString(createdAt << 32), major);
+  private static ArchivedSystem system(long createdAt, int major) {
+    return new ArchivedSystem(Long.toUnsignedString(createdAt << 32), major);
   }
 
-  private static Stanza stanza(DatabaseSystem... history) {
-    TreeMap<Integer, DatabaseSystem> systems = new TreeMap<>();
-    for (DatabaseSystem system : history) {
+  private static Stanza stanza(ArchivedSystem... history) {
+    TreeMap<Integer, ArchivedSystem> systems = new TreeMap<>();
+    for (ArchivedSystem system : history) {
       systems.put(systems.size() + 1, system);
     }
     return new Stanza(systems, List.of(), 16 << 20);

@@ -1,20 +1,19 @@
 package dev.regent.node.addon.backup.member;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.database.directory.ControlFile;
 import dev.regent.node.database.wal.ArchiveStatus;
 import dev.regent.node.observation.status.Statuses;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 
 /** The repository watch of a member without a node. */
 final class Watched {
@@ -68,15 +67,12 @@ final class Watched {
   }
 
   /** Waits until the condition holds, and wakes the archiver, which pauses after failures. */
-  void awaitArchiver(Polling.Condition condition) throws Exception {
-    assertThat(
-            Polling.until(
-                Duration.ofMinutes(3),
-                Duration.ofMillis(200),
-                () ->
-                    on.member.superuserText("select pg_reload_conf()").equals("t")
-                        && condition.holds()))
-        .isTrue();
+  void awaitArchiver(Callable<Boolean> condition) throws Exception {
+    new Await(Duration.ofMillis(200))
+        .until(
+            Duration.ofMinutes(3),
+            () ->
+                on.member.superuserText("select pg_reload_conf()").equals("t") && condition.call());
   }
 
   int waitingFiles() throws Exception {

@@ -8,9 +8,9 @@ import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.restore.Verifier;
 import dev.regent.node.database.programs.Processes;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +19,7 @@ import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -172,11 +173,11 @@ class BackupFaultsIT {
       Path uploading = Files.move(file, folder.resolve("uploading"));
       FutureTask<Catalog> catalog = new FutureTask<>(one.repository::catalog);
       Thread reader = Thread.ofPlatform().start(catalog);
-      Polling.Condition isPausing =
+      Callable<Boolean> isPausing =
           () ->
               Stream.of(reader.getStackTrace()).anyMatch(it -> it.getMethodName().equals("sleep"));
 
-      assertThat(Polling.until(Duration.ofMinutes(2), Duration.ofMillis(10), isPausing)).isTrue();
+      new Await(Duration.ofMillis(10)).until(Duration.ofMinutes(2), isPausing);
       Files.move(uploading, file);
       assertThat(catalog.get().reachesEnd()).isTrue();
     }

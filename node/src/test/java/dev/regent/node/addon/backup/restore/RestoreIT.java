@@ -39,7 +39,7 @@ class RestoreIT {
   @TempDir Path folder;
 
   @Test
-  @Area(Area.CORE)
+  @Area(Area.VERIFY)
   void restoresExactlyTheRowsOfATimeAcrossAFailoverAndARaisedLimit() throws Exception {
     String raised =
         "backup.repository = \"%s\", postgres.settings.max_connections = 200"

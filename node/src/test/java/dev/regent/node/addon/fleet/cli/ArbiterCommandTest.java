@@ -18,15 +18,15 @@ class ArbiterCommandTest {
   @TempDir private Path folder;
 
   private String refusal() {
-    StringWriter said = new StringWriter();
+    StringWriter output = new StringWriter();
     CommandLine command =
         new CommandLine(
             new ArbiterCommand(
                 (clusters, page) -> {
                   throw new IOException("another process has it");
                 }));
-    assertThat(command.setErr(new PrintWriter(said)).execute(folder.toString())).isOne();
-    return said.toString();
+    assertThat(command.setErr(new PrintWriter(output)).execute(folder.toString())).isOne();
+    return output.toString();
   }
 
   @Test

@@ -16,6 +16,7 @@ import dev.regent.protocol.messages.Reply;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -24,6 +25,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -157,11 +159,7 @@ class ClusterSupervisorIT {
   }
 
   private static void await(BooleanSupplier condition) throws InterruptedException {
-    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).isLessThan(end);
-      Thread.sleep(20);
-    }
+    new Await(Duration.ofMillis(20)).until(Duration.ofMinutes(MINUTES), condition::getAsBoolean);
   }
 
   private String trouble(String cluster) {

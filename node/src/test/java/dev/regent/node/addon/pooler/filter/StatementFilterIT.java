@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.pooler.filter.WireClient.Answer;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -83,8 +83,7 @@ class StatementFilterIT {
                     }));
     server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     socket = UnixDomainSocketAddress.of(folder.resolve(FilterSettings.SOCKET));
-    assertThat(Polling.until(Duration.ofMinutes(2), Duration.ofMillis(10), () -> canLogIn()))
-        .isTrue();
+    new Await(Duration.ofMillis(10)).until(Duration.ofMinutes(2), () -> canLogIn());
   }
 
   private static boolean canLogIn() {

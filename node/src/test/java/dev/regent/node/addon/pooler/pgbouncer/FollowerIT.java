@@ -11,6 +11,7 @@ import dev.regent.node.postgres.TestMember;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.File;
 import java.io.IOException;
@@ -36,7 +37,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -462,10 +462,6 @@ class FollowerIT {
   }
 
   private static void await(Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.call()) {
-      assertThat(System.nanoTime()).isLessThan(deadline);
-      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-    }
+    new Await().until(TIMEOUT, condition);
   }
 }

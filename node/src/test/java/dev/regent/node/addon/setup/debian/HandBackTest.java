@@ -135,6 +135,6 @@ class HandBackTest {
 
     handBack(data);
 
-    assertThat(machine.said.getLast()).contains("no longer exists");
+    assertThat(machine.printed.getLast()).contains("no longer exists");
   }
 }

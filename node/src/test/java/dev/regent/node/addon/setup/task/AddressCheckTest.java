@@ -28,20 +28,20 @@ class AddressCheckTest {
   void anyAddressOfANameMayBeTheMachinesOwn() throws IOException {
     machine.names.put("pg-1", List.of(PUBLIC, "192.0.2.1"));
     assertThat(check("pg-1")).isEqualTo("pg-1");
-    assertThat(machine.said).isEmpty();
+    assertThat(machine.printed).isEmpty();
   }
 
   @Test
   void nameThatDebianMapsToLoopbackIsAccepted() throws IOException {
     machine.names.put("pg-1", List.of("127.0.1.1"));
     assertThat(check("pg-1")).isEqualTo("pg-1");
-    assertThat(machine.said).singleElement().asString().contains("127.0.1.1", "/etc/hosts");
+    assertThat(machine.printed).singleElement().asString().contains("127.0.1.1", "/etc/hosts");
   }
 
   @Test
   void addressOfAnotherNetworkIsTakenForNat() throws IOException {
     assertThat(check(PUBLIC, "203.0.113.2")).isEqualTo("localhost");
-    assertThat(machine.said)
+    assertThat(machine.printed)
         .singleElement()
         .asString()
         .contains("NAT must forward it to 192.0.2.1");

@@ -72,7 +72,7 @@ class CopyPasswordsTest {
         (command, input) ->
             command.getFirst().equals("ssh") ? ssh(command, input) : primary.run(command, input);
     new CopyPasswords(
-            new Host(primary.root, programs, primary, Map.of(), List.of(), primary.said::add))
+            new Host(primary.root, programs, primary, Map.of(), List.of(), primary.printed::add))
         .send();
   }
 
@@ -83,7 +83,7 @@ class CopyPasswordsTest {
     }
     try {
       receive(machine, input);
-      return new Programs.Result(command, 0, machine.said.getLast(), "");
+      return new Programs.Result(command, 0, machine.printed.getLast(), "");
     } catch (SetupException e) {
       return new Programs.Result(command, 1, "", "regent setup: " + e.getMessage());
     }
@@ -98,7 +98,8 @@ class CopyPasswordsTest {
   void aMachineThatWasDownIsNamedAndGetsThePasswordsFromTheRepeatedCommand() throws IOException {
     reachable.remove("192.0.2.2");
     assertThatThrownBy(this::send).hasMessageContaining("not copied to pg-2. ");
-    assertThat(primary.said).contains("pg-2: ssh: No route to host", "pg-3: the files are updated");
+    assertThat(primary.printed)
+        .contains("pg-2: ssh: No route to host", "pg-3: the files are updated");
     assertThat(third.read(APP)).isEqualTo(NEW);
 
     reachable.put("192.0.2.2", second);
@@ -138,7 +139,7 @@ class CopyPasswordsTest {
 
     assertThatThrownBy(this::send).hasMessageContaining("not copied to pg-2, pg-3. ");
 
-    assertThat(String.join("\n", primary.said))
+    assertThat(String.join("\n", primary.printed))
         .contains("pg-2: the machine at this address is the member pg-3", "update that file");
     assertThat(third.read(APP)).isEqualTo("old");
   }

@@ -87,12 +87,12 @@ class ServerSearchTest {
     machine.outputs.put("systemctl show", "/usr/lib/vendor.conf");
     machine.write("etc/postgresql/17/main/environment", "# VARIABLE = value\n");
     checks.ofLogin(server);
-    assertThat(machine.said).isEmpty();
+    assertThat(machine.printed).isEmpty();
 
     machine.outputs.put("systemctl show", "/usr/lib/vendor.conf /etc/limits.conf");
     Path environment = machine.write("etc/postgresql/17/main/environment", "KEY = 'value'\n");
     checks.ofLogin(server);
-    assertThat(machine.said)
+    assertThat(machine.printed)
         .singleElement()
         .asString()
         .startsWith("The unit regent does not read /etc/limits.conf or " + environment);

@@ -108,7 +108,7 @@ class SetupTest {
 
     Map<Path, Object> before = first.snapshot();
     create(ports, "arbiter:/srv/backups");
-    assertThat(first.said.getLast()).endsWith(Host.UNCHANGED);
+    assertThat(first.printed.getLast()).endsWith(Host.UNCHANGED);
     assertThatThrownBy(() -> create(ports, "")).hasMessageContaining("other members or options");
     assertThat(first.snapshot()).isEqualTo(before);
   }
@@ -119,7 +119,7 @@ class SetupTest {
     create(Ports.parse("8355,8356,8626,5433"), "");
     join(first, "pg-1");
 
-    assertThat(first.said)
+    assertThat(first.printed)
         .filteredOn(line -> line.contains("cluster 17/main on port 5432"))
         .hasSize(2)
         .allMatch(line -> line.endsWith("use psql -p 5433."));
@@ -163,7 +163,7 @@ class SetupTest {
 
     first.failing.clear();
     join(first, "pg-1");
-    assertThat(first.said.getLast()).isEqualTo("pg-1 is running.");
+    assertThat(first.printed.getLast()).isEqualTo("pg-1 is running.");
   }
 
   @Test
@@ -186,7 +186,8 @@ class SetupTest {
     assertThat(first.commands)
         .contains("systemctl stop postgresql@17-main")
         .noneMatch(line -> line.startsWith("systemctl start"));
-    assertThat(first.said).noneMatch(line -> line.matches(".*(running again|failed to start).*"));
+    assertThat(first.printed)
+        .noneMatch(line -> line.matches(".*(running again|failed to start).*"));
   }
 
   @Test
@@ -209,7 +210,7 @@ class SetupTest {
     assertThat(data.resolve("PG_VERSION")).exists();
     assertThat(first.root.resolve("etc/regent/application.conf.former")).exists();
     assertThat(first.commands).contains("systemctl disable --now regent");
-    assertThat(first.said)
+    assertThat(first.printed)
         .anyMatch(line -> line.endsWith("its files are kept."))
         .noneMatch(line -> line.contains("undone"));
   }
@@ -240,7 +241,7 @@ class SetupTest {
 
     join(first, "pg-1");
 
-    assertThat(first.said.getLast()).endsWith(Host.UNCHANGED);
+    assertThat(first.printed.getLast()).endsWith(Host.UNCHANGED);
     assertThatThrownBy(() -> join(first, "pg-2")).hasMessageContaining("another bundle");
     assertThat(first.snapshot()).isEqualTo(before);
     assertThat(first.commands).isEmpty();
@@ -249,7 +250,7 @@ class SetupTest {
     new Undo(first.host()).run(Ports.DEFAULT);
     assertThat(first.commands).contains("systemctl disable --now regent");
     new Undo(first.host()).run(Ports.DEFAULT);
-    assertThat(first.said.getLast()).endsWith(Host.UNCHANGED);
+    assertThat(first.printed.getLast()).endsWith(Host.UNCHANGED);
   }
 
   @Test
@@ -278,7 +279,7 @@ class SetupTest {
     join(web, "pooler");
 
     assertThat(web.commands).containsOnlyOnce("systemctl restart regent-pooler");
-    assertThat(web.said.getLast()).isEqualTo(Host.UNCHANGED);
+    assertThat(web.printed.getLast()).isEqualTo(Host.UNCHANGED);
   }
 
   @Test
@@ -305,7 +306,7 @@ class SetupTest {
           {"member": "arbiter", "host": "192.0.2.3"}]}""");
     new AddMember(first.host()).run(third);
 
-    assertThat(first.said.getLast())
+    assertThat(first.printed.getLast())
         .endsWith("{name = \"pg-3\", role = data, host = \"192.0.2.4\"}");
     assertThat(unpacked("pooler").folder().resolve("pooler/members"))
         .as("the addresses that the cluster has recorded")
@@ -342,7 +343,7 @@ class SetupTest {
 
     Files.move(first.root.resolve("root/regent"), folder.resolve("saved"));
     create(Ports.DEFAULT, "");
-    assertThat(first.said.getLast()).endsWith(Host.UNCHANGED);
+    assertThat(first.printed.getLast()).endsWith(Host.UNCHANGED);
     assertThat(first.root.resolve("root/regent")).doesNotExist();
   }
 

@@ -120,7 +120,7 @@ class SupervisorChecksTest {
     assertThatThrownBy(() -> checks().requireNone(false)).hasMessageContaining("--accept-changes");
     checks().requireNone(true);
     checks().blockAll();
-    assertThat(machine.said).isEmpty();
+    assertThat(machine.printed).isEmpty();
 
     machine.write(DATA.substring(1) + "/patroni.dynamic.json", "{}");
     assertRejected("Patroni is running (process 9)");
@@ -174,7 +174,7 @@ class SupervisorChecksTest {
     assertThat(root.resolve(YAML)).doesNotExist();
     assertThat(doctor()).isEmpty();
     guard.explain();
-    assertThat(machine.said.getLast()).contains("rm " + root.resolve(dropIn), "mv ");
+    assertThat(machine.printed.getLast()).contains("rm " + root.resolve(dropIn), "mv ");
 
     patroni(DATA, 5432);
     assertThat(doctor()).singleElement().asString().contains("Patroni is configured");

@@ -88,7 +88,7 @@ class UpgradeCommandTest {
     reports("19.0", "19.0", Optional.of(11_200L));
     arbiterName = "replacement";
 
-    TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
+    TypedCommand run = own.exec(folder, "upgrade", "--to", "19", "--check");
 
     assertThat(run.out()).startsWith("Nothing would stop an upgrade");
   }
@@ -97,7 +97,7 @@ class UpgradeCommandTest {
   void theCheckRehearsesOnTheStandbyAndEstimatesTheDowntime() {
     reports("19.0", "19.0", Optional.of(11_200L));
 
-    TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
+    TypedCommand run = own.exec(folder, "upgrade", "--to", "19", "--check");
 
     assertThat(run.err()).isEmpty();
     assertThat(run.out())
@@ -117,7 +117,7 @@ class UpgradeCommandTest {
   void theCheckPrintsObstaclesBeforeNotes() {
     reports("", "", Optional.empty(), NOTE, OBSTACLE);
 
-    TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
+    TypedCommand run = own.exec(folder, "upgrade", "--to", "19", "--check");
 
     assertThat(run.out())
         .isEqualTo(
@@ -139,7 +139,7 @@ class UpgradeCommandTest {
         """
         {"code": "DATA_DIVERGED", "tone": "bad", "problem": "keeps its data", "meaning": "",
          "remedy": "", "members": ["s"], "details": {}}""";
-    TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
+    TypedCommand run = own.exec(folder, "upgrade", "--to", "19", "--check");
     assertThat(run.err()).isEmpty();
     assertThat(run.out()).contains("s keeps diverged data", "regent reinit s");
     assertThat(run.status()).isEqualTo(1);
@@ -148,7 +148,7 @@ class UpgradeCommandTest {
   @Test
   void theNewVersionHasToBeTheSameOnAll() {
     reports("19.0", "19rc1", Optional.empty());
-    assertThat(own.types(folder, "upgrade", "--to", "19", "--check").out())
+    assertThat(own.exec(folder, "upgrade", "--to", "19", "--check").out())
         .startsWith(
             "p, s: the new version differs: 19.0 on p, 19rc1 on s [UPGRADE_MINOR_VERSION]\n");
   }
@@ -156,7 +156,7 @@ class UpgradeCommandTest {
   @Test
   void theJsonOutputMatchesTheApiDocument() throws IOException {
     reports("19.0", "19.0", Optional.of(11_200L), NOTE);
-    TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check", "--json");
+    TypedCommand run = own.exec(folder, "upgrade", "--to", "19", "--check", "--json");
     ApiDocument.read().describes(new ObjectMapper().readTree(run.out()), "regent-upgrade");
     assertThat(run.status()).isZero();
   }
@@ -164,18 +164,18 @@ class UpgradeCommandTest {
   @Test
   void aMemberThatDoesNotStartTheCheckMakesItFail() {
     answer = "{\"accepted\": false, \"reason\": \"s does not answer\"}";
-    TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
+    TypedCommand run = own.exec(folder, "upgrade", "--to", "19", "--check");
     assertThat(run.out()).contains("it did not start the upgrade check: s does not answer");
     assertThat(run.status()).isEqualTo(1);
   }
 
   @Test
   void anInstalledOrUnknownVersionAndWrongOptionsAreRejected() {
-    assertThat(own.types(folder, "upgrade", "--to", "18", "--check"))
+    assertThat(own.exec(folder, "upgrade", "--to", "18", "--check"))
         .isEqualTo(new TypedCommand(1, "", "regent: p already runs PostgreSQL 18.7\n"));
-    assertThat(own.types(folder, "upgrade", "--to", "99", "--check").status()).isEqualTo(2);
-    assertThat(own.types(folder, "upgrade").status()).isEqualTo(2);
-    assertThat(own.types(folder, "upgrade", "--to", "19", "--accept-data-loss").status())
+    assertThat(own.exec(folder, "upgrade", "--to", "99", "--check").status()).isEqualTo(2);
+    assertThat(own.exec(folder, "upgrade").status()).isEqualTo(2);
+    assertThat(own.exec(folder, "upgrade", "--to", "19", "--accept-data-loss").status())
         .isEqualTo(2);
     assertThat(orders).isEmpty();
   }
@@ -183,7 +183,7 @@ class UpgradeCommandTest {
   @Test
   void anUpgradeDoesNotStartIfTheCheckFindsAnObstacle() {
     reports("19.0", "19.0", Optional.empty(), OBSTACLE);
-    assertThat(own.types(folder, "upgrade", "--to", "19").status()).isEqualTo(1);
+    assertThat(own.exec(folder, "upgrade", "--to", "19").status()).isEqualTo(1);
     assertThat(orders).hasSize(2).allMatch(order -> order.contains("check-upgrade"));
   }
 
@@ -191,7 +191,7 @@ class UpgradeCommandTest {
   void anUpgradeDoesNotStartIfAMemberDoesNotAnswer() {
     reports("19.0", "19.0", Optional.empty());
     arbiter.close();
-    assertThat(own.types(folder, "upgrade", "--to", "19").out())
+    assertThat(own.exec(folder, "upgrade", "--to", "19").out())
         .startsWith("a: it does not answer: ");
     assertThat(orders).noneMatch(order -> order.contains("\"upgrade\""));
   }
@@ -201,7 +201,7 @@ class UpgradeCommandTest {
     reports("19.0", "19.0", Optional.empty());
     onUpgrade = () -> postgres = "19.0";
 
-    TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--within", "60");
+    TypedCommand run = own.exec(folder, "upgrade", "--to", "19", "--within", "60");
 
     assertThat(run.err()).isEmpty();
     assertThat(run.out())
@@ -211,7 +211,7 @@ class UpgradeCommandTest {
     assertThat(orders.getLast())
         .isEqualTo("{\"order\":\"upgrade\",\"version\":19,\"limitMillis\":60000}");
     postgres = "18.7";
-    TypedCommand again = own.types(folder, "upgrade", "--to", "19", "--json");
+    TypedCommand again = own.exec(folder, "upgrade", "--to", "19", "--json");
     ApiDocument.read().describes(new ObjectMapper().readTree(again.out()), "regent-upgrade-done");
   }
 
@@ -220,7 +220,7 @@ class UpgradeCommandTest {
     formerData = "\"s\"";
     other.answers("/regent/rollback", 200, asked -> "{\"logicalSlots\": []}");
     answer = "{\"accepted\": false, \"reason\": \"3 MB of WAL were written\"}";
-    assertThat(own.types(folder, "upgrade", "--back").err())
+    assertThat(own.exec(folder, "upgrade", "--back").err())
         .isEqualTo(
             "regent: 3 MB of WAL were written. To roll back anyway, add --accept-data-loss\n");
     assertThat(orders).containsOnly("{\"order\":\"undo-upgrade\",\"force\":false}");
@@ -230,7 +230,7 @@ class UpgradeCommandTest {
   void finishSucceedsOnceNoMemberKeepsTheFormerData() {
     formerData = "\"s\"";
     onUpgrade = () -> formerData = "";
-    assertThat(own.types(folder, "upgrade", "--finish"))
+    assertThat(own.exec(folder, "upgrade", "--finish"))
         .isEqualTo(
             new TypedCommand(
                 0, "the members are now deleting the data from before the upgrade\n", ""));
@@ -240,14 +240,14 @@ class UpgradeCommandTest {
   @Test
   void noRollbackIsRequestedUnlessTheStandbyConfirmsThatItHasTheOldData() {
     formerData = "\"s\"";
-    assertThat(own.types(folder, "upgrade", "--back", "--accept-data-loss").err())
+    assertThat(own.exec(folder, "upgrade", "--back", "--accept-data-loss").err())
         .contains("nothing was changed", "s does not confirm");
 
     other.answers(
         "/regent/rollback",
         200,
         asked -> "{\"obstacle\": \"no data.former\", \"logicalSlots\": []}");
-    TypedCommand run = own.types(folder, "upgrade", "--back", "--accept-data-loss");
+    TypedCommand run = own.exec(folder, "upgrade", "--back", "--accept-data-loss");
 
     assertThat(run.err()).contains("nothing was changed: s: no data.former");
     assertThat(run.status()).isEqualTo(1);
@@ -265,12 +265,12 @@ class UpgradeCommandTest {
         200,
         asked -> "{\"logicalSlots\": [\"new\"], \"subscriptions\": [\"orders\"]}");
 
-    assertThat(own.types(folder, "upgrade", "--back").err())
+    assertThat(own.exec(folder, "upgrade", "--back").err())
         .contains("slots cdc, new", "subscriptions orders", "--accept-data-loss")
         .contains("written since the upgrade is lost");
     assertThat(orders).isEmpty();
 
-    assertThat(own.types(folder, "upgrade", "--back", "--accept-data-loss").out())
+    assertThat(own.exec(folder, "upgrade", "--back", "--accept-data-loss").out())
         .contains("slots cdc, new");
     assertThat(orders).containsOnly("{\"order\":\"undo-upgrade\",\"force\":true}");
   }
@@ -279,11 +279,11 @@ class UpgradeCommandTest {
   void aProblemIsIgnoredOnlyIfItsCodeIsNamed() {
     reports("19.0", "19.0", Optional.of(700_000L), OBSTACLE);
     String command = "upgrade --to 19 --check --ignore UPGRADE_PACKAGES_MISSING";
-    TypedCommand run = own.types(folder, command.split(" "));
+    TypedCommand run = own.exec(folder, command.split(" "));
     assertThat(run.out()).contains("about 700 s", "--within 1400", "Found 1 problem");
     assertThat(run.status()).isEqualTo(1);
 
-    run = own.types(folder, (command + " --within 1400").split(" "));
+    run = own.exec(folder, (command + " --within 1400").split(" "));
 
     assertThat(run.out()).contains("Ignored because of --ignore:\np, s: PostgreSQL 19 is not");
     assertThat(run.status()).isZero();
@@ -293,7 +293,7 @@ class UpgradeCommandTest {
   void theCheckReportsAnUnfinishedUpgrade() {
     reports("19.0", "19.0", Optional.empty());
     formerData = "\"s\"";
-    assertThat(own.types(folder, "upgrade", "--to", "19", "--check").out())
+    assertThat(own.exec(folder, "upgrade", "--to", "19", "--check").out())
         .contains("[UPGRADE_NOT_FINISHED]", "Found 1 problem");
   }
 
@@ -303,7 +303,7 @@ class UpgradeCommandTest {
     AtomicInteger questions = new AtomicInteger();
     primarySlots = () -> slot(questions.incrementAndGet() < 12 ? "not-copied-yet" : "survives");
 
-    TypedCommand run = own.types(folder, "upgrade", "--to", "19", "--check");
+    TypedCommand run = own.exec(folder, "upgrade", "--to", "19", "--check");
 
     assertThat(run.out()).contains("waiting for a standby to copy", "Nothing would stop");
     assertThat(run.status()).isZero();
@@ -315,7 +315,7 @@ class UpgradeCommandTest {
     primarySlots = () -> slot("not-copied-yet");
     Config impatient = ConfigFactory.parseString("regent.timing.handover = 1s");
 
-    TypedCommand run = own.types(folder, impatient, "upgrade", "--to", "19", "--check");
+    TypedCommand run = own.exec(folder, impatient, "upgrade", "--to", "19", "--check");
 
     assertThat(run.out()).contains("would lose them: cdc [UPGRADE_LOGICAL_SLOTS]");
     assertThat(run.status()).isEqualTo(1);

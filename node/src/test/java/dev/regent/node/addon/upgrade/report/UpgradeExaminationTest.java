@@ -7,6 +7,7 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -74,9 +75,7 @@ class UpgradeExaminationTest {
   }
 
   private static UpgradeReport ended(UpgradeExamination examination) {
-    while (!examination.now().done()) {
-      Thread.onSpinWait();
-    }
+    new Await(Duration.ofMillis(5)).until(Duration.ofMinutes(1), () -> examination.now().done());
     return examination.now();
   }
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +17,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Area("upgrade")
 class FirstWriteIT {
   private static final Duration SOON = Duration.ofSeconds(60);
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** The last table has empty pages at its end, which vacuum cuts off in a transaction. */
   private static final String DATA =
@@ -167,7 +168,7 @@ class FirstWriteIT {
     }
   }
 
-  private static void until(String what, Polling.Condition condition) throws Exception {
-    assertThat(Polling.until(SOON, LOOK, condition)).as(what).isTrue();
+  private static void until(String what, Callable<Boolean> condition) throws Exception {
+    new Await(POLL_INTERVAL).until(what, SOON, condition);
   }
 }

@@ -8,11 +8,11 @@ import dev.regent.node.addon.upgrade.after.RemainingWork;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.postgres.Binaries;
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +60,7 @@ class MajorUpgradeIT {
   }
 
   @Test
-  @Area(Area.CORE)
+  @Area(Area.VERIFY)
   void anUpgradedPrimaryServesAndItsStandbyClonesItAndCanRollBack() throws Exception {
     try (TestMember one = TestMember.ofVersion(OLD, "one", folder).asFirstPrimary()) {
       one.app("create table t as select n, md5(n::text) as text from generate_series(1, 1000) n");
@@ -84,9 +84,9 @@ class MajorUpgradeIT {
         assertThat(two.appText("select count(*) from t")).isEqualTo("1002");
         assertThat(two.copy()).isNotEqualTo(former);
         one.ask("keep", one.postgres.runMaintenance());
-        assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> !Files.exists(mark(one))))
-            .as("extensions and statistics are up to date")
-            .isTrue();
+        new Await(Duration.ofMillis(50))
+            .until(
+                "extensions and statistics are up to date", SOON, () -> !Files.exists(mark(one)));
 
         two.ask("kill", two.postgres.server().kill());
         two.ask("go back", two.postgres.directory().useFormer());
@@ -122,8 +122,7 @@ class MajorUpgradeIT {
       one.promote(new Epoch(2));
       one.postgres.server().admitInside(true);
       one.ask("keep", one.postgres.runMaintenance());
-      assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> !Files.exists(mark(one))))
-          .isTrue();
+      new Await(Duration.ofMillis(50)).until(SOON, () -> !Files.exists(mark(one)));
 
       try (Session session = one.superuser()) {
         assertThat(session.text("select extversion from pg_extension where extname = 'citext'"))
@@ -173,8 +172,7 @@ class MajorUpgradeIT {
       one.ask("keep, which deletes the old copy", one.postgres.runMaintenance());
 
       assertThat(one.appText("select n from t")).isEqualTo("7");
-      assertThat(Polling.until(SOON, Duration.ofMillis(50), () -> files(disk).size() == 1))
-          .isTrue();
+      new Await(Duration.ofMillis(50)).until(SOON, () -> files(disk).size() == 1);
       assertThat(Files.readSymbolicLink(data)).isEqualTo(folder.resolve("linked"));
       assertThat(files(disk)).as("the old WAL is gone").containsExactly(wal(data));
       assertThat(files(space)).singleElement().asString().contains("PG_" + NEXT);

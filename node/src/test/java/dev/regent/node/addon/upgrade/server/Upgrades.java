@@ -1,13 +1,11 @@
 package dev.regent.node.addon.upgrade.server;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
+import dev.regent.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -46,6 +44,6 @@ final class Upgrades {
   }
 
   static void await(String what, Callable<Boolean> condition) throws Exception {
-    assertThat(Polling.until(TIMEOUT, Duration.ofMillis(10), condition::call)).as(what).isTrue();
+    new Await(Duration.ofMillis(10)).until(what, TIMEOUT, condition);
   }
 }

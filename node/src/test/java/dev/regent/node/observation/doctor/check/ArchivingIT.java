@@ -3,10 +3,10 @@ package dev.regent.node.observation.doctor.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.postgres.TestMember;
-import dev.regent.node.postgres.process.Polling;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,10 +31,8 @@ class ArchivingIT {
           new Archiving(
               one.postgres.diagnostics()::walUsage, TIMEOUT, one.settings.dataDirectory());
 
-      Polling.until(
-          TIMEOUT,
-          Duration.ofMillis(100),
-          () -> remedy(check).filter(it -> it.contains("cp:")).isPresent());
+      new Await(Duration.ofMillis(100))
+          .holdsWithin(TIMEOUT, () -> remedy(check).filter(it -> it.contains("cp:")).isPresent());
 
       assertThat(remedy(check).orElseThrow())
           .contains("exit status 1: cp:", "/no such folder/", "No such file or directory");

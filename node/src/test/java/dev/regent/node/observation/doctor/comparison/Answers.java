@@ -11,20 +11,20 @@ final class Answers {
 
   private Answers() {}
 
-  static Answer of(String member, String postgres, Map<String, String> settings) {
+  static TimedReport of(String member, String postgres, Map<String, String> settings) {
     return at(new Report(member, ASKED, postgres, settings, Map.of(), List.of()));
   }
 
   /** Returns the report of a data member with these software versions. */
-  static Answer having(String member, Map<String, String> installed) {
+  static TimedReport having(String member, Map<String, String> installed) {
     return at(new Report(member, ASKED, "17.9", Map.of(), installed, List.of()));
   }
 
-  static Answer withClock(String member, long millis) {
+  static TimedReport withClock(String member, long millis) {
     return at(new Report(member, millis, "", Map.of(), Map.of(), List.of()));
   }
 
-  private static Answer at(Report report) {
-    return new Answer(report, ASKED, ASKED + 1000);
+  private static TimedReport at(Report report) {
+    return new TimedReport(report, ASKED, ASKED + 1000);
   }
 }

@@ -21,7 +21,7 @@ class ClocksTest {
   @ParameterizedTest
   @CsvSource({"0, 60000", "-60000, 0"})
   void theOddClockIsReportedWhereverTheCommandRuns(long ofMajority, long ofArbiter) {
-    List<Answer> answers =
+    List<TimedReport> answers =
         List.of(
             Answers.withClock("pg-1", Answers.ASKED + ofMajority),
             Answers.withClock("pg-2", Answers.ASKED + ofMajority),

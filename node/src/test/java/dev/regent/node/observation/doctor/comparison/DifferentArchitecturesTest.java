@@ -9,13 +9,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DifferentArchitecturesTest {
-  private static Answer on(String member, String architecture) {
+  private static TimedReport on(String member, String architecture) {
     return Answers.having(member, Map.of(Report.ARCHITECTURE, architecture));
   }
 
   @Test
   void x86AndArmAreOneFinding() {
-    List<Answer> answers = List.of(on("pg-1", "x86_64"), on("pg-2", "aarch64"));
+    List<TimedReport> answers = List.of(on("pg-1", "x86_64"), on("pg-2", "aarch64"));
 
     assertThat(new DifferentArchitectures().findings(answers))
         .extracting(Finding::problem)
@@ -27,7 +27,7 @@ class DifferentArchitecturesTest {
 
   @Test
   void architecturesThatSortAlikeAndArbitersAreNoProblem() {
-    List<Answer> answers =
+    List<TimedReport> answers =
         List.of(
             on("pg-1", "powerpc64le"), on("pg-2", "aarch64"), Answers.having("arbiter", Map.of()));
 

@@ -8,19 +8,19 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DifferentSettingsTest {
-  private static final Answer ARBITER = Answers.of("arbiter", "", Map.of("lease", "1s"));
+  private static final TimedReport ARBITER = Answers.of("arbiter", "", Map.of("lease", "1s"));
 
   @Test
   void postgresSettingsThatAnArbiterLacksAreNotDifferences() {
-    Answer data = Answers.of("pg-1", "17.9", Map.of("lease", "1s", "work_mem", "8MB"));
+    TimedReport data = Answers.of("pg-1", "17.9", Map.of("lease", "1s", "work_mem", "8MB"));
 
     assertThat(new DifferentSettings().findings(List.of(ARBITER, data))).isEmpty();
   }
 
   @Test
   void settingsThatDifferInTheSameWayAreOneFinding() {
-    Answer one = Answers.of("pg-1", "17.9", Map.of("lease", "2s", "work_mem", "8MB"));
-    Answer other = Answers.of("pg-2", "17.9", Map.of("lease", "1s", "a", "1"));
+    TimedReport one = Answers.of("pg-1", "17.9", Map.of("lease", "2s", "work_mem", "8MB"));
+    TimedReport other = Answers.of("pg-2", "17.9", Map.of("lease", "1s", "a", "1"));
 
     assertThat(new DifferentSettings().findings(List.of(ARBITER, one, other)))
         .extracting(Finding::problem)

@@ -8,15 +8,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DifferentSoftwareTest {
-  private static final Answer ARBITER = Answers.of("arbiter", "", Map.of());
-  private static final Answer ONE =
+  private static final TimedReport ARBITER = Answers.of("arbiter", "", Map.of());
+  private static final TimedReport ONE =
       Answers.having(
           "pg-1",
           Map.of("extension postgis", "3.5", "shared_preload_libraries", "pg_cron", "ICU", "153"));
 
   @Test
   void versionsAndLibrariesThatDifferAreOneFinding() {
-    Answer other =
+    TimedReport other =
         Answers.having(
             "pg-2",
             Map.of("extension postgis", "3.4", "shared_preload_libraries", "", "ICU", "153"));
@@ -31,8 +31,8 @@ class DifferentSoftwareTest {
   /** A member reports its own missing software, and earlier versions of Regent report none. */
   @Test
   void onlyWhatBothHaveIsCompared() {
-    Answer silent = Answers.having("pg-2", Map.of());
-    Answer without = Answers.having("pg-3", Map.of("ICU", "153"));
+    TimedReport silent = Answers.having("pg-2", Map.of());
+    TimedReport without = Answers.having("pg-3", Map.of("ICU", "153"));
 
     assertThat(new DifferentSoftware().findings(List.of(ARBITER, ONE, silent, without))).isEmpty();
   }

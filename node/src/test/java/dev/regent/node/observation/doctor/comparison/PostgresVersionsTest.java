@@ -8,9 +8,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PostgresVersionsTest {
-  private static final Answer ARBITER = Answers.of("arbiter", "", Map.of());
-  private static final Answer NEWER = Answers.of("pg-1", "17.9", Map.of());
-  private static final Answer OLDER = Answers.of("pg-2", "17.8", Map.of());
+  private static final TimedReport ARBITER = Answers.of("arbiter", "", Map.of());
+  private static final TimedReport NEWER = Answers.of("pg-1", "17.9", Map.of());
+  private static final TimedReport OLDER = Answers.of("pg-2", "17.8", Map.of());
 
   @Test
   void anArbiterIsLeftOutOfTheVersionComparison() {

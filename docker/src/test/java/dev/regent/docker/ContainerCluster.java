@@ -1,9 +1,15 @@
 package dev.regent.docker;
 
+import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.testing.Await;
 import dev.regent.testing.SpeedLimit;
+import dev.regent.testing.cluster.RunningWriter;
+import dev.regent.testing.cluster.TestCluster;
+import dev.regent.testing.cluster.WriterReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,9 +28,7 @@ import java.util.stream.Stream;
  * The cluster of docker-compose.yml, and the faults that the tests inject. Only one can run on a
  * machine.
  */
-public final class Cluster {
-  /** The timeout for events that must happen, but that a busy machine may delay. */
-  public static final Duration TIMEOUT = Duration.ofMinutes(3);
+public final class ContainerCluster implements TestCluster<Member> {
 
   /** This is longer than any test. */
   private static final Duration NEVER = Duration.ofHours(1);
@@ -87,11 +91,11 @@ public final class Cluster {
   }
 
   /** Removes all members and data, so that the test can prepare the volumes. */
-  Cluster empty(CommitLevel commits) {
+  ContainerCluster empty(CommitLevel commits) {
     return empty(Profile.NONE, commits, NEVER);
   }
 
-  private Cluster empty(Profile members, CommitLevel commits, Duration gone) {
+  private ContainerCluster empty(Profile members, CommitLevel commits, Duration gone) {
     down();
     profile = members;
     witnessGone = gone;
@@ -103,13 +107,13 @@ public final class Cluster {
 
   /** Starts the members of an empty cluster, which later tests may reuse. */
   Startup begin() {
-    Startup startup = Startup.measure(compose, await, () -> status().redundant(profile));
+    Startup startup = Startup.measure(compose, await, () -> isRedundant(status()));
     level = Optional.of(wanted);
     return startup;
   }
 
   /** Starts a cluster with commands from the manual. Later tests may reuse it. */
-  Cluster begin(Path folder, String lines) {
+  ContainerCluster begin(Path folder, String lines) {
     type(folder, lines, "");
     awaitRedundant();
     level = Optional.of(wanted);
@@ -127,12 +131,12 @@ public final class Cluster {
   }
 
   /** Returns a redundant cluster: the current one if it is reusable, or else a new one. */
-  public Cluster redundant(CommitLevel commits) {
+  public ContainerCluster redundant(CommitLevel commits) {
     return redundant(commits, NEVER);
   }
 
   /** Returns a redundant cluster in which a witness loses its vote after this time. */
-  Cluster redundant(CommitLevel commits, Duration gone) {
+  ContainerCluster redundant(CommitLevel commits, Duration gone) {
     if (profile != Profile.NONE || level.isEmpty() || !gone.equals(witnessGone)) {
       fresh(Profile.NONE, commits, gone);
     }
@@ -144,7 +148,7 @@ public final class Cluster {
   }
 
   /** Makes the next test start a new cluster. */
-  public void spoil() {
+  public void preventReuse() {
     level = Optional.empty();
   }
 
@@ -211,7 +215,12 @@ public final class Cluster {
             .collect(Collectors.joining(" ")));
   }
 
-  /** Stops them gracefully, as an operator does; returns when they have exited. */
+  @Override
+  public void stop(Member member) {
+    Compose.members("stop", member);
+  }
+
+  /** Stops several members at the same time. */
   public void stop(Member... members) {
     Compose.members("stop", members);
   }
@@ -256,9 +265,19 @@ public final class Cluster {
         .toArray(String[]::new);
   }
 
-  /** Sends SIGKILL to all processes in the containers. */
+  @Override
+  public void kill(Member member) {
+    Compose.members("kill", member);
+  }
+
+  /** Kills several members at the same time. */
   public void kill(Member... members) {
     Compose.members("kill", members);
+  }
+
+  @Override
+  public void start(Member member) {
+    Compose.members("start", member);
   }
 
   public void start(Member... members) {
@@ -266,11 +285,11 @@ public final class Cluster {
   }
 
   /** Freezes all processes in the container. */
-  public void pause(Member member) {
+  public void freeze(Member member) {
     Compose.members("pause", member);
   }
 
-  public void unpause(Member member) {
+  public void thaw(Member member) {
     Compose.members("unpause", member);
   }
 
@@ -316,8 +335,14 @@ public final class Cluster {
   }
 
   /** Queries a member's PostgreSQL as an administrator, whether or not clients have access. */
-  public String ask(Member member, String question) {
-    return exec(member, psql(question)).output().strip();
+  @Override
+  public String sql(Member member, String statements) {
+    return exec(member, psql(statements)).output().strip();
+  }
+
+  @Override
+  public void run(String arguments) {
+    exec(Member.ARBITER, ("regent " + arguments).split(" "));
   }
 
   /** Opens a session that lasts as long as the last of these statements. */
@@ -334,19 +359,36 @@ public final class Cluster {
   }
 
   /** Returns when the member first logged a matching line. All containers share one clock. */
-  Instant said(Member member, Instant since, String pattern) {
+  Instant awaitLogLine(Member member, Instant since, String pattern) {
     return await.present(
         member + " says " + pattern, TIMEOUT, () -> logs().first(member, since, pattern));
   }
 
   /** Checks the database by a ledger that any writer left on the writer's volume. */
-  Report verify(String ledger) {
-    return RunningWriter.verify(compose, ledger);
+  WriterReport verify(String ledger) {
+    return new WriterService(compose).verify(ledger);
   }
 
-  RunningWriter.Plan write() {
-    return new RunningWriter.Plan(
-        compose, await, profile.data().stream().map(Member::writerAddress).toList(), 0);
+  /** Checks the ledger of a finished writer once more. */
+  WriterReport verify(RunningWriter writer) {
+    return verify(writer.errors().toFile().getName());
+  }
+
+  @Override
+  public RunningWriter write() {
+    return writeAndRead(0);
+  }
+
+  RunningWriter writeAndRead(int readers) {
+    return new WriterService(compose)
+        .start(
+            profile.data().stream().map(Member::writerAddress).collect(Collectors.joining(",")),
+            readers);
+  }
+
+  /** Writes only to this address of a member, a proxy or a pooler. */
+  RunningWriter writeTo(String address) {
+    return new WriterService(compose).start(address, 0);
   }
 
   /** Starts a service that is not a member, in the given profile. */
@@ -373,24 +415,15 @@ public final class Cluster {
     return new Client(member, exec(member, "cat", "/run/regent/secrets/app").output().strip());
   }
 
-  /** The status of the members that answer. Takes a second or two when some do not. */
-  public Status status() {
-    return new Status(
-        dev.regent.playground.cluster.Status.ask(
-            client,
-            profile.members().stream()
-                .map(member -> "127.0.0.1:%d".formatted(member.managementPort()))));
+  @Override
+  public Member member(String name) {
+    return Member.named(name);
   }
 
-  /** The member on which clients can write. */
-  public Member primary() {
-    return await.present(
-        "a primary that serves",
-        TIMEOUT,
-        () -> {
-          Status now = status();
-          return now.primary().filter(now::serves);
-        });
+  @Override
+  public Status status() {
+    return Status.ask(
+        client, profile.members().stream().map(member -> "127.0.0.1:" + member.managementPort()));
   }
 
   /** The image that its members run. */
@@ -398,13 +431,18 @@ public final class Cluster {
     return Optional.ofNullable(System.getenv("REGENT_IMAGE")).orElse("regent:latest");
   }
 
+  @Override
   public Status awaitRedundant() {
-    return await
-        .every(REDUNDANCY_POLL_INTERVAL)
-        .present(
-            "the cluster is redundant",
-            TIMEOUT,
-            () -> Optional.of(status()).filter(now -> now.redundant(profile)));
+    return new Await(REDUNDANCY_POLL_INTERVAL)
+        .until("the cluster is redundant", TIMEOUT, this::status, this::isRedundant);
+  }
+
+  private boolean isRedundant(Status now) {
+    return now.served()
+        && profile.dataBut(member(now.primary().orElseThrow())).stream()
+            .map(Member::service)
+            .allMatch(
+                it -> now.canTakeOver(it) && now.row(it).flatMap(MemberRow::lagBytes).isPresent());
   }
 
   /**
@@ -413,19 +451,25 @@ public final class Cluster {
    * only if the limit is enforced.
    */
   ConfiguredLease awaitConfiguredLease(Member primary) {
-    Await slow = await.every(REDUNDANCY_POLL_INTERVAL);
+    Await slow = new Await(REDUNDANCY_POLL_INTERVAL);
     return slow.present(
         "the configured lease",
         TIMEOUT,
         () ->
             Optional.of(new ConfiguredLease(logs(), primary, Instant.now()))
-                .filter(since -> !SpeedLimit.isEnforced() || status().hasConfiguredLease(primary)));
+                .filter(
+                    since -> !SpeedLimit.isEnforced() || hasConfiguredLease(primary.service())));
+  }
+
+  private boolean hasConfiguredLease(String primary) {
+    Status now = status();
+    return now.serves(primary) && now.row(primary).flatMap(MemberRow::longerLease).isEmpty();
   }
 
   /** Waits until every member that answers reports this problem of these members first. */
   void awaitFirstProblem(ProblemCode code, Member... affected) {
     String[] names = Stream.of(affected).map(Member::service).toArray(String[]::new);
-    await("all report %s first".formatted(code), now -> now.all().allReportFirst(code, names));
+    await("all report %s first".formatted(code), now -> now.allReportFirst(code, names));
   }
 
   /**
@@ -441,20 +485,8 @@ public final class Cluster {
     await(
         "each side reports the other first",
         now ->
-            now.all().firstProblems().entrySet().stream().filter(isRight).count()
+            now.firstProblems().entrySet().stream().filter(isRight).count()
                 == profile.members().size());
-  }
-
-  public Status await(String what, Predicate<Status> condition) {
-    return await.present(what, TIMEOUT, () -> Optional.of(status()).filter(condition));
-  }
-
-  void never(String what, Duration during, Predicate<Status> condition) {
-    await.never(what, during, () -> condition.test(status()));
-  }
-
-  Await waiting() {
-    return await;
   }
 
   /** Saves the members' logs. */
@@ -467,7 +499,7 @@ public final class Cluster {
   }
 
   /** Returns the last lines of the members' logs and their status, for a failure report. */
-  String story() {
+  String lastLines() {
     return logs().last(LAST_LINES, profile.members()) + "\n" + status();
   }
 

@@ -8,7 +8,7 @@ import java.time.Instant;
  * @param id PostgreSQL's system identifier
  * @param major the major version of PostgreSQL
  */
-public record DatabaseSystem(String id, int major) {
+public record ArchivedSystem(String id, int major) {
   /** Returns when a system was created, which is the upper 32 bits of its identifier. */
   public static Instant createdAt(String id) {
     return Instant.ofEpochSecond(Long.parseUnsignedLong(id) >>> 32);

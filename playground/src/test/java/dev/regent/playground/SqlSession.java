@@ -14,33 +14,34 @@ import java.sql.Statement;
 import java.util.Optional;
 
 /** A client of one member's PostgreSQL, whether or not that is the primary. */
-final class Client implements AutoCloseable {
+final class SqlSession implements AutoCloseable {
   private final Connection connection;
 
-  private Client(Connection connection) {
+  private SqlSession(Connection connection) {
     this.connection = connection;
   }
 
-  static Client of(Member member, Path passwordFile) throws SQLException {
+  static SqlSession of(Member member, Path passwordFile) throws SQLException {
     return of(member, "app", "app", read(passwordFile));
   }
 
   /** Creates a client that finds the primary through the URL. */
-  static Client by(String url, Path passwordFile) throws SQLException {
-    return new Client(DriverManager.getConnection(url, "app", read(passwordFile)));
+  static SqlSession by(String url, Path passwordFile) throws SQLException {
+    return new SqlSession(DriverManager.getConnection(url, "app", read(passwordFile)));
   }
 
   /** Creates a superuser client. Its password file is next to the application's. */
-  static Client superuser(Member member, String database, Path passwordFile) throws SQLException {
+  static SqlSession superuser(Member member, String database, Path passwordFile)
+      throws SQLException {
     return of(member, database, "postgres", read(passwordFile.resolveSibling("superuser")));
   }
 
-  static Client of(Member member, String database, String user, String password)
+  static SqlSession of(Member member, String database, String user, String password)
       throws SQLException {
     // With a timeout, an unanswered query fails the test instead of hanging it.
     String url =
         "jdbc:postgresql://%s/%s?socketTimeout=180".formatted(member.postgresAddress(), database);
-    return new Client(DriverManager.getConnection(url, user, password));
+    return new SqlSession(DriverManager.getConnection(url, user, password));
   }
 
   private static String read(Path file) {
@@ -51,9 +52,12 @@ final class Client implements AutoCloseable {
     }
   }
 
-  void run(String sql) throws SQLException {
+  /** Returns the first value of the first statement's result, or else an empty string. */
+  String run(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
+      return statement.execute(sql) && statement.getResultSet().next()
+          ? String.valueOf(statement.getResultSet().getString(1))
+          : "";
     }
   }
 

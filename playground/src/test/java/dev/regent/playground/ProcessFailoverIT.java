@@ -6,9 +6,9 @@ import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Members;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.load.Load;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.time.Instant;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
  */
 @OnPlayground(shared = true)
 @Order(1)
-final class FailoverIT {
+final class ProcessFailoverIT {
   private static final int READERS = 3;
 
   @Test
-  void bootstrapCreatesOnePrimaryAndAnInSyncStandby(TestCluster trial) {
-    Status status = trial.redundant();
+  void bootstrapCreatesOnePrimaryAndAnInSyncStandby(ProcessCluster cluster) {
+    Status status = cluster.awaitRedundant();
 
     assertThat(status.primariesServing()).isOne();
     assertThat(status.inSync()).hasSize(1).doesNotContain(status.primary().orElseThrow());
@@ -33,36 +33,37 @@ final class FailoverIT {
   /** While the standby is away, a switchover would lose what it lacks. */
   @Test
   @Area("failover")
-  void writersAndReadersAreServedAfterAKillOfTheStandbyAndThenOfThePrimary(TestCluster trial)
+  void writersAndReadersAreServedAfterAKillOfTheStandbyAndThenOfThePrimary(ProcessCluster cluster)
       throws Exception {
-    Status before = trial.redundant();
-    Member primary = trial.primary();
-    Member standby = trial.standby();
-    try (Load load = trial.writeAndRead(READERS)) {
-      TruthWatch truth = TruthWatch.of(trial.cluster(), load);
+    Status before = cluster.awaitRedundant();
+    Member primary = cluster.primary();
+    Member standby = cluster.standby();
+    try (RunningWriter writer = cluster.writeAndRead(READERS)) {
+      LoadReads.awaitStandby(writer);
+      TruthWatch truth = TruthWatch.of(cluster.processes(), writer);
       Instant alone = Instant.now();
       standby.kill();
-      trial.readsFromPrimary(load);
-      trial.await("the standby was dropped", now -> now.inSync().isEmpty());
-      trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, standby);
-      noSwitchover(new Operator(trial.cluster(), "arbiter"), standby);
+      LoadReads.awaitPrimary(writer);
+      cluster.await("the standby was dropped", now -> now.inSync().isEmpty());
+      cluster.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, standby);
+      noSwitchover(new Operator(cluster.processes(), "arbiter"), standby);
       standby.start();
-      Status again = trial.redundant();
-      trial.readsFromStandby(load);
+      Status again = cluster.awaitRedundant();
+      LoadReads.awaitStandby(writer);
       assertThat(again.primary()).isEqualTo(before.primary());
 
       Instant struck = Instant.now();
       primary.kill();
-      trial.await("another serves", now -> now.servedAfter(again));
-      trial.readsFromPrimary(load);
+      cluster.await("another serves", now -> now.servedAfter(again));
+      LoadReads.awaitPrimary(writer);
       primary.start();
-      Status after = trial.redundant();
-      trial.readsFromStandby(load);
+      Status after = cluster.awaitRedundant();
+      LoadReads.awaitStandby(writer);
       assertThat(after.primary()).contains(standby.name());
       assertThat(after.timeline()).isGreaterThan(again.timeline());
 
       truth.toldAllAlong();
-      Readers readers = Readers.of(trial.nothingLost(load));
+      Readers readers = Readers.of(writer.finish().assertNothingLost());
       assertThat(readers.served())
           .containsOnlyKeys(
               Readers.standby(standby),
@@ -78,35 +79,35 @@ final class FailoverIT {
   }
 
   private static void noSwitchover(Operator operator, Member standby) throws Exception {
-    Outcome named = operator.types("switchover", "--to", standby.name());
+    Outcome named = operator.exec("switchover", "--to", standby.name());
     assertThat(named.status()).isOne();
     assertThat(named.err())
         .contains(standby.name() + " is not in sync: commits that it lacks would be lost");
-    assertThat(operator.types("switchover").err()).contains("no standby is in sync");
-    assertThat(operator.types("switchover", "--to", "arbiter").err()).contains("not a data member");
+    assertThat(operator.exec("switchover").err()).contains("no standby is in sync");
+    assertThat(operator.exec("switchover", "--to", "arbiter").err()).contains("not a data member");
   }
 
   @Test
-  void theClusterRecoversFromAPostgresCrashAndThenFromAHungNode(TestCluster trial)
+  void theClusterRecoversFromAPostgresCrashAndThenFromAHungNode(ProcessCluster cluster)
       throws InterruptedException {
-    Status before = trial.redundant();
-    try (Load load = trial.write()) {
-      TruthWatch truth = TruthWatch.of(trial.cluster(), load);
-      trial.primary().crashPostgres();
-      trial.await("served in a new epoch", now -> now.servedAfter(before));
-      Status crashed = trial.redundant();
+    Status before = cluster.awaitRedundant();
+    try (RunningWriter writer = cluster.write()) {
+      TruthWatch truth = TruthWatch.of(cluster.processes(), writer);
+      cluster.primary().crashPostgres();
+      cluster.await("served in a new epoch", now -> now.servedAfter(before));
+      Status crashed = cluster.awaitRedundant();
 
-      Member old = trial.primary();
+      Member old = cluster.primary();
       old.freeze();
-      trial.await("another serves", now -> now.servedAfter(crashed));
-      trial.await("the guard has ended PostgreSQL", now -> !Members.postgresRuns(old));
-      trial.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, old);
-      trial.goesOn(load);
+      cluster.await("another serves", now -> now.servedAfter(crashed));
+      cluster.await("the guard has ended PostgreSQL", now -> !Members.postgresRuns(old));
+      cluster.awaitFirstProblem(ProblemCode.MEMBER_UNREACHABLE, old);
+      writer.awaitWrites();
       old.thaw();
-      Status after = trial.redundant();
+      Status after = cluster.awaitRedundant();
 
       truth.toldAllAlong();
-      trial.nothingLost(load);
+      writer.finish().assertNothingLost();
       assertThat(after.primariesServing()).isOne();
       assertThat(after.primary()).isNotEqualTo(crashed.primary());
     }

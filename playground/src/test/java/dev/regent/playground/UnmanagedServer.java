@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.cluster.Cluster;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.machine.Account;
-import dev.regent.playground.machine.Pause;
 import dev.regent.playground.machine.Signals;
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A database in a member's data directory that was run without Regent, for adoption tests. */
-final class FormerServer {
+final class UnmanagedServer {
   private static final String OWNER = "owner";
   private static final long TIMEOUT_SECONDS = 180;
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final Member member;
   private final Path data;
@@ -28,7 +28,7 @@ final class FormerServer {
   private final Account account;
   private @Nullable Process process;
 
-  FormerServer(Cluster cluster, Member member) {
+  UnmanagedServer(Cluster cluster, Member member) {
     this.member = member;
     this.data = cluster.folder().resolve(member.name()).resolve("data");
     this.binaries = cluster.plan().postgres().folder();
@@ -42,7 +42,7 @@ final class FormerServer {
   }
 
   /** Makes this server a standby by copying the stopped primary. */
-  void becomeStandbyOf(FormerServer primary) throws Exception {
+  void becomeStandbyOf(UnmanagedServer primary) throws Exception {
     copyFrom(primary);
     touch("standby.signal");
     start();
@@ -83,7 +83,7 @@ final class FormerServer {
   }
 
   /** Copies the data of another one that does not run, as an administrator does to save a clone. */
-  void copyFrom(FormerServer other) throws Exception {
+  void copyFrom(UnmanagedServer other) throws Exception {
     run("cp", "-a", other.data.toString(), data.toString());
   }
 
@@ -108,11 +108,11 @@ final class FormerServer {
                 address[1],
                 "-c",
                 "unix_socket_directories="));
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-    while (process.isAlive() && !answers()) {
-      assertThat(System.nanoTime() - end).as("it does not answer").isNegative();
-      Pause.of(LOOK);
-    }
+    new Await(POLL_INTERVAL)
+        .until(
+            "the server answers",
+            Duration.ofSeconds(TIMEOUT_SECONDS),
+            () -> !process.isAlive() || answers());
   }
 
   void stop() throws Exception {
@@ -130,8 +130,8 @@ final class FormerServer {
   }
 
   /** Opens a session as the owner, who needs no password on this machine. */
-  Client session() throws SQLException {
-    return Client.of(member, "postgres", OWNER, "");
+  SqlSession session() throws SQLException {
+    return SqlSession.of(member, "postgres", OWNER, "");
   }
 
   private boolean answers() {

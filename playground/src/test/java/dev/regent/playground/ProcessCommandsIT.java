@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
-import dev.regent.playground.load.Load;
 import dev.regent.testing.Area;
+import dev.regent.testing.cluster.RunningWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -22,55 +22,56 @@ import org.slf4j.LoggerFactory;
 @OnPlayground(shared = true)
 @Order(1)
 @Area("administration")
-final class CommandsIT {
-  private static final Logger LOG = LoggerFactory.getLogger(CommandsIT.class);
+final class ProcessCommandsIT {
+  private static final Logger LOG = LoggerFactory.getLogger(ProcessCommandsIT.class);
 
   /** The command rejects a time in the past, and a busy machine takes seconds to start it. */
   private static final Duration SCHEDULE_LEAD = Duration.ofSeconds(15);
 
   @Test
-  void aPlannedStopASwitchoverAndASwitchbackLoseNoCommit(TestCluster trial) throws Exception {
-    Operator operator = new Operator(trial.cluster(), "arbiter");
-    Status first = trial.redundant();
-    try (Load load = trial.write()) {
-      Member stopped = trial.primary();
+  void aPlannedStopASwitchoverAndASwitchbackLoseNoCommit(ProcessCluster cluster) throws Exception {
+    Operator operator = new Operator(cluster.processes(), "arbiter");
+    Status first = cluster.awaitRedundant();
+    try (RunningWriter writer = cluster.write()) {
+      Member stopped = cluster.primary();
       stopped.stop();
-      trial.await("another serves", now -> now.servedAfter(first));
+      cluster.await("another serves", now -> now.servedAfter(first));
       stopped.start();
-      Status before = trial.redundant();
+      Status before = cluster.awaitRedundant();
 
       String old = before.primary().orElseThrow();
-      Outcome there = operator.types("switchover", "--json");
+      Outcome there = operator.exec("switchover", "--json");
       LOG.info("{}", there);
       assertThat(there.status()).as("%s", there).isZero();
       assertThat(there.json().path("to").asText()).isEqualTo(stopped.name());
       assertThat(there.json().path("outageMillis").isNumber()).isTrue();
-      Status after = trial.redundant();
+      Status after = cluster.awaitRedundant();
       assertThat(after.inSync()).as("the old primary is the standby").containsExactly(old);
-      trial.goesOn(load);
+      writer.awaitWrites();
 
       Instant at = Instant.now().plus(SCHEDULE_LEAD).truncatedTo(ChronoUnit.SECONDS);
-      Outcome back = operator.types("switchover", "--to", old, "--at", at.toString());
+      Outcome back = operator.exec("switchover", "--to", old, "--at", at.toString());
       LOG.info("{}", back);
       assertThat(back.status()).as("%s", back).isZero();
       assertThat(Instant.now()).isAfter(at);
       assertThat(back.out())
           .startsWith("waiting until " + at)
           .contains(old + " is now primary (epoch", "clients were blocked for");
-      assertThat(trial.redundant().primary()).contains(old);
-      trial.nothingLost(load);
+      assertThat(cluster.awaitRedundant().primary()).contains(old);
+      writer.finish().assertNothingLost();
     }
   }
 
   @Test
-  void thePrintedUrlReachesThePrimaryOverVerifiedTls(TestCluster trial) throws Exception {
-    trial.redundant();
+  void thePrintedUrlReachesThePrimaryOverVerifiedTls(ProcessCluster cluster) throws Exception {
+    cluster.awaitRedundant();
     String authority =
-        trial.cluster().folder().resolve("certificates").resolve("authority.crt").toString();
+        cluster.processes().folder().resolve("certificates").resolve("authority.crt").toString();
     Outcome url =
-        new Operator(trial.cluster(), "arbiter").types("url", "--json", "--verify-full", authority);
-    try (Client client =
-        Client.by(url.json().path("jdbc").asText(), trial.cluster().passwordFile())) {
+        new Operator(cluster.processes(), "arbiter")
+            .exec("url", "--json", "--verify-full", authority);
+    try (SqlSession client =
+        SqlSession.by(url.json().path("jdbc").asText(), cluster.processes().passwordFile())) {
       assertThat(client.text("select version from pg_stat_ssl where pid = pg_backend_pid()"))
           .isEqualTo("TLSv1.3");
       assertThat(client.text("select pg_is_in_recovery()")).isEqualTo("f");
@@ -79,13 +80,13 @@ final class CommandsIT {
 
   /** A limit must be raised on the standby before it is raised on the primary. */
   @Test
-  void settingsChangeUnderLoadByReloadOrRestartWithoutLosingACommit(TestCluster trial)
+  void settingsChangeUnderLoadByReloadOrRestartWithoutLosingACommit(ProcessCluster cluster)
       throws Exception {
-    trial.redundant();
-    Operator operator = new Operator(trial.cluster(), "arbiter");
-    Path file = trial.cluster().configuration();
+    cluster.awaitRedundant();
+    Operator operator = new Operator(cluster.processes(), "arbiter");
+    Path file = cluster.processes().configuration();
     String before = Files.readString(file);
-    try (Load load = trial.write()) {
+    try (RunningWriter writer = cluster.write()) {
       Files.writeString(
           file,
           before
@@ -93,7 +94,7 @@ final class CommandsIT {
               regent.replication.synchronous-commit = on
               regent.postgres.settings {work_mem = 7MB, max_worker_processes = 9}
               """);
-      Outcome read = operator.types("reload");
+      Outcome read = operator.exec("reload");
       LOG.info("{}", read);
       assertThat(read)
           .isEqualTo(
@@ -106,59 +107,59 @@ final class CommandsIT {
                   """,
                   ""));
 
-      Outcome restarted = operator.types("restart", "--pending");
+      Outcome restarted = operator.exec("restart", "--pending");
       LOG.info("{}", restarted);
       assertThat(restarted.status()).as("%s", restarted).isZero();
-      assertThat(operator.types("restart", "--pending").out())
+      assertThat(operator.exec("restart", "--pending").out())
           .isEqualTo("no setting requires a restart\n");
-      trial.nothingLost(load);
+      writer.finish().assertNothingLost();
 
       Files.writeString(file, before + "regent.timing.leese = 1s\n");
-      Outcome refused = operator.types("reload");
+      Outcome refused = operator.exec("reload");
       LOG.info("{}", refused);
       assertThat(refused.status()).isEqualTo(78);
       assertThat(refused.err()).contains("leese");
     } finally {
       Files.writeString(file, before);
-      assertThat(operator.types("reload").status()).isZero();
+      assertThat(operator.exec("reload").status()).isZero();
     }
-    trial.redundant();
+    cluster.awaitRedundant();
   }
 
   /** S4: a standby must first record that it confirms from memory. */
   @Test
-  void remoteWriteTakesEffectOnlyOnceTheStandbyIsBack(TestCluster trial) throws Exception {
-    Operator operator = new Operator(trial.cluster(), "arbiter");
-    Path file = trial.cluster().configuration();
+  void remoteWriteTakesEffectOnlyOnceTheStandbyIsBack(ProcessCluster cluster) throws Exception {
+    Operator operator = new Operator(cluster.processes(), "arbiter");
+    Path file = cluster.processes().configuration();
     String before = Files.readString(file);
-    Member standby = trial.standby();
-    Member primary = trial.primary();
-    try (Load load = trial.write()) {
+    Member standby = cluster.standby();
+    Member primary = cluster.primary();
+    try (RunningWriter writer = cluster.write()) {
       standby.stop();
       Files.writeString(file, before + "regent.replication.synchronous-commit = remote_write\n");
-      Outcome waits = operator.types("reload");
+      Outcome waits = operator.exec("reload");
       LOG.info("{}", waits);
       assertThat(waits.out())
           .contains(
               "%s: replication.synchronous-commit = remote_write waits until these standbys are ready for it: %s"
                   .formatted(primary.name(), standby.name()));
-      assertThat(level(trial, primary)).isEqualTo("on");
+      assertThat(level(cluster, primary)).isEqualTo("on");
 
       standby.start();
-      trial.await("it is in force", now -> level(trial, primary).equals("remote_write"));
-      trial.redundant();
-      trial.nothingLost(load);
+      cluster.await("it is in force", now -> level(cluster, primary).equals("remote_write"));
+      cluster.awaitRedundant();
+      writer.finish().assertNothingLost();
     } finally {
       Files.writeString(file, before);
     }
-    assertThat(operator.types("reload").status()).isZero();
-    assertThat(level(trial, primary)).isEqualTo("remote_apply");
+    assertThat(operator.exec("reload").status()).isZero();
+    assertThat(level(cluster, primary)).isEqualTo("remote_apply");
   }
 
-  private static String level(TestCluster trial, Member member) {
-    Path passwordFile = trial.cluster().passwordFile();
+  private static String level(ProcessCluster cluster, Member member) {
+    Path passwordFile = cluster.processes().passwordFile();
     // The superuser is never blocked.
-    try (Client client = Client.superuser(member, "postgres", passwordFile)) {
+    try (SqlSession client = SqlSession.superuser(member, "postgres", passwordFile)) {
       return client.text("show synchronous_commit");
     } catch (SQLException e) {
       throw new IllegalStateException(e);
@@ -167,33 +168,33 @@ final class CommandsIT {
 
   /** The pause is in the cluster state: no restart ends it. */
   @Test
-  void aPauseSurvivesARestartOfEveryNodeAndPreventsFailoverUntilResumed(TestCluster trial)
+  void aPauseSurvivesARestartOfEveryNodeAndPreventsFailoverUntilResumed(ProcessCluster cluster)
       throws Exception {
-    trial.redundant();
-    Operator operator = new Operator(trial.cluster(), "arbiter");
-    assertThat(operator.types("pause").status()).isZero();
-    Member old = trial.primary();
-    trial.cluster().members().forEach(Member::stop);
-    trial.cluster().start();
-    Status before = trial.redundant();
+    cluster.awaitRedundant();
+    Operator operator = new Operator(cluster.processes(), "arbiter");
+    assertThat(operator.exec("pause").status()).isZero();
+    Member old = cluster.primary();
+    cluster.processes().members().forEach(Member::stop);
+    cluster.processes().start();
+    Status before = cluster.awaitRedundant();
     assertThat(before.primary()).as("nobody else was elected").contains(old.name());
-    assertThat(operator.types("status").out()).contains("paused: automatic failover is off");
+    assertThat(operator.exec("status").out()).contains("paused: automatic failover is off");
 
-    try (Load load = trial.write()) {
+    try (RunningWriter writer = cluster.write()) {
       old.kill();
-      trial.await("the standby has missed it", now -> notices(now, before));
-      assertThat(operator.types("status").out()).contains("the cluster is paused");
-      assertThat(trial.cluster().status().epoch()).isEqualTo(before.epoch());
+      cluster.await("the standby has missed it", now -> notices(now, before));
+      assertThat(operator.exec("status").out()).contains("the cluster is paused");
+      assertThat(cluster.status().epoch()).isEqualTo(before.epoch());
 
-      Outcome resumed = operator.types("resume");
+      Outcome resumed = operator.exec("resume");
       assertThat(resumed.status()).as("%s", resumed).isZero();
-      trial.await("the standby serves", now -> now.servedAfter(before));
+      cluster.await("the standby serves", now -> now.servedAfter(before));
       // The status may also explain a longer lease by a node that "was paused".
-      assertThat(operator.types("status").out())
+      assertThat(operator.exec("status").out())
           .doesNotContain("paused: automatic", "the cluster is paused", "FAILOVER_PAUSED");
       old.start();
-      trial.redundant();
-      trial.nothingLost(load);
+      cluster.awaitRedundant();
+      writer.finish().assertNothingLost();
     }
   }
 

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * @param missing how many bytes of the old primary's WAL this member is known to lack
  */
 @RecordBuilder
-record Takeover(
+record PromotionProgress(
     Cause cause,
     Optional<MemberId> from,
     long since,
@@ -86,7 +86,7 @@ record Takeover(
     }
   }
 
-  Takeover {
+  PromotionProgress {
     voters = Set.copyOf(voters);
     stages = Map.copyOf(stages);
   }
@@ -96,7 +96,8 @@ record Takeover(
    *
    * @param back whether the standby has just restored its data from before an upgrade
    */
-  static Takeover noticed(Facts facts, MemberId me, boolean back, boolean requested, long now) {
+  static PromotionProgress noticed(
+      Facts facts, MemberId me, boolean back, boolean requested, long now) {
     ClusterState known = facts.clusterState().orElseThrow();
     Optional<Resignation> resigned = facts.resignation(known.epoch());
     // An operator or another member also requests an election after the primary has failed.
@@ -117,7 +118,7 @@ record Takeover(
             .source()
             .map(source -> source.end().lsn().bytesAfter(facts.data().position().lsn()))
             .orElse(0L);
-    return new Takeover(
+    return new PromotionProgress(
             cause,
             Optional.of(known.primary()),
             cause == Cause.REQUESTED || cause == Cause.RESTART ? now : since,
@@ -131,27 +132,27 @@ record Takeover(
    * Starts tracking a promotion that needs no vote: the first promotion in a new cluster, or a
    * forced promotion.
    */
-  static Takeover alone(Facts facts, long now) {
+  static PromotionProgress alone(Facts facts, long now) {
     return begin(facts.clusterState().isPresent() ? Cause.FORCED : Cause.FOUNDING, facts, now);
   }
 
   /**
    * Starts tracking the promotion that follows a major upgrade, or a switch to a restored database.
    */
-  static Takeover upgraded(Facts facts, long now) {
+  static PromotionProgress upgraded(Facts facts, long now) {
     boolean restores = facts.clusterState().filter(ClusterState::isRestoring).isPresent();
     return begin(restores ? Cause.RESTORED : Cause.UPGRADED, facts, now);
   }
 
-  private static Takeover begin(Cause cause, Facts facts, long now) {
+  private static PromotionProgress begin(Cause cause, Facts facts, long now) {
     Optional<MemberId> from = facts.clusterState().map(ClusterState::primary);
-    return new Takeover(cause, from, now, Set.of(), Map.of(), 0);
+    return new PromotionProgress(cause, from, now, Set.of(), Map.of(), 0);
   }
 
-  Takeover at(Stage stage, long now) {
+  PromotionProgress at(Stage stage, long now) {
     Map<Stage, Long> all = new HashMap<>(stages);
     all.putIfAbsent(stage, now);
-    return TakeoverBuilder.from(this).stages(all).build();
+    return PromotionProgressBuilder.from(this).stages(all).build();
   }
 
   /**
@@ -159,9 +160,9 @@ record Takeover(
    *
    * @param cutShort whether the old primary failed during a switchover
    */
-  Takeover withVotes(Set<MemberId> some, boolean cutShort) {
+  PromotionProgress withVotes(Set<MemberId> some, boolean cutShort) {
     Cause known = cutShort && cause == Cause.HANDOVER ? Cause.DATABASE : cause;
-    return TakeoverBuilder.from(this).cause(known).voters(some).build();
+    return PromotionProgressBuilder.from(this).cause(known).voters(some).build();
   }
 
   boolean has(Stage stage) {

@@ -8,4 +8,4 @@ import dev.regent.node.observation.doctor.Report;
  * @param askedMillis when the request was sent, in milliseconds since 1970
  * @param cameMillis when the response arrived, in milliseconds since 1970
  */
-public record Answer(Report report, long askedMillis, long cameMillis) {}
+public record TimedReport(Report report, long askedMillis, long cameMillis) {}

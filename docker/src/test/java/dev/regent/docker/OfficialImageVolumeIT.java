@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 /** A new Compose cluster with the official image's variables and an init script. */
 @OnContainers
 @Area("postgres")
-final class OfficialImageIT {
+final class OfficialImageVolumeIT {
   @Test
-  void theOfficialImagesVariablesAndInitScriptConfigureTheCluster(Cluster cluster)
+  void theOfficialImagesVariablesAndInitScriptConfigureTheCluster(ContainerCluster cluster)
       throws Exception {
     Path script = Output.file("initdb", "1.sql").toAbsolutePath();
     Files.writeString(script, "create table fruit as values ('Banana'), ('apple')");
@@ -45,11 +45,11 @@ final class OfficialImageIT {
         rows.next();
         assertThat(rows.getString(1)).isEqualTo("apple");
       }
-      assertThat(cluster.ask(PG_SLAVE, "show timezone")).isEqualTo("Europe/Berlin");
+      assertThat(cluster.sql(PG_SLAVE, "show timezone")).isEqualTo("Europe/Berlin");
       assertThat(cluster.exec(PG_SLAVE, "cat", "/run/regent/secrets/superuser").output())
           .isEqualTo("mine");
     } finally {
-      cluster.spoil();
+      cluster.preventReuse();
     }
   }
 }
