@@ -48,7 +48,7 @@ read_results() { # read_results valid|damaged
 # Prints "AREA FILE" for each test source that names an area. A class that extends shared cases brings their file with it.
 area_sources() {
   git grep --untracked -oE '^ *@Area\(("[a-z0-9-]+"|Area\.VERIFY)\)|^ *@Timed| extends [A-Za-z]+Cases' -- '*/src/*.java' | awk -F : '
-    $2 ~ /extends/ { sub(/.* /, "", $2); sub(/[^\/]*$/, $2 ".java", $1); print area, $1; next }
+    $2 ~ /extends/ { sub(/.* /, "", $2); sub(/[^\/]*$/, $2 ".java", $1); print area, $1; sub(/machines/, "test", $1); print area, $1; next }
     { area = $2 ~ /VERIFY/ ? "verify" : $2 ~ /Timed/ ? "limits" : $2; gsub(/.*\("|"\)/, "", area); print area, $1 }
     $2 ~ /^@Area/ { print "not-verify", $1 }'
 }

@@ -83,7 +83,7 @@ final class WebUiIT {
           .noneMatch(text -> text.endsWith(", accepts clients"));
       Optional<Instant> calm =
           report.firstAcknowledgedBy(next.writerAddress()).map(at -> at.plus(CALM));
-      assertThat(output(page, calm, Optional.of(Instant.now())))
+      assertThat(summaryLines(page, calm, Optional.of(Instant.now())))
           .as("while clients wrote")
           .isNotEmpty()
           .allMatch(text -> text.endsWith(", accepts clients"));
@@ -110,7 +110,8 @@ final class WebUiIT {
   /**
    * Returns the texts of the first summary line between these times, except in the first second.
    */
-  private static List<String> output(Page page, Optional<Instant> from, Optional<Instant> until) {
+  private static List<String> summaryLines(
+      Page page, Optional<Instant> from, Optional<Instant> until) {
     long begin = from.orElseThrow().plus(RIGHT_WITHIN).toEpochMilli();
     long end = until.orElseThrow().toEpochMilli();
     return Stream.of(page.evaluate("window.said"))

@@ -107,7 +107,7 @@ public final class ContainerCluster implements TestCluster<Member> {
 
   /** Starts the members of an empty cluster, which later tests may reuse. */
   Startup begin() {
-    Startup startup = Startup.measure(compose, await, () -> isRedundant(status()));
+    Startup startup = Startup.measure(compose, () -> isRedundant(status()));
     level = Optional.of(wanted);
     return startup;
   }

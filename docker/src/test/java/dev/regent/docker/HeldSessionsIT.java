@@ -37,7 +37,7 @@ final class HeldSessionsIT {
     cluster.awaitReconnection(old.partner(), 7000);
     Path output = Output.file("logs", "held-session.log");
     Process psql = startStatement(cluster, old, output);
-    awaitMoreTicks(cluster, output);
+    awaitMoreTicks(output);
 
     Instant paused = Instant.now();
     cluster.freeze(Member.ARBITER);
@@ -47,7 +47,7 @@ final class HeldSessionsIT {
     cluster.thaw(Member.ARBITER);
     cluster.awaitLogLine(old, paused, "the held sessions continue");
     assertThat(cluster.awaitRedundant().primary()).contains(old.service());
-    awaitMoreTicks(cluster, output);
+    awaitMoreTicks(output);
 
     Instant isolated = cluster.network().isolate(old);
     cluster.awaitLogLine(old.partner(), isolated, "now primary");
@@ -71,7 +71,7 @@ final class HeldSessionsIT {
     return cluster.start(primary, output, "psql", address, "-Xqc", ENDLESS_STATEMENT);
   }
 
-  private static void awaitMoreTicks(ContainerCluster cluster, Path output) {
+  private static void awaitMoreTicks(Path output) {
     long before = ticks(output);
     new Await().until("the statement runs", TestCluster.TIMEOUT, () -> ticks(output) > before);
   }

@@ -19,7 +19,7 @@ record Startup(Duration redundant, Duration returned) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /** Starts all members and waits for both conditions. */
-  static Startup measure(Compose compose, Await await, BooleanSupplier redundant) {
+  static Startup measure(Compose compose, BooleanSupplier redundant) {
     Path log = Output.file("logs", "up.log");
     long begin = System.nanoTime();
     Process up = compose.start(log, log, "up", "--wait");

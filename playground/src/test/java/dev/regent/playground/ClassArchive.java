@@ -1,6 +1,7 @@
 package dev.regent.playground;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.regent.playground.cluster.Cluster;
 import java.io.IOException;
@@ -8,7 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,10 @@ final class ClassArchive {
     }
   }
 
+  static synchronized boolean isMissing() {
+    return archive == null;
+  }
+
   /** Starts a prepared cluster, and creates the archive if there is none yet. */
   static synchronized void start(Cluster cluster, Runnable awaitStarted) {
     if (archive != null) {
@@ -43,32 +48,44 @@ final class ClassArchive {
       addOptions(cluster, "-XX:DumpLoadedClassList=" + lists.resolve("%p"));
       cluster.start();
       awaitStarted.run();
+      assertDoesNotThrow(
+          () -> new Operator(cluster, cluster.members().getFirst().name()).exec("doctor"));
       Files.writeString(options(cluster), original);
-      archive = dump(cluster, longest(lists));
+      archive = dump(cluster, merge(lists));
       offer(cluster);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static Path longest(Path lists) throws IOException {
+  /** The numbers of the classes are removed, because each list has its own. */
+  private static Path merge(Path lists) throws IOException {
+    List<String> all = new ArrayList<>();
     try (Stream<Path> files = Files.list(lists)) {
-      return files.max(Comparator.comparing(file -> file.toFile().length())).orElseThrow();
+      for (Path file : files.toList()) {
+        // A member still appends to its list, so the last line may be incomplete.
+        List<String> lines = Files.readAllLines(file);
+        all.addAll(lines.subList(0, lines.size() - 1));
+      }
     }
+    return Files.write(
+        lists.resolve("all"),
+        all.stream()
+            .filter(line -> !line.contains(" source: "))
+            .map(line -> line.replaceFirst(" id: .*", ""))
+            .distinct()
+            .toList());
   }
 
   private static Path dump(Cluster cluster, Path list) throws IOException {
     Path file = Files.createTempFile("regent", ".jsa");
     file.toFile().deleteOnExit();
-    // The member still appends to its list, so the last line may be incomplete.
-    List<String> lines = Files.readAllLines(list);
-    Path complete = Files.write(list.resolveSibling("all"), lines.subList(0, lines.size() - 1));
     List<String> options =
         List.of(
             "-Xshare:dump",
             "-Xmixed",
             "-Xmx512m",
-            "-XX:SharedClassListFile=" + complete,
+            "-XX:SharedClassListFile=" + list,
             "-XX:SharedArchiveFile=" + file);
     Path log = cluster.folder().resolve("class-archive.txt");
     Process java =

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class Drill implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Drill.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("drill.seconds", 180));
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(700);
   private static final Path OUTPUT = Path.of("target/diagnosis");
   private static final Pattern PROBLEM = Pattern.compile("(?m)^\\S.*\\[[A-Z_]+]$");
 

@@ -37,10 +37,10 @@ final class ProcessCluster implements TestCluster<Member>, AutoCloseable {
   private final StateFolder.Claim claim;
   private boolean grown;
 
-  private ProcessCluster(Cluster processes, StateFolder state, StateFolder.Claim claim) {
-    this.processes = processes;
+  private ProcessCluster(Plan plan, StateFolder state) {
     this.state = state;
-    this.claim = claim;
+    this.claim = state.create();
+    this.processes = Cluster.prepare(plan, Path.of("..").toAbsolutePath(), claim.folder());
   }
 
   /** Creates a cluster, and starts its members if the annotation asks for that. */
@@ -79,15 +79,18 @@ final class ProcessCluster implements TestCluster<Member>, AutoCloseable {
     LOG.info(
         "PostgreSQL {} ({}), as user {}", postgres.version(), postgres.origin(), account.name());
     Plan plan = new Plan(wanted.commit(), standbys, arbiters, account, postgres);
-    StateFolder.Claim claim = state.create();
-    Cluster processes = Cluster.prepare(plan, Path.of("..").toAbsolutePath(), claim.folder());
-    ProcessCluster cluster = new ProcessCluster(processes, state, claim);
+    if (!wanted.started() && ClassArchive.isMissing()) {
+      try (ProcessCluster training = new ProcessCluster(plan, state)) {
+        ClassArchive.start(training.processes, training::awaitRedundant);
+      }
+    }
+    ProcessCluster cluster = new ProcessCluster(plan, state);
     if (wanted.patient()) {
       cluster.configure("regent.replication.drop-after = 10s");
     }
-    ClassArchive.offer(processes);
+    ClassArchive.offer(cluster.processes);
     if (wanted.started()) {
-      ClassArchive.start(processes, cluster::awaitRedundant);
+      ClassArchive.start(cluster.processes, cluster::awaitRedundant);
     }
     return cluster;
   }
@@ -217,7 +220,10 @@ final class ProcessCluster implements TestCluster<Member>, AutoCloseable {
             load.process(),
             load.output(),
             load.log(),
-            signal -> Signals.send(signal, load.process().pid()))
+            signal -> {
+              Signals.send(signal, load.process().pid());
+              processes.members().forEach(Member::failIfExited);
+            })
         .awaitWrites();
   }
 

@@ -45,14 +45,14 @@ final class RandomDamageIT {
     int total = numbers.size();
     while (!numbers.isEmpty()) {
       int number;
-      DamageTrial cluster = new DamageTrial(wanted);
+      DamageTrial trial = new DamageTrial(wanted);
       DamageTrial.Result result;
       try {
-        cluster.prepare();
+        trial.prepare();
         do {
           number = numbers.remove();
           long begun = System.nanoTime();
-          result = cluster.run(new Random(new SplittableRandom(SEED << 32 | number).nextLong()));
+          result = trial.run(new Random(new SplittableRandom(SEED << 32 | number).nextLong()));
           counts.merge(result.outcome(), 1, Integer::sum);
           System.out.printf(
               "damage %d: %s in %d s: %s%n",
@@ -62,16 +62,16 @@ final class RandomDamageIT {
               result.description());
         } while (result.isReusable() && !numbers.isEmpty());
       } catch (Exception | AssertionError e) {
-        cluster.keepEvidence();
+        trial.keepEvidence();
         throw e;
       }
       if (result.outcome() == Outcome.NEITHER) {
         failures.add(
             "-Ddamage.seed=%d -Ddamage.first=%d -Ddamage.count=1: %s"
                 .formatted(SEED, number, result.description()));
-        cluster.keepEvidence();
+        trial.keepEvidence();
       } else {
-        cluster.close();
+        trial.close();
       }
     }
     System.out.printf(

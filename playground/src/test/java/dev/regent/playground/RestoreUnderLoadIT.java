@@ -61,20 +61,20 @@ final class RestoreUnderLoadIT {
     Instant onRestored;
     Instant afterUndo;
     try (RunningWriter writer = cluster.write()) {
-      first = whileWriting(cluster, writer);
+      first = whileWriting(writer);
       archived.restore(cluster.primary(), first);
       writer.awaitWrites();
       var unused = writer.stop(); // It reports the rows that the restore has removed as lost.
     }
     try (RunningWriter writer = cluster.write()) {
-      onRestored = whileWriting(cluster, writer);
+      onRestored = whileWriting(writer);
       writer.finish().assertNothingLost();
     }
     long backups = archived.backups();
     archived.succeed(cluster.primary(), "restore", "--undo", "--yes");
     archived.awaitBackups((int) backups + 1);
     try (RunningWriter writer = cluster.write()) {
-      afterUndo = whileWriting(cluster, writer);
+      afterUndo = whileWriting(writer);
       writer.finish().assertNothingLost();
     }
 
@@ -98,10 +98,10 @@ final class RestoreUnderLoadIT {
     Instant before;
     Instant after;
     try (RunningWriter writer = cluster.write()) {
-      before = whileWriting(cluster, writer);
+      before = whileWriting(writer);
       archived.succeed(cluster.primary(), "upgrade", "--to", "18");
       archived.awaitBackups(2);
-      after = whileWriting(cluster, writer);
+      after = whileWriting(writer);
       writer.finish().assertNothingLost();
     }
     assertThat(
@@ -121,7 +121,7 @@ final class RestoreUnderLoadIT {
   }
 
   /** Lets the writer continue for a while, and returns a random time in that period. */
-  private static Instant whileWriting(ProcessCluster cluster, RunningWriter writer) {
+  private static Instant whileWriting(RunningWriter writer) {
     Instant begin = now();
     writer.awaitWrites();
     writer.awaitWrites();

@@ -111,6 +111,9 @@ public final class Remedies {
               "Cannot assign requested address",
               "this machine does not have an address in listen_addresses: correct that setting"),
           row(
+              "server's history|does not contain minimum recovery point",
+              "this member's data belongs to another timeline. Regent clones it again while another member is the primary"),
+          row(
               "has invalid permissions",
               "others can write to the data directory: run chmod 700 on it"),
           row(

@@ -86,7 +86,6 @@ class VirtualAddressIT {
   }
 
   private static void await(String what, Callable<Boolean> condition) throws Exception {
-    long begin = System.nanoTime();
     new Await(Duration.ofMillis(50)).until(what, TIMEOUT, condition);
   }
 

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * kind of fence and the way in which standbys are cloned may differ.
  */
 public final class Cluster implements AutoCloseable {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   /**
    * The poll interval while waiting for redundancy. More frequent status requests would take CPU

@@ -156,7 +156,8 @@ public final class Member {
     Signals.send("CONT", running().pid());
   }
 
-  void failIfExited() {
+  /** Throws if the member has exited unexpectedly. */
+  public void failIfExited() {
     Optional<String> why = exitMessage();
     if (why.isPresent()) {
       throw new ClusterException(why.get());

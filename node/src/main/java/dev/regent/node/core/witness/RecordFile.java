@@ -112,7 +112,7 @@ public final class RecordFile {
   /** Describes a failure for the operator. */
   public static String reason(IOException failure) {
     return failure instanceof AccessDeniedException denied
-        ? PermissionHint.explain(denied) + " (Permission denied)"
+        ? "Permission denied: " + PermissionHint.explain(denied)
         : Failures.describe(failure);
   }
 

@@ -159,7 +159,7 @@ public final class SegmentReader {
         }
       }
       int count = (int) Math.min(left, bytes.remaining());
-      record.put(bytes.array(), bytes.position(), Math.min(count, record.remaining()));
+      record.put(bytes.slice(bytes.position(), Math.min(count, record.remaining())));
       bytes.position(bytes.position() + count);
       left -= count;
     }

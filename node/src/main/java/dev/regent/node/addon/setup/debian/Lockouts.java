@@ -220,7 +220,8 @@ public record Lockouts(Host host, LocalServer cluster) {
     boolean isReused =
         !cluster.supervisedMembers().isEmpty()
             && (wasMember || fits(verifier, name, PasswordText.of(secrets.getOrDefault(name, ""))));
-    if (List.of("regent", "regent_pooler", "replicator", "rewind").contains(name) && !isReused) {
+    if (List.of("regent", HostAuthentication.POOLER, "replicator", "rewind").contains(name)
+        && !isReused) {
       return Optional.of(
           "the role %s is reserved for members, so its clients would be rejected: rename it"
               .formatted(name));

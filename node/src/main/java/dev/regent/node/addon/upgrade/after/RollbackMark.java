@@ -13,6 +13,7 @@ import dev.regent.protocol.values.DatabaseSystem;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -110,7 +111,9 @@ public final class RollbackMark {
 
   /** Returns the file's lines; empty if the file is missing or belongs to another directory. */
   private List<String> lines() throws IOException {
-    List<String> lines = new Mark(data, NAME).text().orElse("").lines().toList();
+    // Unlike Mark.text, this fails if the file's existence is unknown.
+    Path file = data.resolve(NAME);
+    List<String> lines = Files.notExists(file) ? List.of() : Files.readAllLines(file);
     boolean isOwn =
         lines.size() == 2
             && new CopyFile(me, data)
