@@ -3,6 +3,7 @@ package dev.regent.core.report;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.ServerFault;
 import dev.regent.core.decision.state.ServerFault.Verdict;
+import dev.regent.core.values.PostgresMessage;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -24,7 +25,7 @@ final class DamageFinding {
                 Stream.of(consequence(fault, isPrimary)))
             .collect(Collectors.joining("; "));
     String remedy =
-        fault.reason().contains("shared memory segment")
+        PostgresMessage.SHARED_MEMORY_DELETED.isIn(fault.reason())
             ? "a program has deleted PostgreSQL's files in /dev/shm: set RemoveIPC=no in /etc/systemd/logind.conf, and exclude them from cleanup jobs"
             : remedy(fault, rules.me(), others, primary, isPrimary);
     return Finding.of(

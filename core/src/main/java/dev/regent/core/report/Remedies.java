@@ -1,6 +1,7 @@
 package dev.regent.core.report;
 
 import dev.regent.core.values.KernelError;
+import dev.regent.core.values.PostgresMessage;
 import dev.regent.core.values.ProcessFailure;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +79,7 @@ public final class Remedies {
               "the database system is ",
               "the primary is starting or stopping; this member connects when it is ready"),
           row(
-              "could not open shared memory segment",
+              PostgresMessage.SHARED_MEMORY_DELETED.regex(),
               "the primary's files in /dev/shm were deleted, so it rejects all logins until its PostgreSQL restarts"),
           row(
               "replication slot \\S+ (does not exist|is active)",
@@ -120,7 +121,7 @@ public final class Remedies {
               "could not (load library|access file \\S+ No such file)",
               "the library is missing: install its package on this member, or remove it from shared_preload_libraries"),
           row(
-              "could not set the cipher list",
+              PostgresMessage.CIPHERS_INVALID.regex(),
               "ssl_ciphers has no usable cipher: remove it with regent config unset ssl_ciphers, or from application.conf"),
           row(
               "could not load (server certificate|private key|root certificate)|private key file",

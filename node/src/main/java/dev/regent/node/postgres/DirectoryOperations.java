@@ -10,6 +10,7 @@ import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
+import dev.regent.node.jobs.PeriodicJob;
 import dev.regent.node.postgres.adopt.Adoption;
 import dev.regent.node.postgres.adopt.InheritedSettings;
 import dev.regent.node.postgres.adopt.NewStandby;
@@ -275,6 +276,10 @@ final class DirectoryOperations implements Directory {
         "deleting the data from before the upgrade",
         Timeouts.LONG,
         files.folder().side::deleteFormer);
+  }
+
+  PeriodicJob.Plan cloneProgressJob() {
+    return newStandby.cloning().progressJob();
   }
 
   @Override

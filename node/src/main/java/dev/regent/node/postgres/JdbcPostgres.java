@@ -81,10 +81,11 @@ public final class JdbcPostgres implements Postgres {
 
   /** Returns the work that needs an actor of its own, including that of the extensions. */
   public List<PeriodicJob.Plan> backgroundJobs() {
-    return Stream.concat(
+    Stream<LongJob> longJobs =
+        Stream.concat(
             Stream.of(jobs.textIndexes.job(), jobs.deletion, server.afterPromotion),
-            files.extensions().stream().flatMap(it -> it.longJobs().stream()))
-        .map(LongJob::plan)
+            files.extensions().stream().flatMap(it -> it.longJobs().stream()));
+    return Stream.concat(longJobs.map(LongJob::plan), Stream.of(directory.cloneProgressJob()))
         .toList();
   }
 

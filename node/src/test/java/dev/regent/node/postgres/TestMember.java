@@ -278,11 +278,14 @@ public final class TestMember implements AutoCloseable {
     return created;
   }
 
-  /** Stands in for the actors of the jobs. The analysis would change the tables of every test. */
+  /**
+   * Stands in for the actors of the jobs. The analysis would change the tables of every test, and
+   * measuring a clone this often would slow it down.
+   */
   private static void runBackgroundJobs(JdbcPostgres server) {
     List<Plan> plans =
         server.backgroundJobs().stream()
-            .filter(it -> !it.actor().equals("after-promotion"))
+            .filter(it -> !List.of("after-promotion", "clone-progress").contains(it.actor()))
             .toList();
     try {
       while (true) {

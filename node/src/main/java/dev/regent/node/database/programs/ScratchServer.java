@@ -1,5 +1,6 @@
 package dev.regent.node.database.programs;
 
+import dev.regent.core.values.PostgresMessage;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.syntax.Quoted;
@@ -22,7 +23,7 @@ public final class ScratchServer implements AutoCloseable {
   private static final String DATABASE = "template1";
 
   private static final Pattern MISSING =
-      Pattern.compile("could not (?:access file|load library) .*");
+      Pattern.compile(PostgresMessage.LIBRARY_MISSING.regex() + " .*");
 
   private final Path folder;
   private final SingleUser server;

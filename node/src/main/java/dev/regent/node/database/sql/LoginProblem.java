@@ -1,5 +1,6 @@
 package dev.regent.node.database.sql;
 
+import dev.regent.core.values.PostgresMessage;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -47,7 +48,7 @@ record LoginProblem(Deadline report, Optional<Finding> caveat, boolean isOfAllCl
         ProblemCode.LOGIN_FAILED,
         "Regent cannot log in to PostgreSQL (%s), so it cannot repair its roles or run monitoring queries"
             .formatted(Session.reason(failure)),
-        Session.reason(failure).contains("locale")
+        PostgresMessage.DATABASE_LOCALE_MISSING.isIn(Session.reason(failure))
             ? "install the databases' locale on this machine with localedef"
             : remedy(String.valueOf(failure.getSQLState())));
   }

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.adopt;
 
+import dev.regent.core.values.PostgresMessage;
 import dev.regent.node.database.catalog.DatabaseLocale;
 import dev.regent.node.database.catalog.Extensions;
 import dev.regent.node.database.config.FormerSettings;
@@ -31,7 +32,8 @@ record SystemChecks(ScratchServer here, Findings findings) {
   }
 
   private static boolean isLocaleMissing(PostgresException failure) {
-    return LastLines.reason(ProgramFailedException.outputOf(failure)).contains("locale name");
+    return PostgresMessage.LOCALE_NAME_INVALID.isIn(
+        LastLines.reason(ProgramFailedException.outputOf(failure)));
   }
 
   private void ofLocale(DatabaseLocale locale, List<String> names, String trial)

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.catalog;
 
+import dev.regent.core.values.PostgresMessage;
 import dev.regent.node.database.catalog.DatabaseLocale;
 import dev.regent.node.database.sql.PersistentSession;
 import dev.regent.node.database.sql.Session;
@@ -37,7 +38,7 @@ public record MissingLocales(Sessions sessions, PersistentSession session) {
       try {
         sessions.open(each.getFirst(), TIMEOUT).close();
       } catch (SQLException e) {
-        if (Session.reason(e).contains("locale")) {
+        if (PostgresMessage.DATABASE_LOCALE_MISSING.isIn(Session.reason(e))) {
           caveats.add(
               Finding.warning(
                   ProblemCode.LOCALE_MISSING,

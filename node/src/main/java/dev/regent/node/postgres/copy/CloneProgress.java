@@ -1,7 +1,5 @@
 package dev.regent.node.postgres.copy;
 
-import dev.regent.node.runtime.Deadline;
-import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -14,8 +12,7 @@ import java.util.Optional;
  * Describes the progress of a clone, and cancels a clone that makes none. The size is measured at
  * intervals, because there may be many files.
  */
-final class CloneProgress implements AutoCloseable {
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+final class CloneProgress {
 
   /** The time without progress after which the status mentions it. */
   private static final Duration STALL_NOTICE = Duration.ofMinutes(2);
@@ -30,7 +27,7 @@ final class CloneProgress implements AutoCloseable {
   private final Measure done;
   private final Runnable cancel;
   private final long start = System.nanoTime();
-  private volatile Runnable stopWatch = () -> {};
+
   private volatile String words = "";
   private volatile boolean stalled;
   private volatile Duration idleFor = Duration.ZERO;
@@ -46,13 +43,6 @@ final class CloneProgress implements AutoCloseable {
     this.cancel = cancel;
     this.all = all;
     this.done = done;
-  }
-
-  /** Begins to measure a clone of this size. */
-  static CloneProgress begin(long all, Measure done, Runnable cancel) {
-    CloneProgress progress = new CloneProgress(all, done, cancel);
-    progress.stopWatch = Threads.virtual("clone-progress", progress::poll)::interrupt;
-    return progress;
   }
 
   String describe() {
@@ -98,18 +88,11 @@ final class CloneProgress implements AutoCloseable {
     }
   }
 
-  private void poll() {
+  void measure() {
     try {
-      while (true) {
-        Deadline.pause(POLL_INTERVAL);
-        try {
-          measured(done.bytes(), Duration.ofNanos(System.nanoTime() - start));
-        } catch (IOException | UncheckedIOException e) {
-          // A file was renamed meanwhile. The next measurement counts it.
-        }
-      }
-    } catch (InterruptedException e) {
-      // The clone is complete, or has failed.
+      measured(done.bytes(), Duration.ofNanos(System.nanoTime() - start));
+    } catch (IOException | UncheckedIOException e) {
+      // A file was renamed meanwhile. The next measurement counts it.
     }
   }
 
@@ -125,10 +108,5 @@ final class CloneProgress implements AutoCloseable {
     return "%d of %d MB (%d %%), about %s left"
         .formatted(
             done >> 20, all >> 20, done * 100 / all, left < 120 ? left + " s" : left / 60 + " min");
-  }
-
-  @Override
-  public void close() {
-    stopWatch.run();
   }
 }

@@ -15,6 +15,8 @@ import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.Upstream;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.jobs.Job;
+import dev.regent.node.jobs.PeriodicJob;
 import dev.regent.node.postgres.inspection.Inspection;
 import dev.regent.node.postgres.wal.Replay;
 import dev.regent.node.postgres.wal.WalBeginning;
@@ -129,8 +131,8 @@ public final class Cloning {
         new BaseBackup.Place(
             side, folder.side.older(), tablespaces.folders(), folder.side.walOf(copy));
     BaseBackup way = resumes ? completion : backup;
-    CloneProgress begun = CloneProgress.begin(bytes, () -> way.done(place), way::cancel);
-    try (begun) {
+    CloneProgress begun = new CloneProgress(bytes, () -> way.done(place), way::cancel);
+    try {
       progress = Optional.of(begun);
       way.fetch(source, place, name, wanted);
     } catch (PostgresException | SQLException | IOException e) {
@@ -274,6 +276,17 @@ public final class Cloning {
           "%s went from timeline %d to %d during the clone"
               .formatted(source.member(), label.start().timeline(), end));
     }
+  }
+
+  /** Returns the job that measures the progress while a clone runs. */
+  public PeriodicJob.Plan progressJob() {
+    Job job = new Job("measuring the clone", () -> progress.ifPresent(CloneProgress::measure));
+    return new PeriodicJob.Plan(
+        "clone-progress",
+        job,
+        Duration.ofSeconds(2),
+        Duration.ofMinutes(10),
+        () -> progress.isPresent());
   }
 
   /** Describes the progress of the current clone; empty if there is none. */

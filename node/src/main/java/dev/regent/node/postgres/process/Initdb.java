@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.process;
 
+import dev.regent.core.values.PostgresMessage;
 import dev.regent.node.database.programs.Commands;
 import dev.regent.node.database.programs.ProgramFailedException;
 import dev.regent.node.database.values.PostgresException;
@@ -76,7 +77,7 @@ public record Initdb(Commands commands, Path superuserFile) {
           Stream.concat(own.stream(), Stream.of("--lc-ctype=C.UTF-8")).toList(),
           arguments);
     } catch (PostgresException e) {
-      if (!ProgramFailedException.outputOf(e).contains("invalid locale name")) {
+      if (!PostgresMessage.LOCALE_NAME_INVALID.isIn(ProgramFailedException.outputOf(e))) {
         throw e;
       }
       run(directory, own, arguments); // The first attempt failed before it changed the directory.

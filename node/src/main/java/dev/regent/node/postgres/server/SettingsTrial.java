@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.server;
 
+import dev.regent.core.values.PostgresMessage;
 import dev.regent.node.database.config.Configuration;
 import dev.regent.node.database.config.OfflineSettings;
 import dev.regent.node.database.directory.ControlFile;
@@ -127,10 +128,10 @@ public final class SettingsTrial {
    * Prefixes the names of the settings involved, because some of PostgreSQL's messages omit them.
    */
   private static String named(String reason) {
-    if (reason.contains("could not access file") || reason.contains("could not load library")) {
+    if (PostgresMessage.LIBRARY_MISSING.isIn(reason)) {
       return "shared_preload_libraries or session_preload_libraries: " + reason;
     }
-    if (reason.contains("cipher list")) {
+    if (PostgresMessage.CIPHERS_INVALID.isIn(reason)) {
       return "ssl_ciphers or ssl_tls13_ciphers: " + reason;
     }
     return reason.contains("could not map anonymous shared memory")

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.backup.catalog;
 
 import dev.regent.core.values.KernelError;
+import dev.regent.core.values.PostgresMessage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +34,8 @@ public final class BackupException extends IOException {
         KernelError.anyOf(
             KernelError.DISK_FULL, KernelError.NO_FILE_HANDLES, KernelError.NO_MEMORY),
         "terminated (by|on) signal (9|\\[SIG)|exit status 137",
-        "is not installed|could not (access file|load library)|Permission denied",
+        PostgresMessage.LIBRARY_MISSING.regex(),
+        "is not installed|Permission denied",
         "Connection (refused|reset|timed out)|Stale file handle|timeout after \\d+ms",
         // These are pgBackRest's codes for a protocol, connection, lock and service error.
         "ERROR: \\[(039|049|050|101)]|HostConnectError|ServiceError"),

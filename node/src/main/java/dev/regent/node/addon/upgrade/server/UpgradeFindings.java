@@ -1,5 +1,6 @@
 package dev.regent.node.addon.upgrade.server;
 
+import dev.regent.core.values.PostgresMessage;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -15,7 +16,7 @@ public final class UpgradeFindings {
 
   /** Creates the finding for an error of {@code pg_upgrade}, which only one member has run. */
   static Finding ofPgUpgrade(String error) {
-    return error.contains("could not load library") || error.contains("loadable libraries")
+    return PostgresMessage.LIBRARY_MISSING.isIn(error) || error.contains("loadable libraries")
         ? obstacle(
             ProblemCode.UPGRADE_PACKAGES_MISSING,
             error,

@@ -1,0 +1,33 @@
+package dev.regent.core.values;
+
+import java.util.regex.Pattern;
+
+/**
+ * The messages of PostgreSQL that several classes recognize. {@link ProcessFailure} lists those
+ * that blame the data directory.
+ */
+public enum PostgresMessage {
+  LIBRARY_MISSING("could not (?:access file|load library)"),
+  /** A program or a statement names a locale that the machine lacks. */
+  LOCALE_NAME_INVALID("locale name"),
+  /** A login fails, because the machine lacks the database's locale. */
+  DATABASE_LOCALE_MISSING(
+      "database locale is incompatible|could not (?:create|open collator for) locale"),
+  CIPHERS_INVALID("cipher list"),
+  SHARED_MEMORY_DELETED("could not open shared memory segment");
+
+  private final String regex;
+
+  PostgresMessage(String regex) {
+    this.regex = regex;
+  }
+
+  /** Returns a regular expression that finds this message. */
+  public String regex() {
+    return regex;
+  }
+
+  public boolean isIn(String text) {
+    return Pattern.compile(regex).matcher(text).find();
+  }
+}
