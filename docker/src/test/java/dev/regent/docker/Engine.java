@@ -1,6 +1,12 @@
 package dev.regent.docker;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -129,16 +135,35 @@ final class Engine
   }
 
   /** The one cluster; it is stopped after the last test. */
-  private record Lent(ContainerCluster cluster) implements AutoCloseable {
+  private record Lent(ContainerCluster cluster, FileChannel lock) implements AutoCloseable {
     static Lent prepare() {
+      FileChannel lock = awaitOtherCheckouts();
       // Rebuild the image, so that it has the current source. Without changes this takes seconds.
       new Compose(Profile.NONE, Duration.ZERO).run("", BUILD, "build").orFail();
-      return new Lent(new ContainerCluster());
+      return new Lent(new ContainerCluster(), lock);
+    }
+
+    /** The tests of all checkouts use the same containers and ports, whatever TMPDIR is. */
+    private static FileChannel awaitOtherCheckouts() {
+      Path file =
+          Path.of("/tmp", "%s-%s.lock".formatted(Compose.PROJECT, System.getProperty("user.name")));
+      try {
+        FileChannel lock = FileChannel.open(file, CREATE, WRITE, NOFOLLOW_LINKS);
+        if (lock.tryLock() == null) {
+          LOG.warn("waiting for the container tests of another checkout, which hold {}", file);
+          lock.lock();
+        }
+        return lock;
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
 
     @Override
-    public void close() {
-      cluster.down();
+    public void close() throws IOException {
+      try (lock) {
+        cluster.down();
+      }
     }
   }
 }
