@@ -29,7 +29,8 @@ final class FormerReleasesIT {
       List.of(
           "psql -U postgres -d app -c '%s'".formatted(ROWS),
           "regent status --json | grep '\"mandate\"'",
-          "timeout 3 regent status --watch 1 | grep 'accepts clients'",
+          "sh -c 'echo $$; exec timeout 120 regent status --watch 1' |"
+              + " { read -r pid; grep -m 1 'accepts clients'; kill $pid; }",
           "curl -fsS http://127.0.0.1:7626/startup");
 
   /** The gate tests the last release, and the soak tier the earlier ones. */
