@@ -75,7 +75,7 @@ final class WebUiIT {
       shows(page, "If it fails", old + " takes over in about 1 s; no commit is lost");
       WriterReport report = run.finish().assertNothingLost();
       assertThat(
-              output(
+              summaryLines(
                   page,
                   report.lastAcknowledgedBy(old.writerAddress()),
                   report.firstAcknowledgedBy(next.writerAddress())))
