@@ -84,7 +84,7 @@ public final class PathProbe {
     CompletableFuture<Exchange> sending =
         CompletableFuture.supplyAsync(
             () -> exchange(member, SMALL_PAGE, PADDING, LARGE_MILLIS),
-            Threads.virtualPerTask("path probe"));
+            Threads.platformPerTask("path probe"));
     boolean from = exchange(member, LARGE_PAGE, "", LARGE_MILLIS) == Exchange.STALLED;
     boolean to = sending.join() == Exchange.STALLED;
     if (!(to || from) || !answersPromptly(member)) {

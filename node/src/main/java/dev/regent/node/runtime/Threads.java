@@ -16,6 +16,10 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Use a platform thread for work that blocks in the kernel, on a pipe, a disk or a name lookup.
  * A virtual thread would occupy its carrier thread meanwhile, and so delay the health probes.
+ *
+ * <p>Also use platform threads for several tasks that begin the same work at once. A virtual thread
+ * keeps its carrier while it waits for a class to be initialized. If all carriers wait, and the
+ * initializer needs a lock that is due to another virtual thread, the JVM deadlocks.
  */
 public final class Threads {
   private Threads() {}

@@ -64,7 +64,7 @@ public final class PortProbes {
         ? CompletableFuture.completedFuture(null)
         : CompletableFuture.runAsync(
             () -> store(member.name(), probe(addresses.getFirst(), member)),
-            Threads.virtualPerTask("port probe"));
+            Threads.platformPerTask("port probe"));
   }
 
   /** A firewall may block the members' messages and still pass the management port. */

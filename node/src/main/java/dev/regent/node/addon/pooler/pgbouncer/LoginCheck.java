@@ -49,7 +49,7 @@ record LoginCheck(
             role ->
                 CompletableFuture.supplyAsync(
                     () -> problemOf(role, databasesOf(role, pools)),
-                    Threads.virtualPerTask("login check")))
+                    Threads.platformPerTask("login check")))
         .toList() // Start all logins before waiting for any.
         .stream()
         .flatMap(result -> result.join().stream())

@@ -51,7 +51,8 @@ public final class MemberWatch implements AutoCloseable {
   /** The kernel accepts a connection, so the server's load does not delay that. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(100);
 
-  private static final Executor REQUESTS = Threads.virtualPerTask("health check");
+  private static final Executor REQUESTS =
+      Threads.cachedPool("health check", Duration.ofMinutes(1));
 
   /** The status of a member that has not answered yet, while PostgreSQL's port is open. */
   private static final int SLOW = -1;

@@ -20,7 +20,7 @@ public record LargePackets(Supplier<List<Member>> others) implements Check {
         .filter(PortReachability::hasAddress)
         .map(
             it ->
-                CompletableFuture.supplyAsync(() -> finding(it), Threads.virtualPerTask("doctor")))
+                CompletableFuture.supplyAsync(() -> finding(it), Threads.platformPerTask("doctor")))
         .toList() // Start all probes before waiting for any.
         .stream()
         .flatMap(result -> result.join().stream())

@@ -40,7 +40,7 @@ public record PortReachability(
           other,
           port,
           CompletableFuture.supplyAsync(
-                  () -> PathProbe.connect(other.host(), dialed), Threads.virtualPerTask("doctor"))
+                  () -> PathProbe.connect(other.host(), dialed), Threads.platformPerTask("doctor"))
               .thenApply(it -> it == Port.OPEN || (mayRefuse && it == Port.REFUSED)));
     }
   }
