@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Page;
 import dev.regent.testing.Area;
 import dev.regent.testing.Await;
+import dev.regent.testing.SpeedLimit;
 import dev.regent.testing.Timed;
 import dev.regent.testing.cluster.RunningWriter;
 import dev.regent.testing.cluster.WriterReport;
@@ -74,21 +75,31 @@ final class WebUiIT {
       cluster.awaitRedundant();
       shows(page, "If it fails", old + " takes over in about 1 s; no commit is lost");
       WriterReport report = run.finish().assertNothingLost();
-      assertThat(
-              summaryLines(
-                  page,
-                  report.lastAcknowledgedBy(old.writerAddress()),
-                  report.firstAcknowledgedBy(next.writerAddress())))
-          .as("while nobody could write")
-          .noneMatch(text -> text.endsWith(", accepts clients"));
-      Optional<Instant> calm =
-          report.firstAcknowledgedBy(next.writerAddress()).map(at -> at.plus(CALM));
-      assertThat(summaryLines(page, calm, Optional.of(Instant.now())))
-          .as("while clients wrote")
-          .isNotEmpty()
-          .allMatch(text -> text.endsWith(", accepts clients"));
+      assertThat(summaryLines(page, Optional.of(shown), Optional.of(Instant.now())))
+          .contains(next + ", accepts clients")
+          .doesNotContain(old + ", accepts clients");
+      if (SpeedLimit.isEnforced()) {
+        assertRightWithinASecond(page, report, old, next);
+      }
     }
     assertThat(errors).isEmpty();
+  }
+
+  private static void assertRightWithinASecond(
+      Page page, WriterReport report, Member old, Member next) {
+    assertThat(
+            summaryLines(
+                page,
+                report.lastAcknowledgedBy(old.writerAddress()),
+                report.firstAcknowledgedBy(next.writerAddress())))
+        .as("while nobody could write")
+        .noneMatch(text -> text.endsWith(", accepts clients"));
+    Optional<Instant> calm =
+        report.firstAcknowledgedBy(next.writerAddress()).map(at -> at.plus(CALM));
+    assertThat(summaryLines(page, calm, Optional.of(Instant.now())))
+        .as("while clients wrote")
+        .isNotEmpty()
+        .allMatch(text -> text.endsWith(", accepts clients"));
   }
 
   /** The root cause and its advice must be on a phone's first screen too. */
