@@ -18,18 +18,6 @@ abstract class StallCases<M> {
   private static final String TEN_DOCTORS =
       "for i in $(seq 10); do REGENT_JAVA_OPTIONS=-Xmx64m regent doctor | tail -n 1 & done; wait";
 
-  /** Stops the node in the middle of a transaction, which must commit afterwards. */
-  private static final String STALL =
-      """
-      PGPASSWORD=$(cat %s) psql -h %s -U app -Xq -v ON_ERROR_STOP=1 <<'END'
-      begin; create temporary table stalled ();
-      \\! kill -STOP $(pidof java); sleep %d; kill -CONT $(pidof java)
-      \\if :SHELL_ERROR
-      the node was not stopped;
-      \\endif
-      commit;
-      END""";
-
   abstract TestCluster<M> cluster();
 
   /** Runs a script on the member. The script must succeed. */
@@ -84,9 +72,9 @@ abstract class StallCases<M> {
 
   @Test
   void onlyTheNodeHasPriority() {
-    String nice = "for p in $(pidof %s); do cut -d ' ' -f 19 /proc/$p/stat; done | sort -u";
+    String nice = "for p in $(pidof $1); do cut -d ' ' -f 19 /proc/$p/stat; done | sort -u";
     assertThat(List.of("java", "postgres"))
-        .map(name -> shell(cluster().primary(), nice.formatted(name)).strip())
+        .map(name -> shell(cluster().primary(), "set " + name + "; " + nice).strip())
         .containsExactly("-15", "0");
   }
 
@@ -97,7 +85,7 @@ abstract class StallCases<M> {
       long epoch = cluster().awaitRedundant().epoch();
       M primary = cluster().primary();
 
-      shell(primary, STALL.formatted(passwordFile(), address(primary), seconds));
+      shell(primary, stall(primary, seconds));
 
       assertThat(cluster().awaitRedundant().epoch()).as("after %d s", seconds).isEqualTo(epoch);
     }
@@ -108,5 +96,19 @@ abstract class StallCases<M> {
     cluster().stop(standby);
     cluster().start(standby);
     cluster().awaitRedundant();
+  }
+
+  /** Stops the node in the middle of a transaction, which must commit afterwards. */
+  private String stall(M primary, int seconds) {
+    return """
+      PGPASSWORD=$(cat %s) psql -h %s -U app -Xq -v ON_ERROR_STOP=1 <<'END'
+      begin; create temporary table stalled ();
+      \\! kill -STOP $(pidof java); sleep %d; kill -CONT $(pidof java)
+      \\if :SHELL_ERROR
+      the node was not stopped;
+      \\endif
+      commit;
+      END"""
+        .formatted(passwordFile(), address(primary), seconds);
   }
 }

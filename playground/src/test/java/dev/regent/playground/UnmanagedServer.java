@@ -98,7 +98,7 @@ final class UnmanagedServer {
 
   void start() throws Exception {
     String[] address = member.postgresAddress().split(":", -1);
-    process =
+    Process started =
         begin(
             List.of(
                 binaries.resolve("postgres").toString(),
@@ -108,11 +108,12 @@ final class UnmanagedServer {
                 address[1],
                 "-c",
                 "unix_socket_directories="));
+    process = started;
     new Await(POLL_INTERVAL)
         .until(
             "the server answers",
             Duration.ofSeconds(TIMEOUT_SECONDS),
-            () -> !process.isAlive() || answers());
+            () -> !started.isAlive() || answers());
   }
 
   void stop() throws Exception {
