@@ -20,6 +20,7 @@ import dev.regent.core.decision.state.Phase.RejoinStep;
 import dev.regent.core.decision.state.Phase.Rejoining;
 import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
+import dev.regent.core.decision.state.RejoinAttempts;
 import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.protocol.messages.MemberStatus;
@@ -183,5 +184,15 @@ class RejoinAttemptsTest {
       node.passes(Duration.ofMillis(10100), MASTER_HEARTBEATS);
       assertThat(node.effects(Effect.Start.class)).hasSize(1);
     }
+  }
+
+  @Test
+  void theLastLineOfARepeatedFailedStartDoesNotHideItsCause() {
+    RejoinAttempts failed =
+        RejoinAttempts.NONE.failedToStart("Address already in use; FATAL: no sockets");
+    ProcessFailure other = ProcessFailure.of("out of memory");
+
+    assertThat(failed.withError(ProcessFailure.of("no sockets"))).isEqualTo(failed);
+    assertThat(failed.withError(other).lastError()).contains(other);
   }
 }

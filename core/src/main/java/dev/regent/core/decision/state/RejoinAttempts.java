@@ -104,8 +104,15 @@ public record RejoinAttempts(
     return Optional.of(new ProcessFailure(reason, false, false));
   }
 
+  /** A start that fails again first reports only its last line, which must not hide the cause. */
   public RejoinAttempts withError(ProcessFailure newest) {
-    return withLastError(Optional.of(newest));
+    boolean isRepeated =
+        failedStarts > 0
+            && !newest.ofData()
+            && lastError
+                .filter(it -> !it.ofData() && it.sentence().contains(newest.sentence()))
+                .isPresent();
+    return isRepeated ? this : withLastError(Optional.of(newest));
   }
 
   /**
