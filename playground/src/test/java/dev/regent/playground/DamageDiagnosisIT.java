@@ -84,6 +84,8 @@ final class DamageDiagnosisIT {
   void thePrimaryRemovesWalThatTheStandbyNeeds() throws Exception {
     cluster.run("config set max_slot_wal_keep_size 1MB");
     cluster.run("config set wal_keep_size 0");
+    // Otherwise the clone could begin before every member has reported the problem.
+    cluster.run("config set replication.patience 1h");
     cluster.stopStandby(standby);
     for (int i = 0; i < 4; i++) {
       cluster.sql(primary, "select pg_create_restore_point('filler'), pg_switch_wal(); checkpoint");
@@ -92,6 +94,9 @@ final class DamageDiagnosisIT {
     drill.expectInStatus(STANDBY_NOT_STREAMING, "no longer has the WAL", standby);
     cluster.run("config unset max_slot_wal_keep_size");
     cluster.run("config unset wal_keep_size");
+    cluster.run("config unset replication.patience");
+    standby.stop();
+    standby.start();
     drill.expectHealthy();
   }
 
