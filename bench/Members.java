@@ -231,40 +231,7 @@ class Members {
     }
 
     static MemberStatus status(Member me) {
-      return new MemberStatus(
-          me.name(),
-          "standby",
-          "simulated",
-          Epoch.NONE,
-          Optional.empty(),
-          true,
-          1,
-          Lsn.ZERO,
-          "",
-          0,
-          new MemberStatus.Fence("", false, 0, "", false),
-          List.of(),
-          Set.of(),
-          Map.of(),
-          "17",
-          "remote_apply",
-          1,
-          "",
-          List.of(),
-          "",
-          "",
-          0,
-          "",
-          PhaseCode.FOLLOWING,
-          List.of(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          false,
-          Optional.empty(),
-          Optional.empty(),
-          List.of());
+      return MemberStatus.builder(me.name(), "standby", PhaseCode.FOLLOWING, "simulated").ready(true).timeline(1).postgres("17").synchronousCommit("remote_apply").starts(1).build();
     }
 
     CompletionStage<Map<MemberId, Answer>> ask(Set<MemberId> whom, Request request) {

@@ -42,17 +42,15 @@ public final class MemberFindings {
         "check that this member's data disk is mounted, then restart its node. If that disk is lost, run regent explain PRIMARY_DATA_MISSING");
   }
 
-  /** The details name a standby, so that its silence is listed as the cause. */
+  /** The target is a standby, so that its silence is listed as the cause. */
   static Finding rolledBack(String message, InSyncSet former) {
-    return warning(
+    Finding finding =
+        warning(
             ProblemCode.PRIMARY_DATA_MISSING,
             message,
             "",
-            "start the standbys if they are stopped; one of them then becomes the primary")
-        .withDetails(
-            former.members().stream()
-                .limit(1)
-                .collect(Collectors.toMap(it -> "member", MemberId::name)));
+            "start the standbys if they are stopped; one of them then becomes the primary");
+    return former.isEmpty() ? finding : finding.withTarget(former.members().getFirst().name());
   }
 
   static Finding primaryDataOutdated(String message) {
@@ -117,9 +115,7 @@ public final class MemberFindings {
     return warning(
         ProblemCode.POSTGRES_START_FAILED,
         "PostgreSQL does not start: "
-            + failure
-                .sentence()
-                .replaceAll("^.*during startup; its log: |\\[\\d+] (postmaster )?", ""),
+            + failure.sentence().replaceAll("\\[\\d+] (postmaster )?", ""),
         "Regent keeps the data and retries the start",
         Remedies.forStart(failure));
   }

@@ -60,45 +60,38 @@ public final class StatusBuilder {
     Facts.FenceReport fence = facts.fence();
     Description phase = phase(rules, state, now);
     MemberStatus status =
-        new MemberStatus(
-            rules.me(),
-            role(rules, state.phase()),
-            phase.text() + attempts(rejoinAttempts(state)),
-            facts.witnesses().promise(),
-            facts.clusterState(),
-            isReady(rules.of(facts.clusterState()), state, now),
-            position.timeline(),
-            position.lsn(),
-            facts.copy().map(Copy::id).orElse(""),
-            leaseLeft / 1_000_000,
-            new MemberStatus.Fence(
-                "",
-                admitsClients(state, now),
-                now.since(fence.since()).toMillis(),
-                "",
-                fence.holdsSessions()),
-            state.phase() instanceof Primary primary ? standbys(primary) : List.of(),
-            facts.lost(),
-            Map.of(),
-            "",
-            "",
-            0,
-            "",
-            List.of(),
-            "",
-            PossibleLoss.of(rules.of(facts.clusterState()), state, now).orElse(""),
-            state.phase() instanceof Phase.Standby ? facts.data().remote().delay().toMillis() : 0,
-            state.phase() instanceof Phase.Standby ? facts.data().remote().upstream() : "",
-            phase.code(),
-            List.of(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            facts.failover().manual(),
-            Waits.of(rules, state, now),
-            Waits.replay(state, now),
-            List.of());
+        MemberStatus.builder(
+                rules.me(),
+                role(rules, state.phase()),
+                phase.code(),
+                phase.text() + attempts(rejoinAttempts(state)))
+            .promise(facts.witnesses().promise())
+            .clusterState(facts.clusterState())
+            .ready(isReady(rules.of(facts.clusterState()), state, now))
+            .timeline(position.timeline())
+            .lsn(position.lsn())
+            .copy(facts.copy().map(Copy::id).orElse(""))
+            .leaseLeftMillis(leaseLeft / 1_000_000)
+            .fence(
+                new MemberStatus.Fence(
+                    "",
+                    admitsClients(state, now),
+                    now.since(fence.since()).toMillis(),
+                    "",
+                    fence.holdsSessions()))
+            .standbys(state.phase() instanceof Primary primary ? standbys(primary) : List.of())
+            .unreachable(facts.lost())
+            .loss(PossibleLoss.of(rules.of(facts.clusterState()), state, now).orElse(""))
+            .replayDelayMillis(
+                state.phase() instanceof Phase.Standby
+                    ? facts.data().remote().delay().toMillis()
+                    : 0)
+            .upstream(
+                state.phase() instanceof Phase.Standby ? facts.data().remote().upstream() : "")
+            .manualFailover(facts.failover().manual())
+            .waitingFor(Waits.of(rules, state, now))
+            .replay(Waits.replay(state, now))
+            .build();
     // Other members decide by this finding, so a more urgent one must not hide it.
     Optional<Finding> fault =
         facts

@@ -16,18 +16,18 @@ public enum PostgresMessage {
   CIPHERS_INVALID("cipher list"),
   SHARED_MEMORY_DELETED("could not open shared memory segment");
 
-  private final String regex;
+  private final Pattern pattern;
 
   PostgresMessage(String regex) {
-    this.regex = regex;
+    pattern = Pattern.compile(regex);
   }
 
   /** Returns a regular expression that finds this message. */
   public String regex() {
-    return regex;
+    return pattern.pattern();
   }
 
   public boolean isIn(String text) {
-    return Pattern.compile(regex).matcher(text).find();
+    return pattern.matcher(text).find();
   }
 }

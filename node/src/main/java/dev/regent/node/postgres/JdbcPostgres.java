@@ -85,7 +85,9 @@ public final class JdbcPostgres implements Postgres {
         Stream.concat(
             Stream.of(jobs.textIndexes.job(), jobs.deletion, server.afterPromotion),
             files.extensions().stream().flatMap(it -> it.longJobs().stream()));
-    return Stream.concat(longJobs.map(LongJob::plan), Stream.of(directory.cloneProgressJob()))
+    return Stream.concat(
+            longJobs.map(LongJob::plan),
+            Stream.of(directory.cloneProgressJob(), process.postmaster().logFilesJob()))
         .toList();
   }
 

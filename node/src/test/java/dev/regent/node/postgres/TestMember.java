@@ -279,7 +279,7 @@ public final class TestMember implements AutoCloseable {
   }
 
   /**
-   * Stands in for the actors of the jobs. The analysis would change the tables of every test, and
+   * Runs the jobs without their actors. The analysis would change the tables of every test, and
    * measuring a clone this often would slow it down.
    */
   private static void runBackgroundJobs(JdbcPostgres server) {

@@ -131,6 +131,26 @@ public record MemberStatus(
                 .toList();
   }
 
+  /** Begins the status of a member that has no data and knows no cluster state. */
+  public static MemberStatusBuilder builder(
+      MemberId member, String role, PhaseCode code, String phase) {
+    return MemberStatusBuilder.builder()
+        .member(member)
+        .role(role)
+        .phaseCode(code)
+        .phase(phase)
+        .promise(Epoch.NONE)
+        .clusterState(Optional.empty())
+        .lsn(Lsn.ZERO)
+        .copy("")
+        .fence(new Fence("", false, 0, "", false))
+        .standbys(List.of())
+        .postgres("")
+        .synchronousCommit("")
+        .trouble("")
+        .findings(List.of());
+  }
+
   /** Returns a copy with additional findings, which are also appended to {@code trouble}. */
   public MemberStatus withFindings(List<Finding> more) {
     if (more.isEmpty()) {

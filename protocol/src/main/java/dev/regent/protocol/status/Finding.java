@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * A problem that an operator should know about. The status, the web UI, the doctor, the upgrade
@@ -38,6 +39,8 @@ public record Finding(
     Map<String, String> details,
     Optional<ProblemCode> causedBy)
     implements FindingBuilder.With {
+  private static final String TARGET = "member";
+  private static final String PORTS = "ports";
 
   /**
    * Fills in the fields that earlier versions do not send. Also removes the final period of a
@@ -86,6 +89,30 @@ public record Finding(
   /** Returns a copy that names the affected members. */
   public Finding on(List<String> affected) {
     return withMembers(affected);
+  }
+
+  /** Returns a copy that names the member that the affected ones cannot reach, or wait for. */
+  public Finding withTarget(String member) {
+    return withDetail(TARGET, member);
+  }
+
+  public Optional<String> target() {
+    return Optional.ofNullable(details.get(TARGET));
+  }
+
+  /** Returns a copy that names the ports of the target that are unreachable. */
+  public Finding withPorts(List<Integer> ports) {
+    return withDetail(PORTS, ports.stream().map(String::valueOf).collect(Collectors.joining(", ")));
+  }
+
+  public boolean concernsOnlyPort(int port) {
+    return Integer.toString(port).equals(details.get(PORTS));
+  }
+
+  private Finding withDetail(String key, String value) {
+    Map<String, String> all = new TreeMap<>(details);
+    all.put(key, value);
+    return withDetails(all);
   }
 
   /** Returns a copy with a command that helps. */

@@ -68,7 +68,12 @@ public record InSyncSet(List<Copy> copies, int acks) {
    * one of them can be promoted (S4). The remaining standbys are then too few to confirm a commit.
    */
   public int votersNeeded() {
-    return isEmpty() ? Integer.MAX_VALUE : copies.size() - acks + 1;
+    return votersNeeded(copies.size(), acks);
+  }
+
+  /** Returns {@link #votersNeeded()} for a set of which only the numbers are known. */
+  public static int votersNeeded(int standbys, int acks) {
+    return standbys == 0 ? Integer.MAX_VALUE : standbys - acks + 1;
   }
 
   @Override

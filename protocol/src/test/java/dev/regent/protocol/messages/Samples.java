@@ -214,39 +214,8 @@ final class Samples {
   }
 
   private static MemberStatus arbiter() {
-    return new MemberStatus(
-        new MemberId("arbiter"),
-        "arbiter",
-        "voting",
-        Epoch.NONE,
-        Optional.empty(),
-        false,
-        0,
-        Lsn.ZERO,
-        "",
-        0,
-        new MemberStatus.Fence("", false, 0, "Umlaut ü and \"quotes\"", false),
-        List.of(),
-        Set.of(),
-        Map.of(),
-        "",
-        "",
-        0,
-        "",
-        List.of(),
-        "",
-        "",
-        0,
-        "",
-        PhaseCode.VOTING,
-        List.of(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        false,
-        Optional.empty(),
-        Optional.empty(),
-        List.of());
+    return MemberStatus.builder(new MemberId("arbiter"), "arbiter", PhaseCode.VOTING, "voting")
+        .fence(new MemberStatus.Fence("", false, 0, "Umlaut ü and \"quotes\"", false))
+        .build();
   }
 }

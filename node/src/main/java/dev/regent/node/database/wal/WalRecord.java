@@ -22,6 +22,10 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   /** The length of a record's header. */
   public static final int HEADER = 24;
 
+  // These are offsets in the header.
+  private static final int INFO = 16;
+  private static final int MANAGER = 17;
+
   private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
 
   /** How many bytes of the data are kept. They cover the first block reference. */
@@ -93,8 +97,8 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   /** Reads the fields of {@code XLogRecord}. */
   public static WalRecord of(ByteBuffer header, ByteBuffer data) {
     return new WalRecord(
-        header.get(17),
-        header.get(16) & 0xF0,
+        header.get(MANAGER),
+        header.get(INFO) & 0xF0,
         header.getInt(4),
         data.order(ByteOrder.nativeOrder()));
   }
@@ -133,6 +137,11 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   /** Whether the WAL continues in the next segment. */
   public boolean isSwitch() {
     return manager == XLOG && operation == SWITCH;
+  }
+
+  /** Like {@link #isSwitch()}, but allocates nothing, because a failover reads every header. */
+  static boolean isSwitch(ByteBuffer header) {
+    return header.get(MANAGER) == XLOG && (header.get(INFO) & 0xF0) == SWITCH;
   }
 
   public boolean isRestorePoint() {

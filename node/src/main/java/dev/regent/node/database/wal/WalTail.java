@@ -245,7 +245,7 @@ public final class WalTail {
       int size = (int) Math.min(length - done, blockSize - offset);
       int ofHeader = Math.clamp(WalRecord.HEADER - done, 0, size);
       page.bytes().get(offset, header, (int) Math.min(done, WalRecord.HEADER), ofHeader);
-      checksum.update(page.bytes().slice(offset + ofHeader, size - ofHeader));
+      checksum.update(page.bytes().array(), offset + ofHeader, size - ofHeader);
       int behind = (int) Math.min(done + ofHeader - WalRecord.HEADER, beginning.length);
       if (behind >= 0 && behind < beginning.length) {
         int kept = Math.min(size - ofHeader, beginning.length - behind);
@@ -262,8 +262,7 @@ public final class WalTail {
     }
     last = start;
     end = WalPage.padded(at);
-    next =
-        lastRecord(header).isSwitch() ? end + (segmentSize - end % segmentSize) % segmentSize : end;
+    next = WalRecord.isSwitch(record) ? end + (segmentSize - end % segmentSize) % segmentSize : end;
     end = next;
     return true;
   }

@@ -55,6 +55,7 @@ import dev.regent.protocol.status.ProblemCode;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -70,7 +71,7 @@ record Causality(ClusterStatus status) {
     SAME_LINK,
     /** The cause concerns the primary and the member that has the consequence. */
     LINK_TO_PRIMARY,
-    /** The cause concerns the member that the consequence names in its details. */
+    /** The cause concerns the consequence's target. */
     TARGET,
     /** The cause concerns the stopped member to which the consequence could not connect. */
     STOPPED_TARGET,
@@ -209,19 +210,19 @@ record Causality(ClusterStatus status) {
   }
 
   private boolean applies(Scope scope, Finding cause, Finding effect) {
-    List<String> ends = Stream.concat(cause.members().stream(), target(cause)).toList();
+    List<String> ends = Stream.concat(cause.members().stream(), cause.target().stream()).toList();
     String primary = status.recordedPrimary();
     return switch (scope) {
       case SAME_MEMBER -> !Collections.disjoint(cause.members(), effect.members());
       case WITHOUT_ADDRESS ->
-          target(cause).findAny().isPresent() && applies(Scope.SAME_MEMBER, cause, effect);
+          cause.target().isPresent() && applies(Scope.SAME_MEMBER, cause, effect);
       case FOREIGN_AUTHORITY ->
           cause.details().containsKey("authorities")
               && (cause.members().contains(status.answeredBy())
                   || applies(Scope.SAME_MEMBER, cause, effect));
       case SAME_LINK -> ends.containsAll(effect.members());
       case LINK_TO_PRIMARY -> ends.contains(primary) && ends.containsAll(effect.members());
-      case TARGET -> target(effect).anyMatch(cause.members()::contains);
+      case TARGET -> effect.target().stream().anyMatch(cause.members()::contains);
       case POSTGRES_PORT -> cause.members().stream().anyMatch(it -> isPostgresPort(it, effect));
       case PRIMARY_WITHOUT_SERVER ->
           status
@@ -230,9 +231,9 @@ record Causality(ClusterStatus status) {
                   .isPresent()
               && (effect.code() != PORT_UNREACHABLE || isPostgresPort(primary, effect));
       case STOPPED_TARGET ->
-          target(effect).anyMatch(it -> cause.members().contains(it) && isDown(it));
+          effect.target().stream().anyMatch(it -> cause.members().contains(it) && isDown(it));
       case RUNNING_TARGET ->
-          target(cause).anyMatch(it -> effect.members().contains(it) && !isDown(it));
+          cause.target().stream().anyMatch(it -> effect.members().contains(it) && !isDown(it));
       case PRIMARY -> cause.members().contains(primary);
       case FAILED_PRIMARY ->
           cause.members().contains(primary)
@@ -250,9 +251,9 @@ record Causality(ClusterStatus status) {
   }
 
   private boolean isPostgresPort(String member, Finding closed) {
-    return target(closed).anyMatch(member::equals)
+    return closed.target().equals(Optional.of(member))
         && status.member(member).flatMap(MemberRow::postgresPort).stream()
-            .anyMatch(port -> port.toString().equals(closed.details().get("ports")));
+            .anyMatch(closed::concernsOnlyPort);
   }
 
   /** A blocked port is the cause of a running member's silence, and not its consequence. */
@@ -266,9 +267,5 @@ record Causality(ClusterStatus status) {
     return finding.members().stream()
         .flatMap(member -> status.member(member).stream())
         .filter(row -> !status.isRemote(row));
-  }
-
-  private static Stream<String> target(Finding finding) {
-    return Stream.ofNullable(finding.details().get("member"));
   }
 }

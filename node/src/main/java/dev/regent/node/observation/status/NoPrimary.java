@@ -8,6 +8,7 @@ import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.PhaseCode;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.status.Wait;
+import dev.regent.protocol.values.InSyncSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -260,12 +261,8 @@ record NoPrimary(ClusterStatus status) {
   }
 
   /**
-   * Reports that too few in-sync standbys are reachable for a failover.
-   *
-   * <p>Under rule S4, enough in-sync standbys must answer that one of them is certain to have the
-   * last commit. For example, if each commit waits for one of three standbys, all three must
-   * answer. The rule does not apply if the last primary is reachable, because that member has every
-   * commit.
+   * Reports that too few in-sync standbys are reachable for a failover (S4). The rule does not
+   * apply if the last primary is reachable, because that member has every commit.
    */
   private Optional<Finding> withoutCandidate(RecordedState state) {
     if (status.member(state.primary()).filter(MemberRow::reachable).isPresent()
@@ -283,7 +280,7 @@ record NoPrimary(ClusterStatus status) {
   private boolean hasEnoughStandbys(RecordedState state) {
     long reachable =
         status.members().stream().filter(row -> row.reachable() && row.inSync()).count();
-    return reachable > 0 && reachable > state.inSync().size() - state.acks();
+    return reachable >= InSyncSet.votersNeeded(state.inSync().size(), state.acks());
   }
 
   /**
@@ -369,8 +366,8 @@ record NoPrimary(ClusterStatus status) {
               ? "if this lasts, read the log of " + wait.get().member()
               : "";
       return bad(code, wait.get().text(), wait.get().timing(), remedy)
-          .withDetails(
-              Map.of(WAITING_FOR, wait.get().reason().name(), "member", wait.get().member()));
+          .withDetails(Map.of(WAITING_FOR, wait.get().reason().name()))
+          .withTarget(wait.get().member());
     }
     return isLong
         ? bad(

@@ -7,9 +7,9 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.status.ReplayStatus;
+import dev.regent.protocol.values.InSyncSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -80,7 +80,7 @@ record Successors(ClusterStatus status, MemberRow primary) {
                   advances
                       ? "write less or give that member a faster disk; the estimate falls as it catches up"
                       : "check on that member whether replay is paused, or waits for a query")
-              .withDetails(Map.of("member", slow.get().member())));
+              .withTarget(slow.get().member()));
     }
     return primary
         .leaseLeftMillis()
@@ -129,9 +129,7 @@ record Successors(ClusterStatus status, MemberRow primary) {
               ? UnreachableTime.start(status)
               : "add a standby with regent add, or remove nofailover from an existing one");
     }
-    // Rule S4: enough in-sync standbys must be ready that one of them is certain to have the last
-    // commit. For example, if each commit waits for one of three standbys, all three must be ready.
-    if (ready().count() < inSync.size() - status.acks() + 1) {
+    if (ready().count() < InSyncSet.votersNeeded(inSync.size(), status.acks())) {
       return found(
           ProblemCode.TOO_FEW_SYNC_STANDBYS,
           "too few in-sync standbys are ready" + standbys(),

@@ -1,18 +1,15 @@
 package dev.regent.node.postgres.log;
 
 import dev.regent.node.disk.Folders;
-import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +20,7 @@ final class CollectedLog {
   private static final String CURRENT = "current_logfiles";
 
   private static final Logger LOG = LoggerFactory.getLogger(CollectedLog.class);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
   private static final int CHUNK = 1 << 16;
 
   private final Path data;
@@ -57,19 +54,6 @@ final class CollectedLog {
       for (Path each : files) {
         former.put(each, Files.size(each));
       }
-    }
-  }
-
-  /** Reads new lines as long as the condition holds. */
-  void follow(BooleanSupplier wanted) {
-    try {
-      while (wanted.getAsBoolean()) {
-        readNewLines();
-        Deadline.pause(POLL_INTERVAL);
-      }
-      readNewLines();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 

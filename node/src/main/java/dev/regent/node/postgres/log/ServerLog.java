@@ -2,9 +2,10 @@ package dev.regent.node.postgres.log;
 
 import dev.regent.node.database.programs.LastLines;
 import dev.regent.node.database.programs.LogLine;
+import dev.regent.node.jobs.Job;
+import dev.regent.node.jobs.PeriodicJob;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.runtime.RunningProgram;
-import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.text.BoundedLines;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +46,7 @@ public final class ServerLog {
   private final CollectedLog collected;
   private final Consumer<LogLine> listener;
   private boolean isDetached;
+  private volatile boolean isCollected;
   private volatile Optional<String> tlsReloadFailure = Optional.empty();
 
   /** Prepares to read the log of a server that is about to start. */
@@ -52,7 +55,19 @@ public final class ServerLog {
     this.collected = new CollectedLog(data, this::add);
   }
 
-  /** Reads the server's log in the background until the server has exited. */
+  /** Returns the job that reads the collector's files of the current server. */
+  public static PeriodicJob.Plan collectorJob(Supplier<Optional<ServerLog>> current) {
+    return new PeriodicJob.Plan(
+        "log-files",
+        new Job(
+            "reading PostgreSQL's log files",
+            () -> current.get().ifPresent(log -> log.collected.readNewLines())),
+        Duration.ofMillis(200),
+        Duration.ofMinutes(10),
+        () -> current.get().filter(log -> log.isCollected).isPresent());
+  }
+
+  /** Reads the server's standard error in the background until the server has exited. */
   public void follow(RunningProgram server) {
     server.read("postgresql's log", in -> pump(server, in));
   }
@@ -86,6 +101,10 @@ public final class ServerLog {
     readOutput(server, output);
     try {
       int status = server.awaitExit();
+      if (isCollected) {
+        isCollected = false;
+        collected.readNewLines();
+      }
       if (status != 0 && status != SIGKILL_EXIT_STATUS) {
         LOG.warn("PostgreSQL exited with status {}: {}", status, reasonForExit());
       }
@@ -96,17 +115,15 @@ public final class ServerLog {
 
   private void readOutput(RunningProgram server, InputStream output) {
     RetryMessages retries = new RetryMessages(System::nanoTime);
-    boolean isCollected = false;
+
     try (BoundedLines lines = new BoundedLines(output, MAX_LINE_BYTES)) {
       for (String line = lines.next(); line != null; line = lines.next()) {
         if (!retries.recordAndCheckRepeat(line)) {
           SERVER_LOG.info("{}", KnownSecrets.hideInOutput(line));
         }
         add(lines.last(BoundedLines.MAX_LINE_LENGTH));
-        // A client can repeat this line, which must not start a thread each time.
-        if (!isCollected && line.contains(COLLECTED)) {
+        if (line.contains(COLLECTED)) {
           isCollected = true;
-          Threads.virtual("postgresql's log files", () -> collected.follow(server::isRunning));
         }
       }
     } catch (IOException e) {

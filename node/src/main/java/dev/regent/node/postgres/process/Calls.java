@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.process;
 
 import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.StartFailedException;
 import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.Failures;
@@ -94,9 +95,10 @@ public final class Calls {
   }
 
   private static RuntimeException explain(String what, Throwable failure) {
-    if (failure instanceof SupersededException overtaken) {
-      return overtaken;
-    }
-    return new PostgresException(what + ": " + Failures.describe(failure), failure);
+    return switch (failure) {
+      case SupersededException overtaken -> overtaken;
+      case StartFailedException exit -> exit; // The status quotes PostgreSQL's own words.
+      default -> new PostgresException(what + ": " + Failures.describe(failure), failure);
+    };
   }
 }

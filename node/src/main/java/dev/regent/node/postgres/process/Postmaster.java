@@ -7,6 +7,7 @@ import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.programs.SignalShell;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.SupersededException;
+import dev.regent.node.jobs.PeriodicJob;
 import dev.regent.node.postgres.log.DamagedRecord;
 import dev.regent.node.postgres.log.ServerLog;
 import dev.regent.node.runtime.Failures;
@@ -97,6 +98,10 @@ public final class Postmaster {
   public Optional<String> tlsReloadFailure() {
     ServerLog current = log;
     return current == null || !runs() ? Optional.empty() : current.tlsReloadFailure();
+  }
+
+  public PeriodicJob.Plan logFilesJob() {
+    return ServerLog.collectorJob(() -> Optional.ofNullable(log));
   }
 
   /** Sets an action that prepares the configuration files for each reload. */

@@ -10,6 +10,7 @@ import dev.regent.node.database.programs.ServerSocketFolder;
 import dev.regent.node.database.sql.PersistentSession;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.database.values.StartFailedException;
 import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.inspection.Inspection;
@@ -92,7 +93,7 @@ public record Startup(
         return start(ordered);
       }
       failure = new PostgresException(objection.get());
-    } catch (ExitedException e) {
+    } catch (StartFailedException e) {
       failure = e;
     }
     configuration.use(other);
@@ -213,7 +214,7 @@ public record Startup(
 
   private void await(ProcessProgress progress) throws InterruptedException {
     if (!postmaster.runs()) {
-      throw new ExitedException(postmaster.lastLog());
+      throw new StartFailedException(postmaster.lastLog());
     }
     progress.require();
     Deadline.pause(POLL_INTERVAL);
@@ -252,12 +253,5 @@ public record Startup(
   private String keptDelay(RuntimeSettings before) {
     Duration delay = configuration.settings().remote().delay();
     return before.replayDelay().isEmpty() || delay.isZero() ? "" : Long.toString(delay.toMillis());
-  }
-
-  /** The server has exited before it finished its start. */
-  private static final class ExitedException extends PostgresException {
-    ExitedException(String log) {
-      super("PostgreSQL exited during startup; its log: " + log);
-    }
   }
 }

@@ -433,7 +433,7 @@ class FaultsTest {
   /** A problem whose text changes never counts as lasting, so it would run no hook. */
   @Test
   void repeatedFailedStartsAreOneProblem() {
-    String error = "PostgreSQL exited during startup; its log: [%d] postmaster FATAL:  no socket";
+    String error = "[%d] postmaster FATAL:  no socket";
 
     assertThat(startFailed(ProcessFailure.of(error.formatted(7513))))
         .isEqualTo(startFailed(ProcessFailure.of(error.formatted(7520))))

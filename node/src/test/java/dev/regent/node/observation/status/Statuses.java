@@ -22,7 +22,6 @@ import dev.regent.protocol.values.Voters;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** A healthy cluster: primary P, its standby S in sync, arbiter A. */
 public final class Statuses {
@@ -89,114 +88,47 @@ public final class Statuses {
   }
 
   public static MemberStatus primary(boolean ready) {
-    return new MemberStatus(
-        P,
-        "primary",
-        "leading",
-        new Epoch(2),
-        Optional.of(CLUSTER_STATE),
-        ready,
-        2,
-        Lsn.parse("0/3000148"),
-        COPY_OF_P,
-        840,
-        new Fence("nftables", ready, 2000, "clients of this host", false),
-        List.of(new Standby(S + "_" + COPY_OF_S, S, "streaming", Lsn.parse("0/3000100"), 72, 1400)),
-        Set.of(),
-        Map.of(),
-        "17.9",
-        "remote_apply",
-        1,
-        "2026-12-20T15:04:05Z",
-        List.of(),
-        "",
-        "",
-        0,
-        "",
-        PhaseCode.ACCEPTING_CLIENTS,
-        List.of(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        false,
-        Optional.empty(),
-        Optional.empty(),
-        List.of());
+    return MemberStatus.builder(P, "primary", PhaseCode.ACCEPTING_CLIENTS, "leading")
+        .promise(new Epoch(2))
+        .clusterState(Optional.of(CLUSTER_STATE))
+        .ready(ready)
+        .timeline(2)
+        .lsn(Lsn.parse("0/3000148"))
+        .copy(COPY_OF_P)
+        .leaseLeftMillis(840)
+        .fence(new Fence("nftables", ready, 2000, "clients of this host", false))
+        .standbys(
+            List.of(
+                new Standby(S + "_" + COPY_OF_S, S, "streaming", Lsn.parse("0/3000100"), 72, 1400)))
+        .postgres("17.9")
+        .synchronousCommit("remote_apply")
+        .starts(1)
+        .lastBackup("2026-12-20T15:04:05Z")
+        .build();
   }
 
   public static MemberStatus standby(String copy) {
-    return new MemberStatus(
-        S,
-        "standby",
-        "following p",
-        new Epoch(2),
-        Optional.of(CLUSTER_STATE),
-        true,
-        2,
-        Lsn.parse("0/3000100"),
-        copy,
-        0,
-        new Fence("nftables", false, 5000, "clients of this host", false),
-        List.of(),
-        Set.of(),
-        Map.of(),
-        "17.9",
-        "remote_apply",
-        1,
-        "",
-        List.of(),
-        "",
-        "",
-        0,
-        "",
-        PhaseCode.FOLLOWING,
-        List.of(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        false,
-        Optional.empty(),
-        Optional.empty(),
-        List.of());
+    return MemberStatus.builder(S, "standby", PhaseCode.FOLLOWING, "following p")
+        .promise(new Epoch(2))
+        .clusterState(Optional.of(CLUSTER_STATE))
+        .ready(true)
+        .timeline(2)
+        .lsn(Lsn.parse("0/3000100"))
+        .copy(copy)
+        .fence(new Fence("nftables", false, 5000, "clients of this host", false))
+        .postgres("17.9")
+        .synchronousCommit("remote_apply")
+        .starts(1)
+        .build();
   }
 
   /** Returns an arbiter that knows an older cluster state than the other members. */
   public static MemberStatus arbiter() {
-    return new MemberStatus(
-        A,
-        "arbiter",
-        "voting",
-        new Epoch(2),
-        Optional.of(ClusterState.founding(S, CLUSTER_STATE.voters())),
-        true,
-        0,
-        Lsn.ZERO,
-        "",
-        0,
-        new Fence("none", false, 0, "", false),
-        List.of(),
-        Set.of(),
-        Map.of(),
-        "",
-        "",
-        0,
-        "",
-        List.of(),
-        "",
-        "",
-        0,
-        "",
-        PhaseCode.VOTING,
-        List.of(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        false,
-        Optional.empty(),
-        Optional.empty(),
-        List.of());
+    return MemberStatus.builder(A, "arbiter", PhaseCode.VOTING, "voting")
+        .promise(new Epoch(2))
+        .clusterState(Optional.of(ClusterState.founding(S, CLUSTER_STATE.voters())))
+        .ready(true)
+        .fence(new Fence("none", false, 0, "", false))
+        .build();
   }
 }

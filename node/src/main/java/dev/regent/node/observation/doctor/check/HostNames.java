@@ -11,7 +11,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -39,7 +38,7 @@ public record HostNames(CurrentMembers members, Hooks hooks) implements Check {
     }
     return Optional.of(
         known.addresses().isEmpty()
-            ? finding(host, "").withDetails(Map.of("member", member))
+            ? finding(host, "").withTarget(member)
             : finding(
                 host, ", so Regent uses its last address, " + String.join(", ", known.texts())));
   }

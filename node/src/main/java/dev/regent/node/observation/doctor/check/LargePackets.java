@@ -7,7 +7,6 @@ import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Member;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -36,6 +35,6 @@ public record LargePackets(Supplier<List<Member>> others) implements Check {
                         "large packets %s %s (%s) are lost, although small ones arrive"
                             .formatted(direction, other.name(), other.host()),
                         PathProbe.MTU_REMEDY)
-                    .withDetails(Map.of("member", other.name().name())));
+                    .withTarget(other.name().name()));
   }
 }

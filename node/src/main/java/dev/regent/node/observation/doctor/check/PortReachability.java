@@ -13,7 +13,6 @@ import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
@@ -119,6 +118,7 @@ public record PortReachability(
             ProblemCode.PORT_UNREACHABLE,
             "cannot connect to %s (%s), port %s".formatted(to.name(), to.host(), all),
             "open the port in the firewalls between the two members")
-        .withDetails(Map.of("member", to.name().name(), "ports", all));
+        .withTarget(to.name().name())
+        .withPorts(ports);
   }
 }
