@@ -10,4 +10,9 @@ class PackagedSectionsTest {
   void theBuildCopiesTheManualsPagesToTheClassPath() throws IOException {
     assertThat(ManualSection.packaged()).isEqualTo(ExplainCommandTest.manual());
   }
+
+  @Test
+  void noSectionHasATableBecauseExplainWouldJoinItsRows() {
+    assertThat(ManualSection.packaged()).noneMatch(it -> it.markdown().contains("\n|"));
+  }
 }
