@@ -7,6 +7,7 @@ import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.protocol.MemberClient;
 import dev.regent.protocol.status.ClusterStatus;
+import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Await;
 import java.io.IOException;
@@ -77,16 +78,27 @@ final class Drill implements AutoCloseable {
     Predicate<Status> isRight =
         now ->
             now.allReportFirst(code, names)
-                && now.members().keySet().stream().allMatch(it -> advises(it, advice));
+                && now.members().keySet().stream().allMatch(it -> advises(findings(it), advice));
     Status last = poll(this::status, isRight);
     softly.assertThat(last.allReportFirst(code, names)).as("%s", last.firstProblems()).isTrue();
-    last.members().keySet().forEach(it -> softly.assertThat(advises(it, advice)).as(it).isTrue());
+    for (String member : last.members().keySet()) {
+      List<Finding> findings = findings(member);
+      softly.assertThat(advises(findings, advice)).as("%s reports %s", member, findings).isTrue();
+    }
   }
 
-  private boolean advises(String member, String advice) {
-    return client.ask(processes.member(member).managementAddress()).join().ifReceived().stream()
-        .flatMap(status -> status.findings().stream().limit(1))
-        .anyMatch(it -> it.remedy().contains(advice));
+  private static boolean advises(List<Finding> findings, String advice) {
+    return !findings.isEmpty() && findings.getFirst().remedy().contains(advice);
+  }
+
+  /** Returns no findings if the member does not answer. */
+  private List<Finding> findings(String member) {
+    return client
+        .ask(processes.member(member).managementAddress())
+        .join()
+        .ifReceived()
+        .map(ClusterStatus::findings)
+        .orElse(List.of());
   }
 
   /**
