@@ -98,7 +98,7 @@ public final class ServerLog {
   }
 
   private void pump(RunningProgram server, InputStream output) {
-    readOutput(server, output);
+    readOutput(output);
     try {
       int status = server.awaitExit();
       if (isCollected) {
@@ -113,7 +113,7 @@ public final class ServerLog {
     }
   }
 
-  private void readOutput(RunningProgram server, InputStream output) {
+  private void readOutput(InputStream output) {
     RetryMessages retries = new RetryMessages(System::nanoTime);
 
     try (BoundedLines lines = new BoundedLines(output, MAX_LINE_BYTES)) {
