@@ -231,7 +231,13 @@ class Members {
     }
 
     static MemberStatus status(Member me) {
-      return MemberStatus.builder(me.name(), "standby", PhaseCode.FOLLOWING, "simulated").ready(true).timeline(1).postgres("17").synchronousCommit("remote_apply").starts(1).build();
+      return MemberStatus.builder(me.name(), "standby", PhaseCode.FOLLOWING, "simulated")
+          .ready(true)
+          .timeline(1)
+          .postgres("17")
+          .synchronousCommit("remote_apply")
+          .starts(1)
+          .build();
     }
 
     CompletionStage<Map<MemberId, Answer>> ask(Set<MemberId> whom, Request request) {
