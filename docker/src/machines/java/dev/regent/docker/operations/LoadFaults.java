@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.docker.Machine;
 import java.time.Duration;
+import java.util.List;
 
 /** Sudden loads on the primary. None of them explains a promotion. */
 final class LoadFaults {
@@ -14,21 +15,30 @@ final class LoadFaults {
   private static final String SESSIONS =
       """
       ulimit -n 4096; export PGPASSWORD=$(cat /etc/regent/secrets/app)
-      echo '%s' | pgbench -n -f - -j 2 -c %d -t %d -h %s -U app app""";
+      echo '%s' | pgbench -n -f - -j 2 %s -h %s -p %d -U app app""";
 
-  /** PostgreSQL itself delays or rejects logins under such a load. */
-  private static final Duration SLOW_LOGIN = Duration.ofMinutes(2);
+  /** Each process of a storm exits at its end, while the doctor makes the node start programs. */
+  private static final String STORM =
+      """
+      ulimit -n 4096
+      (for i in $(seq 3000); do exec {fd}<>/dev/tcp/%1$s/%2$d; done; sleep 5)
+      curl --silent --output /dev/null http://%1$s:7626/regent/doctor""";
+
+  /** PostgreSQL itself delays logins under an overload, by a time that varies between runs. */
+  private static final int CONTROL_FACTOR = 3;
 
   private LoadFaults() {}
 
-  /** The load leaves 20 connections free. */
+  /** The queries also write temporary files. The load leaves 20 connections free. */
   static void saturateProcessors(MachineOperator operator) {
     operator.explainOnlyProblems(problem -> false);
+    String spilling = "select count(*) from generate_series(1, 300000)";
     operator.type(
-        operator.standby(), SESSIONS.formatted(BUSY, 80, 10, operator.primary().address()));
+        operator.standby(),
+        SESSIONS.formatted(spilling, "-c 80 -T 30", operator.primary().address(), 5432));
   }
 
-  /** A thousand sessions end together, another thousand are busy, and 3,000 never log in. */
+  /** The same load on a plain PostgreSQL server sets the limit for the outage. */
   static void overload(MachineOperator operator) {
     if (operator.primary().sql("show max_connections").equals("100")) {
       operator.explainPromotion();
@@ -36,20 +46,26 @@ final class LoadFaults {
       operator.awaitRedundancy();
     }
     Writers.Write before = operator.awaitWrite();
-    Machine client = Servers.partnerOf(before.member());
-    operator.explainOutage(SLOW_LOGIN);
-    operator.type(client, SESSIONS.formatted("\\sleep 3 s", 1000, 1, before.member().address()));
-    operator.type(client, SESSIONS.formatted(BUSY, 1000, 1, before.member().address()));
-    // The doctor makes the node start programs while the 3,000 processes exit.
-    operator.type(
-        client,
-        """
-        ulimit -n 4096
-        (for i in $(seq 3000); do exec {fd}<>/dev/tcp/%1$s/5432; done; sleep 5)
-        curl --silent --output /dev/null http://%1$s:7626/regent/doctor"""
-            .formatted(before.member().address()));
+    Machine primary = before.member();
+    try (PlainServer control = new PlainServer(primary)) {
+      Duration outage =
+          control.longestOutageDuring(
+              () -> flood(operator, primary, PlainServer.PORT), operator.writers);
+      operator.note("the control's longest outage was %d ms".formatted(outage.toMillis()));
+      operator.explainOutage(outage.multipliedBy(CONTROL_FACTOR));
+    }
+    flood(operator, primary, 5432);
     assertThat(operator.awaitWrite().server())
         .as("the primary after the load")
         .isEqualTo(before.server());
+  }
+
+  /** A thousand sessions end together, another thousand are busy, and 3,000 never log in. */
+  private static void flood(MachineOperator operator, Machine server, int port) {
+    Machine client = Servers.partnerOf(server);
+    for (String script : List.of("\\sleep 3 s", BUSY)) {
+      operator.type(client, SESSIONS.formatted(script, "-c 1000 -t 1", server.address(), port));
+    }
+    operator.type(client, STORM.formatted(server.address(), port));
   }
 }
