@@ -75,16 +75,20 @@ final class Drill implements AutoCloseable {
   /** Expects this problem first in the status of every member that answers. */
   void expectInStatus(ProblemCode code, String advice, Member... affected) {
     String[] names = Stream.of(affected).map(Member::name).toArray(String[]::new);
-    Predicate<Status> isRight =
+    record Answers(Status status, Map<String, List<Finding>> findings) {}
+    Supplier<Answers> ask =
+        () -> {
+          Status now = status();
+          return new Answers(
+              now,
+              now.members().keySet().stream().collect(Collectors.toMap(it -> it, this::findings)));
+        };
+    Predicate<Answers> isRight =
         now ->
-            now.allReportFirst(code, names)
-                && now.members().keySet().stream().allMatch(it -> advises(findings(it), advice));
-    Status last = poll(this::status, isRight);
-    softly.assertThat(last.allReportFirst(code, names)).as("%s", last.firstProblems()).isTrue();
-    for (String member : last.members().keySet()) {
-      List<Finding> findings = findings(member);
-      softly.assertThat(advises(findings, advice)).as("%s reports %s", member, findings).isTrue();
-    }
+            now.status().allReportFirst(code, names)
+                && now.findings().values().stream().allMatch(it -> advises(it, advice));
+    Answers last = poll(ask, isRight);
+    softly.assertThat(isRight.test(last)).as("%s first in %s", code, last.findings()).isTrue();
   }
 
   private static boolean advises(List<Finding> findings, String advice) {
