@@ -67,6 +67,16 @@ public final class PressureGauge {
         : found.stream().findFirst();
   }
 
+  /** Returns the number of runnable processes that can starve even a node with priority. */
+  public long flood() {
+    return 5 * crowded;
+  }
+
+  /** Whether a {@link #flood} is runnable now. */
+  public boolean isFlooded() {
+    return number(load, RUNNABLE) >= flood();
+  }
+
   /** Prefers a group that has a limit. The innermost one may get a limit later. */
   private static Path throttling(ControlGroups groups) {
     List<Path> all = groups.of("cpu");

@@ -36,6 +36,9 @@ class PressureGaugeTest {
     assertThat(gauge.read(1)).isEmpty();
     write("proc/loadavg", "0.10 0.20 0.30 %d/900 4711".formatted(limit));
     assertThat(gauge.read(2)).contains(Pressure.RUN_QUEUE);
+    assertThat(gauge.isFlooded()).isFalse();
+    write("proc/loadavg", "0.10 0.20 0.30 %d/900 4711".formatted(5 * limit));
+    assertThat(gauge.isFlooded()).isTrue();
   }
 
   @ParameterizedTest

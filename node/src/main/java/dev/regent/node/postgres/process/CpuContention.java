@@ -21,12 +21,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Uses a {@link ReservedCpu} while the node's priority cannot protect it from very many backends.
- * That is so if it has no priority, or if a CPU limit throttles its control group, in which Linux
- * can starve a thread whatever its priority is.
+ * That is so if it has no priority, if a CPU limit throttles its control group, or if hundreds of
+ * them are runnable. Linux can then starve a thread whatever its priority is.
  */
 final class CpuContention {
   private static final Logger LOG = LoggerFactory.getLogger(CpuContention.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration FLOOD_INTERVAL = Duration.ofMillis(50);
   private static final int MANY_PROCESSES = 64;
   private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
@@ -73,7 +74,7 @@ final class CpuContention {
     PressureGauge gauge = PressureGauge.ofProcess();
     Deadline peak = Deadline.expired(CALM_PERIOD);
     try (ReservedCpu cpu = new ReservedCpu(server.pid())) {
-      while (cpu.remaining() > 0 && !server.exitsWithin(INTERVAL)) {
+      while (cpu.remaining() > 0 && server.isRunning()) {
         List<String> children = children();
         double limit = new ControlGroups(Path.of("/")).cpuLimit();
         // With such a limit the reservation costs no throughput, so it precedes the peak.
@@ -85,6 +86,13 @@ final class CpuContention {
           peak.renew();
         }
         update(cpu, children, isFree || !peak.hasPassed(), !peak.hasPassed());
+        if (!isExposed) {
+          cpu.share();
+        }
+        if (awaitFlood(gauge, children.size(), !peak.hasPassed())) {
+          peak.renew();
+          update(cpu, children, true, true);
+        }
       }
     } catch (IOException e) {
       LOG.warn("cannot reserve a CPU for this node: {}", Failures.describe(e));
@@ -93,16 +101,33 @@ final class CpuContention {
     }
   }
 
+  /**
+   * Waits for one interval, but returns early at the start of a flood, while the node still runs.
+   */
+  private boolean awaitFlood(PressureGauge gauge, int processes, boolean isPeak)
+      throws InterruptedException {
+    boolean isPossible = processes >= gauge.flood();
+    Deadline end = Deadline.after(INTERVAL);
+    while (!end.hasPassed()
+        && !server.exitsWithin(isPossible && !isPeak ? FLOOD_INTERVAL : INTERVAL)) {
+      if (isPossible && gauge.isFlooded()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static void update(
       ReservedCpu cpu, List<String> children, boolean isNeeded, boolean isPeak) throws IOException {
-    if (isNeeded && !cpu.isReserved()) {
-      LOG.info(
-          "keeping {} PostgreSQL processes off one CPU, because they could starve this node",
-          children.size());
-    }
+    boolean wasReserved = cpu.isReserved();
     if (isNeeded) {
       cpu.reserve(children, isPeak);
-    } else if (cpu.isReserved()) {
+      if (!wasReserved) {
+        LOG.info(
+            "keeping {} PostgreSQL processes off one CPU, because they could starve this node",
+            children.size());
+      }
+    } else if (wasReserved) {
       cpu.release(children);
       LOG.info("PostgreSQL may use all CPUs again");
     }

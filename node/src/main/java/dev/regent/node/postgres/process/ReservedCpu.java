@@ -18,11 +18,13 @@ import java.util.stream.Stream;
 /** Keeps PostgreSQL's processes off one CPU, and can bind the node to it. Not thread-safe. */
 final class ReservedCpu implements AutoCloseable {
   private static final int MASK_BYTES = 1024;
+  private static final int GUESTS = 16;
 
   private enum Place {
     /** The title is read in the next update, by which a member has logged in. */
     NEW,
     EXCLUDED,
+    GUEST,
     WITH_NODE
   }
 
@@ -77,6 +79,13 @@ final class ReservedCpu implements AutoCloseable {
       places.put(pid, isWithNode ? Place.WITH_NODE : Place.EXCLUDED);
       apply(isWithNode ? ofNode : others, Stream.of(pid));
     }
+  }
+
+  /** Moves a few processes to the reserved CPU, so that a node with priority does not waste it. */
+  void share() throws IOException {
+    List<String> invited = at(Place.EXCLUDED).limit(GUESTS - at(Place.GUEST).count()).toList();
+    invited.forEach(pid -> places.put(pid, Place.GUEST));
+    apply(reserved, invited.stream());
   }
 
   /** Gives all CPUs back to the postmaster's children and to the node. */

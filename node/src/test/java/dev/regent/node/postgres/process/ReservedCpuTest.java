@@ -31,6 +31,10 @@ class ReservedCpuTest {
       assertThat(mask(children.getFirst())).isEqualTo(all.andNot(ofNode));
       assertThat(mask(children.getLast())).isEqualTo(ofNode);
 
+      cpu.share();
+      cpu.reserve(children, true);
+      assertThat(mask(children.getFirst())).isEqualTo(ofNode);
+
       cpu.release(children);
       for (String pid : List.of("thread-self", children.getFirst(), children.getLast())) {
         assertThat(mask(pid)).isEqualTo(all);
