@@ -156,6 +156,10 @@ public record Machine(String name, int number) {
     Program.docker("restart", "--time=90", container());
   }
 
+  public void remove() {
+    Program.docker("rm", "--force", "--volumes", container());
+  }
+
   /** Cuts its power. */
   public void kill() {
     Program.docker("kill", container());

@@ -15,14 +15,14 @@ final class LoadFaults {
   private static final String SESSIONS =
       """
       ulimit -n 4096; export PGPASSWORD=$(cat /etc/regent/secrets/app)
-      echo '%s' | pgbench -n -f - -j 2 %s -h %s -p %d -U app app""";
+      echo '%s' | pgbench -n -f - -j 2 %s -h %s -U app app""";
 
   /** Each process of a storm exits at its end, while the doctor makes the node start programs. */
   private static final String STORM =
       """
       ulimit -n 4096
-      (for i in $(seq 3000); do exec {fd}<>/dev/tcp/%1$s/%2$d; done; sleep 5)
-      curl --silent --output /dev/null http://%1$s:7626/regent/doctor""";
+      (for i in $(seq 3000); do exec {fd}<>/dev/tcp/%s/5432; done; sleep 5)
+      curl --silent --output /dev/null http://%s:7626/regent/doctor""";
 
   /** PostgreSQL itself delays logins under an overload, by a time that varies between runs. */
   private static final int CONTROL_FACTOR = 3;
@@ -35,7 +35,7 @@ final class LoadFaults {
     String spilling = "select count(*) from generate_series(1, 300000)";
     operator.type(
         operator.standby(),
-        SESSIONS.formatted(spilling, "-c 80 -T 30", operator.primary().address(), 5432));
+        SESSIONS.formatted(spilling, "-c 80 -T 30", operator.primary().address()));
   }
 
   /** The same load on a plain PostgreSQL server sets the limit for the outage. */
@@ -47,25 +47,26 @@ final class LoadFaults {
     }
     Writers.Write before = operator.awaitWrite();
     Machine primary = before.member();
-    try (PlainServer control = new PlainServer(primary)) {
+    try (PlainServer control =
+        new PlainServer(primary.type("cat /etc/regent/secrets/app").strip())) {
       Duration outage =
-          control.longestOutageDuring(
-              () -> flood(operator, primary, PlainServer.PORT), operator.writers);
+          control.longestOutageDuring(() -> flood(operator, PlainServer.MACHINE), operator.writers);
       operator.note("the control's longest outage was %d ms".formatted(outage.toMillis()));
       operator.explainOutage(outage.multipliedBy(CONTROL_FACTOR));
     }
-    flood(operator, primary, 5432);
+    flood(operator, primary);
     assertThat(operator.awaitWrite().server())
         .as("the primary after the load")
         .isEqualTo(before.server());
   }
 
   /** A thousand sessions end together, another thousand are busy, and 3,000 never log in. */
-  private static void flood(MachineOperator operator, Machine server, int port) {
-    Machine client = Servers.partnerOf(server);
+  private static void flood(MachineOperator operator, Machine server) {
+    Machine primary = operator.primary();
+    Machine client = Servers.partnerOf(primary);
     for (String script : List.of("\\sleep 3 s", BUSY)) {
-      operator.type(client, SESSIONS.formatted(script, "-c 1000 -t 1", server.address(), port));
+      operator.type(client, SESSIONS.formatted(script, "-c 1000 -t 1", server.address()));
     }
-    operator.type(client, STORM.formatted(server.address(), port));
+    operator.type(client, STORM.formatted(server.address(), primary.address()));
   }
 }

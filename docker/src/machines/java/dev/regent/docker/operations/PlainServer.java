@@ -1,38 +1,33 @@
 package dev.regent.docker.operations;
 
 import dev.regent.docker.Client;
+import dev.regent.docker.Debian;
 import dev.regent.docker.Machine;
+import dev.regent.docker.MachineCluster;
 import dev.regent.testing.Await;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A PostgreSQL server without Regent on a member's machine. It is the control for a load. */
+/** A PostgreSQL server without Regent on a machine of its own. It is the control for a load. */
 final class PlainServer implements AutoCloseable {
-  static final int PORT = 5499;
+  static final Machine MACHINE = new Machine("plain", 99);
 
-  private static final String PG_CTL =
-      "cd /; runuser -u postgres -- /usr/lib/postgresql/17/bin/pg_ctl -s -D /var/tmp/plain";
-
-  /** A login must cost as much as on the member, so the server also uses TLS and SCRAM. */
-  private static final String START =
+  /** Debian's server uses TLS and SCRAM, as a member does. */
+  private static final String CREATE =
       """
-      %1$s init -o --auth=trust
-      runuser -u postgres -- psql -XAt >>/var/tmp/plain/postgresql.conf <<'END'
-      select format('%%s = %%L', name, setting) from pg_settings
-      where name in ('ssl', 'ssl_cert_file', 'ssl_key_file', 'max_connections');
-      END
-      echo 'host all all all scram-sha-256' >>/var/tmp/plain/pg_hba.conf
-      %1$s start -l /var/tmp/plain/log -o '-h 0.0.0.0 -k /tmp -p %2$d' || { cat /var/tmp/plain/log; exit 1; }
-      psql -X -h /tmp -p %2$d -U postgres -c "create user app password '$(cat /etc/regent/secrets/app)'" \\
-        -c 'create database app owner app'""";
+      pg_dropcluster --stop 17 main
+      pg_createcluster 17 main --port 5432 -o max_connections=1100 -o 'listen_addresses=*'
+      echo 'host all all 10.0.7.0/24 scram-sha-256' >>/etc/postgresql/17/main/pg_hba.conf
+      systemctl start postgresql@17-main""";
 
   private static final Duration PACE = Duration.ofMillis(200);
 
-  private final Machine machine;
-
-  PlainServer(Machine machine) {
-    this.machine = machine;
-    machine.type(START.formatted(PG_CTL, PORT));
+  PlainServer(String password) {
+    MACHINE.make(Debian.TRIXIE.withPostgres());
+    MachineCluster.awaitBoot(MACHINE);
+    MACHINE.type(CREATE);
+    MACHINE.sql("create user app password '%s'".formatted(password));
+    MACHINE.sql("create database app owner app");
   }
 
   /** Runs the load, and returns the longest time in which no new session could commit. */
@@ -44,7 +39,7 @@ final class PlainServer implements AutoCloseable {
       hasEnded = running.isDone();
       long begin = System.nanoTime();
       Await.elapse(PACE);
-      try (Client client = writers.connect(machine.address(), PORT)) {
+      try (Client client = writers.connect(MACHINE.address())) {
         new Await(PACE)
             .present(
                 "the plain server commits",
@@ -59,6 +54,6 @@ final class PlainServer implements AutoCloseable {
 
   @Override
   public void close() {
-    machine.type(PG_CTL + " stop -m immediate; rm -r /var/tmp/plain");
+    MACHINE.remove();
   }
 }

@@ -45,11 +45,7 @@ final class Writers implements AutoCloseable {
   }
 
   Client connect(String address) {
-    return connect(address, 5432);
-  }
-
-  Client connect(String address, int port) {
-    return new Client(address + ":" + port, () -> password, Duration.ofSeconds(20));
+    return new Client(address + ":5432", () -> password, Duration.ofSeconds(20));
   }
 
   private void run(Machine member, boolean logsInEachTime) {
