@@ -100,7 +100,7 @@ public final class FormerSettings {
             "%s = '%s', not '%s'"
                 .formatted(
                     name,
-                    SecretSettings.shown(key, setting.getValue()),
+                    SecretSettings.shown(key, files.written(name, setting.getValue())),
                     SecretSettings.shown(key, files.value(name))));
       }
     }

@@ -62,6 +62,7 @@ record ConfigurationChecks(
       if (!files.value("archive_mode").equals("off")) {
         String command = files.value("archive_command");
         findings.remarks.add("archive_command is kept, and must work on every data member");
+        findings.remarks.add("Regent reports BACKUP_OVERDUE until your next base backup");
         ArchiveCommand.missingProgram(command)
             .ifPresent(
                 program ->

@@ -233,6 +233,13 @@ class PatroniRulesTest {
     assertThat(found.isEmpty()).isEqualTo(mayReturn);
   }
 
+  @Test
+  void theWarningAboutUnknownBackupsIsAnnounced() throws IOException {
+    assertThat(new Equivalents(cluster).notes()).noneMatch(it -> it.contains("BACKUP_OVERDUE"));
+    set("/settings/postgresql/parameters", "{\"archive_command\": \"true\"}");
+    assertThat(new Equivalents(cluster).notes()).anyMatch(it -> it.contains("BACKUP_OVERDUE"));
+  }
+
   @ParameterizedTest
   @CsvSource({"archive_cleanup_command", "recovery_end_command"})
   void aCommandThatOnlyReplicasRunIsAnnounced(String name) throws IOException {

@@ -142,6 +142,10 @@ public record Equivalents(PatroniCluster cluster) {
         notes.add("the replicas will no longer run their " + command);
       }
     }
+    if (cluster.setting("/postgresql/parameters").hasNonNull("archive_command")) {
+      notes.add(
+          "Regent does not know your earlier backups, and reports BACKUP_OVERDUE until the next one");
+    }
     if (!cluster.isSynchronous()) {
       notes.add(
           "commits will wait for a standby. To keep asynchronous replication, run afterwards: regent"
