@@ -185,6 +185,8 @@ class PatroniRulesTest {
         .contains("drop the slots walbox:")
         .endsWith("--set 'ignore_slots=[{\"plugin\":\"wal2json\"},{\"name\":\"walbox\"}]'");
     assertThat(found.getLast()).endsWith("--set slots.lost=null");
+    assertThat(new ReturnChecks(AGENT, cluster).lostSlots(json.readTree(slots)))
+        .containsExactly("lost", "gone");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.setup.patroni;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.addon.setup.debian.HandBack;
 import dev.regent.node.addon.setup.debian.MemberSlots;
 import dev.regent.node.addon.setup.debian.ServerFiles;
@@ -31,8 +32,16 @@ public record Release(Host host, PatroniServer server) implements FormerServer {
         ("select slot_name as name, slot_type as type, database, plugin from pg_replication_slots"
                 + " where not temporary and slot_name !~ '^regent_' and slot_name <> all(%s)")
             .formatted(Takeover.array(server.memberSlots()));
-    return checks.ofSlots(
-        new PostgresUser(host).query(server.underRegent(port), slots), server.memberSlots().size());
+    JsonNode found = new PostgresUser(host).query(server.underRegent(port), slots);
+    checks
+        .lostSlots(found)
+        .filter(name -> !server.memberSlots().contains(name))
+        .forEach(
+            name ->
+                host.say(
+                    "The permanent slot %s was lost. Patroni creates it again, but without the earlier WAL: check its client.",
+                    name));
+    return checks.ofSlots(found, server.memberSlots().size());
   }
 
   /** Keeps the WAL that the standbys need when they return, which is later than the primary. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The states in which handing a server back to Patroni could create a second primary, or leave
@@ -146,18 +147,25 @@ public record ReturnChecks(PatroniAgent agent, PatroniCluster cluster) {
                             it -> it.getValue().asText().equals(slot.path(it.getKey()).asText())));
   }
 
-  /** The consumer of a physical slot notices a gap, but that of a logical slot does not. */
-  private List<String> ofLostSlots(JsonNode slots) {
+  /** Returns the names of the permanent slots that are not among these slots. */
+  public Stream<String> lostSlots(JsonNode slots) {
     List<String> names = slots.findValuesAsText("name");
     return cluster
         .dynamic("/slots")
         .propertyStream()
-        .filter(it -> it.getValue().has("plugin") && !names.contains(it.getKey()))
+        .map(Map.Entry::getKey)
+        .filter(name -> !names.contains(name));
+  }
+
+  /** The consumer of a physical slot notices a gap, but that of a logical slot does not. */
+  private List<String> ofLostSlots(JsonNode slots) {
+    return lostSlots(slots)
+        .filter(name -> cluster.dynamic("/slots").path(name).has("plugin"))
         .map(
             it ->
                 ("Patroni would create the lost slot %s again, and its consumer would skip changes:"
                         + " create it yourself and resynchronize the consumer, or remove it with %s")
-                    .formatted(it.getKey(), edit("--set slots.%s=null".formatted(it.getKey()))))
+                    .formatted(it, edit("--set slots.%s=null".formatted(it))))
         .toList();
   }
 
