@@ -66,6 +66,8 @@ final class LoadFaults {
     Machine client = Servers.partnerOf(primary);
     for (String script : List.of("\\sleep 3 s", BUSY)) {
       operator.type(client, SESSIONS.formatted(script, "-c 1000 -t 1", server.address()));
+      // The lease can lapse while the backends exit. That outage counts, but pgbench never retries.
+      operator.awaitWrite();
     }
     operator.type(client, STORM.formatted(server.address(), primary.address()));
   }
