@@ -17,13 +17,6 @@ final class LoadFaults {
       ulimit -n 4096; export PGPASSWORD=$(cat /etc/regent/secrets/app)
       echo '%s' | pgbench -n -f - -j 2 %s -h %s -U app app""";
 
-  /** Each process of a storm exits at its end, while the doctor makes the node start programs. */
-  private static final String STORM =
-      """
-      ulimit -n 4096
-      (for i in $(seq 3000); do exec {fd}<>/dev/tcp/%s/5432; done; sleep 5)
-      curl --silent --output /dev/null http://%s:7626/regent/doctor""";
-
   /** PostgreSQL itself delays logins under an overload, by a time that varies between runs. */
   private static final int CONTROL_FACTOR = 3;
 
@@ -69,6 +62,13 @@ final class LoadFaults {
       // The lease can lapse while the backends exit. That outage counts, but pgbench never retries.
       operator.awaitWrite();
     }
-    operator.type(client, STORM.formatted(server.address(), primary.address()));
+    // The doctor makes the node start programs while the 3,000 processes exit.
+    operator.type(
+        client,
+        """
+        ulimit -n 4096
+        (for i in $(seq 3000); do exec {fd}<>/dev/tcp/%s/5432; done; sleep 5)
+        curl --silent --output /dev/null http://%s:7626/regent/doctor"""
+            .formatted(server.address(), primary.address()));
   }
 }
