@@ -3,8 +3,7 @@ package dev.regent.node.runtime;
 /** A shortage on a member's machine that slows PostgreSQL and the node down. */
 public enum Pressure {
   RUN_QUEUE("many processes wait for a CPU"),
-  CPU_LIMIT("the CPU limit of its container or service is reached"),
-  MEMORY("processes wait for memory");
+  CPU_LIMIT("the CPU limit of its container or service is reached");
 
   private final String description;
 

@@ -1,6 +1,5 @@
 package dev.regent.node.runtime;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -10,16 +9,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the kernel's counters to tell whether this machine is overloaded. A machine that is merely
- * fully used has no pressure. No method waits for a disk. Not thread-safe.
+ * Reads the kernel's counters to tell whether this machine is short of CPU time. A machine that is
+ * merely fully used has no pressure. No method waits for a disk. Not thread-safe.
  */
 public final class PressureGauge {
   /** The default lease was seen to lapse with 45 runnable processes for each CPU. */
   private static final int RUNNABLE_PER_CPU = 20;
 
+  /** A limit applies to periods of 100 ms, so this rate means most of them. */
+  private static final int THROTTLED_PER_SECOND = 6;
+
+  private static final Duration THROTTLING_WINDOW = Duration.ofMillis(400);
+
   private static final Pattern RUNNABLE = Pattern.compile("(\\d+)/");
   private static final Pattern THROTTLED = Pattern.compile("nr_throttled (\\d+)");
-  private static final Pattern SOME_STALLED = Pattern.compile("some .* total=(\\d+)");
   private static final Pattern ALLOWED = Pattern.compile("Cpus_allowed_list:\\s*(\\S+)");
 
   /** This is computed when the node starts, because it binds itself to one CPU during a peak. */
@@ -27,7 +30,10 @@ public final class PressureGauge {
 
   private final Path load;
   private final long crowded;
-  private final List<Rate> rates;
+  private final Path throttling;
+  private long throttledPeriods;
+  private long sampledAt;
+  private boolean wasThrottled;
 
   /** Reads the counters for the first time. {@code root} contains {@code proc} and {@code sys}. */
   public PressureGauge(Path root, long now) {
@@ -35,15 +41,11 @@ public final class PressureGauge {
   }
 
   private PressureGauge(Path root, long crowded, long now) {
-    ControlGroups groups = new ControlGroups(root);
     this.crowded = crowded;
     load = root.resolve("proc/loadavg");
-    rates =
-        List.of(
-            // A limit applies to periods of 100 ms, so this rate means most of them.
-            new Rate(Pressure.CPU_LIMIT, throttling(groups), THROTTLED, 6, 400, now),
-            // This counts microseconds, so the rate means a fifth of the time.
-            new Rate(Pressure.MEMORY, memoryStalls(groups), SOME_STALLED, 200_000, 900, now));
+    throttling = throttling(new ControlGroups(root));
+    throttledPeriods = number(throttling, THROTTLED);
+    sampledAt = now;
   }
 
   public static PressureGauge ofProcess() {
@@ -60,11 +62,21 @@ public final class PressureGauge {
 
   /** Returns the most dangerous pressure since the previous calls. */
   public Optional<Pressure> read(long now) {
-    List<Pressure> found =
-        rates.stream().filter(it -> it.sampleAndCheckHigh(now)).map(it -> it.kind).toList();
-    return number(load, RUNNABLE) >= crowded
-        ? Optional.of(Pressure.RUN_QUEUE)
-        : found.stream().findFirst();
+    Optional<Pressure> limit =
+        isThrottled(now) ? Optional.of(Pressure.CPU_LIMIT) : Optional.empty();
+    return number(load, RUNNABLE) >= crowded ? Optional.of(Pressure.RUN_QUEUE) : limit;
+  }
+
+  /** Repeats the previous answer until a whole window has passed. */
+  private boolean isThrottled(long now) {
+    long millis = Duration.ofNanos(now - sampledAt).toMillis();
+    if (millis >= THROTTLING_WINDOW.toMillis()) {
+      long periods = number(throttling, THROTTLED);
+      wasThrottled = (periods - throttledPeriods) * 1000 >= THROTTLED_PER_SECOND * millis;
+      throttledPeriods = periods;
+      sampledAt = now;
+    }
+    return wasThrottled;
   }
 
   /** Returns the number of runnable processes that can starve even a node with priority. */
@@ -87,15 +99,6 @@ public final class PressureGauge {
         .resolve("cpu.stat");
   }
 
-  /** Returns the pressure stall information of this process's group, or else of the machine. */
-  private static Path memoryStalls(ControlGroups groups) {
-    return groups.of("memory").stream()
-        .map(group -> group.resolve("memory.pressure"))
-        .filter(Files::exists)
-        .findFirst()
-        .orElse(groups.root().resolve("proc/pressure/memory"));
-  }
-
   /** Counts the CPUs in a list such as {@code 0-3,8}. */
   private static long count(String list) {
     return Stream.of(list.strip().split(",", -1))
@@ -107,40 +110,5 @@ public final class PressureGauge {
   private static long number(Path file, Pattern pattern) {
     Matcher matcher = pattern.matcher(ControlGroups.read(file));
     return matcher.find() ? Long.parseLong(matcher.group(1)) : 0;
-  }
-
-  /** A counter that shows pressure if it grows by {@code perSecond} for a whole window. */
-  private static final class Rate {
-    private final Pressure kind;
-    private final Path file;
-    private final Pattern pattern;
-    private final long perSecond;
-    private final long windowMillis;
-    private final boolean exists;
-    private long count;
-    private long readAt;
-    private boolean isHigh;
-
-    Rate(Pressure kind, Path file, Pattern pattern, long perSecond, long windowMillis, long now) {
-      this.kind = kind;
-      this.file = file;
-      this.pattern = pattern;
-      this.perSecond = perSecond;
-      this.windowMillis = windowMillis;
-      this.exists = !ControlGroups.read(file).isEmpty();
-      this.count = number(file, pattern);
-      this.readAt = now;
-    }
-
-    boolean sampleAndCheckHigh(long now) {
-      long millis = Duration.ofNanos(now - readAt).toMillis();
-      if (exists && millis >= windowMillis) {
-        long next = number(file, pattern);
-        isHigh = (next - count) * 1000 >= perSecond * millis;
-        count = next;
-        readAt = now;
-      }
-      return isHigh;
-    }
   }
 }

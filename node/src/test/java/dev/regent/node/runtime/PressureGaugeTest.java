@@ -75,15 +75,4 @@ class PressureGaugeTest {
     write("sys/fs/cgroup/cpu/docker/cpu.cfs_quota_us", "50000");
     assertThat(new ControlGroups(root).cpuLimit()).isEqualTo(0.5);
   }
-
-  @Test
-  void longWaitsForMemoryArePressure() throws IOException {
-    String stalls = "some avg10=0.00 total=%1$d\nfull avg10=0.00 total=%1$d";
-    write("proc/pressure/memory", stalls.formatted(9_000_000));
-    PressureGauge gauge = new PressureGauge(root, 0);
-    write("proc/pressure/memory", stalls.formatted(9_100_000));
-    assertThat(gauge.read(2 * SECOND)).isEmpty();
-    write("proc/pressure/memory", stalls.formatted(10_500_000));
-    assertThat(gauge.read(4 * SECOND)).contains(Pressure.MEMORY);
-  }
 }

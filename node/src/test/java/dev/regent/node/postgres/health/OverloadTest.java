@@ -14,7 +14,6 @@ class OverloadTest {
   @CsvSource({
     "RUN_QUEUE, true, true, true",
     "CPU_LIMIT, true, true, true",
-    "MEMORY, true, true, true",
     ", true, true, false",
     "RUN_QUEUE, false, true, false",
     "RUN_QUEUE, true, false, false"
@@ -31,7 +30,7 @@ class OverloadTest {
   void aSuspendedServerIsNeverExcused() throws Exception {
     Health stopped = new Health.Stopped("SIGSTOP");
     assertThat(
-            new Overload(() -> Optional.of(Pressure.MEMORY), () -> true, () -> true)
+            new Overload(() -> Optional.of(Pressure.RUN_QUEUE), () -> true, () -> true)
                 .excuse(stopped))
         .isEqualTo(stopped);
   }
