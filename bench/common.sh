@@ -1,8 +1,11 @@
 # Shared functions of the benchmarks: they start the cluster of docker-compose.yml, find its roles, and compute statistics.
+# With BENCH_PACKAGE=FILE, bench/faults, bench/idle and bench/load measure that Debian package on machines with systemd instead.
 # shellcheck shell=bash
 script=$(realpath "$0")
+package=${BENCH_PACKAGE:+$(realpath "$BENCH_PACKAGE")}
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 source .mvn/jdk.sh
+[ -z "$package" ] || export COMPOSE_FILE=$PWD/bench/machines.yml
 
 say() { echo "bench: $*" >&2; }
 
@@ -42,7 +45,30 @@ end_cluster() {
 }
 
 up() { # returns when the cluster is redundant
-  docker compose up --detach --wait >/dev/null 2>&1 || fail "the cluster did not come up: docker compose logs"
+  if [ -n "$package" ]; then
+    set_up_machines
+  else
+    docker compose up --detach --wait >/dev/null 2>&1 || fail "the cluster did not come up: docker compose logs"
+  fi
+}
+
+build_machine() { # build_machine PACKAGE: prints the ID of a machine's image on which the package is installed
+  docker build --quiet --network=host --target=database --tag=regent-bench-debian - <docker/src/machines/machine.Dockerfile >/dev/null &&
+    docker build --quiet --network=host --file=bench/machine.Dockerfile "--build-arg=PACKAGE=${1##*/}" "${1%/*}"
+}
+
+set_up_machines() { # follows docs/install/debian.md
+  local subnet=${REGENT_SUBNET:-172.28.76} member output
+  BENCH_MACHINE=$(build_machine "$package") || fail "cannot install $package in an image"
+  export BENCH_MACHINE
+  docker compose up --detach >/dev/null 2>&1 || fail "the machines did not start: docker compose up"
+  output=$(docker compose exec -T pg-master sh -euc "cd /root
+    regent setup --data pg-master=$subnet.11 --data pg-slave=$subnet.12 --arbiter arbiter=$subnet.13
+    cp regent/*.bundle /shared; install -m 644 regent/secrets/app /shared; chmod 755 /shared" 2>&1) || fail "$output"
+  for member in pg-slave arbiter pg-master; do
+    output=$(docker compose exec -T $member regent setup --join /shared/$member.bundle 2>&1) || fail "$output"
+  done
+  await 120 redundant || fail "the cluster did not come up: docker compose exec pg-master journalctl -u regent"
 }
 
 status() { # prints the cluster's status as one line of JSON, from the first member that answers

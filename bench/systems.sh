@@ -1,26 +1,33 @@
-# Shared functions of the benchmarks that compare Regent with Patroni. SYSTEM is `regent` or `patroni`.
+# Shared functions of the benchmarks that compare Regent with other systems. SYSTEM is `regent`, `patroni` or `pg_auto_failover`.
 # shellcheck shell=bash
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 peers=(--file bench/peers.yml --project-name regent-peers)
 declare -A directories=([regent]=/var/lib/regent/data [patroni]=/var/lib/postgresql/data)
-export COMPOSE_FILE=docker-compose.yml:bench/plain.yml
+export COMPOSE_FILE=${COMPOSE_FILE:-docker-compose.yml}:bench/plain.yml
 
 patroni() { # patroni SERVICE PAGE: prints a response of Patroni's REST API
   docker compose "${peers[@]}" exec -T "$1" curl -fsS -m 2 "http://localhost:8008/$2" 2>/dev/null
 }
 patroni_redundant() { patroni patroni-1 cluster | tr -d ' ' | grep -q '"role":"sync_standby","state":"streaming"'; }
-stop_patroni() { docker compose "${peers[@]}" down --volumes --timeout 5 >/dev/null 2>&1; }
 
-start_patroni() { # call begin_cluster first
-  docker image inspect regent-patroni:latest >/dev/null 2>&1 || docker compose "${peers[@]}" build >/dev/null 2>&1 ||
-    fail "no image of Patroni: docker compose ${peers[*]} build"
-  trap '[ -n "${KEEP-}" ] || stop_patroni; end_cluster' EXIT
-  docker compose "${peers[@]}" up --detach >/dev/null 2>&1 || fail "Patroni did not start: docker compose ${peers[*]} up"
-  find_roles patroni
-  superuser patroni "$primary" "create role app login password 'peers'"
-  superuser patroni "$primary" "create database app owner app"
+autoctl_node() { # autoctl_node STATE: prints the node that has reached this state of pg_auto_failover, and fails if there is none
+  docker compose "${peers[@]}" exec -T monitor psql -XAtd pg_auto_failover 2>/dev/null \
+    -c "select nodename from pgautofailover.node where reportedstate = '$1' and goalstate = '$1' and health = 1" | grep .
 }
+
+stop_peers() { docker compose "${peers[@]}" --profile "*" down --volumes --timeout 5 >/dev/null 2>&1; }
+
+start_peers() { # start_peers SYSTEM SERVICE…: call begin_cluster first
+  docker compose "${peers[@]}" build patroni-1 >/dev/null 2>&1 || fail "no image of $1: docker compose ${peers[*]} build"
+  trap '[ -n "${KEEP-}" ] || stop_peers; end_cluster' EXIT
+  docker compose "${peers[@]}" up --detach "${@:2}" >/dev/null 2>&1 || fail "$1 did not start: docker compose ${peers[*]} up ${*:2}"
+  find_roles "$1"
+  superuser "$1" "$primary" "create role app login password 'peers'"
+  superuser "$1" "$primary" "create database app owner app"
+}
+start_patroni() { start_peers patroni patroni-1 patroni-2 etcd-3; }
+start_pg_auto_failover() { start_peers pg_auto_failover autoctl-1 autoctl-2 monitor; }
 
 start_regent() { # also starts the service `client`
   up
@@ -28,15 +35,22 @@ start_regent() { # also starts the service `client`
   find_roles regent
 }
 
-find_roles() { # find_roles SYSTEM: waits until the cluster is redundant, and sets $primary and $standby
-  if [ "$1" = regent ]; then
-    await 1800 redundant || fail "Regent's cluster is not redundant: docker compose logs"
-    primary=$(member primary) standby=$(member standby)
-  else
-    await 1800 patroni_redundant || fail "Patroni's cluster is not redundant: docker compose ${peers[*]} logs"
-    primary=patroni-1 standby=patroni-2
-    patroni patroni-1 primary >/dev/null || primary=patroni-2 standby=patroni-1
-  fi
+regent_roles() { # reads both roles from one status, because a standby that has just returned may not be ready
+  local state
+  state=$(status) primary=$(member primary "$state") standby=$(member standby "$state")
+  [[ $state == *'"inSync":true'* && -n $primary && -n $standby ]]
+}
+
+patroni_roles() {
+  patroni_redundant || return
+  primary=patroni-1 standby=patroni-2
+  patroni patroni-1 primary >/dev/null || primary=patroni-2 standby=patroni-1
+}
+
+pg_auto_failover_roles() { primary=$(autoctl_node primary) && standby=$(autoctl_node secondary); }
+
+find_roles() { # find_roles SYSTEM [SECONDS]: waits until the cluster is redundant, and sets $primary and $standby
+  await "${2-1800}" "$1_roles" || fail "the cluster of $1 is not redundant: $(compose "$1" logs --tail 20)"
 }
 
 compose() { # compose SYSTEM ARGUMENT…
@@ -51,9 +65,8 @@ client() { # client SYSTEM SERVICE SCRIPT: runs a script on a third machine, wit
 }
 
 superuser() { # superuser SYSTEM SERVICE SQL
-  local socket=/tmp
-  [ "$1" != regent ] || socket=/var/lib/regent/data.socket
-  compose "$1" exec -T "$2" psql -h "$socket" -XqAtU postgres -c "$3"
+  local -A sockets=([regent]=/var/lib/regent/data.socket [patroni]=/tmp [pg_auto_failover]=/run/postgresql)
+  compose "$1" exec -T "$2" psql -h "${sockets[$1]}" -XqAtU postgres -c "$3"
 }
 
 configure() { # configure KEY VALUE: changes a setting on all of Regent's members
