@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,13 +24,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Uses a {@link ReservedCpu} while the node's priority cannot protect it from very many backends.
  * That is so if it has no priority, if a CPU limit throttles its control group, or if hundreds of
- * them are runnable. Linux can then starve a thread whatever its priority is.
+ * them are runnable or have not logged in. Linux can then starve a thread whatever its priority is.
  */
 final class CpuContention {
   private static final Logger LOG = LoggerFactory.getLogger(CpuContention.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration FLOOD_INTERVAL = Duration.ofMillis(50);
   private static final int MANY_PROCESSES = 64;
+  private static final int TITLE_SAMPLES = 8;
   private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
   /** Peaks often come in waves. */
@@ -82,7 +85,8 @@ final class CpuContention {
         Optional<Pressure> pressure = gauge.read(System.nanoTime());
         boolean isExposed = Double.isFinite(limit) || !hasPriority;
         if ((isExposed && pressure.equals(Optional.of(Pressure.RUN_QUEUE)))
-            || (isFree && pressure.equals(Optional.of(Pressure.CPU_LIMIT)))) {
+            || (isFree && pressure.equals(Optional.of(Pressure.CPU_LIMIT)))
+            || isConnectionStorm(children, gauge.flood(), Processes::title)) {
           peak.renew();
         }
         update(cpu, children, isFree || !peak.hasPassed(), !peak.hasPassed());
@@ -99,6 +103,23 @@ final class CpuContention {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /**
+   * Whether most of the newest {@code flood} children have not logged in. They are asleep, but they
+   * exit together, and the node may then be starved before it can notice the flood.
+   *
+   * @param children their process IDs, with the newest last
+   */
+  static boolean isConnectionStorm(
+      List<String> children, long flood, Function<String, Optional<String>> titles) {
+    return children.size() >= flood
+        && IntStream.range(0, TITLE_SAMPLES)
+                .mapToObj(sample -> children.reversed().get((int) (sample * flood / TITLE_SAMPLES)))
+                .flatMap(pid -> titles.apply(pid).stream())
+                .filter(title -> ProcessTitles.isUnset(title) || title.endsWith(" authentication"))
+                .count()
+            > TITLE_SAMPLES / 2;
   }
 
   /**
