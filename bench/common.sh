@@ -1,5 +1,5 @@
 # Shared functions of the benchmarks: they start the cluster of docker-compose.yml, find its roles, and compute statistics.
-# With BENCH_PACKAGE=FILE, bench/faults, bench/idle and bench/load measure that Debian package on machines with systemd instead.
+# With BENCH_PACKAGE=FILE, bench/faults and bench/load measure that Debian package on machines with systemd instead.
 # shellcheck shell=bash
 script=$(realpath "$0")
 package=${BENCH_PACKAGE:+$(realpath "$BENCH_PACKAGE")}

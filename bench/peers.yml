@@ -61,6 +61,8 @@ x-commands:
         pg_autoctl config set timeout.network_partition_timeout 1
         pg_autoctl config set timeout.postgresql_restart_failure_timeout 1
       fi
+      # After a kill, the PID files may name another process of the restarted container.
+      rm -rf /tmp/pg_autoctl data/postmaster.pid
       exec pg_autoctl run
 
 services:

@@ -50,7 +50,7 @@ patroni_roles() {
 pg_auto_failover_roles() { primary=$(autoctl_node primary) && standby=$(autoctl_node secondary); }
 
 find_roles() { # find_roles SYSTEM [SECONDS]: waits until the cluster is redundant, and sets $primary and $standby
-  await "${2-1800}" "$1_roles" || fail "the cluster of $1 is not redundant: $(compose "$1" logs --tail 20)"
+  await "${2-1800}" "$1_roles" || fail "the cluster of $1 is not redundant: $(compose "$1" --profile "*" logs --tail 20)"
 }
 
 compose() { # compose SYSTEM ARGUMENT…
