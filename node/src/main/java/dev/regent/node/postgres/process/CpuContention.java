@@ -117,7 +117,7 @@ final class CpuContention {
         && IntStream.range(0, TITLE_SAMPLES)
                 .mapToObj(sample -> children.reversed().get((int) (sample * flood / TITLE_SAMPLES)))
                 .flatMap(pid -> titles.apply(pid).stream())
-                .filter(title -> ProcessTitles.isUnset(title) || title.endsWith(" authentication"))
+                .filter(ProcessTitles::isLoggingIn)
                 .count()
             > TITLE_SAMPLES / 2;
   }

@@ -139,6 +139,11 @@ public final class ProcessTitles {
     return !title.startsWith(START);
   }
 
+  /** Whether this is the title of a connection whose client has not logged in yet. */
+  static boolean isLoggingIn(String title) {
+    return isUnset(title) || title.endsWith(" authentication");
+  }
+
   /** Whether this is the title of a session or a WAL sender. */
   static boolean isConnection(String title) {
     return CONNECTION.matcher(title).matches();
