@@ -63,6 +63,7 @@ final class DiagnosticOperations implements Diagnostics {
             sql.sessions(),
             files.data(),
             files.settings().probeDeadline());
+    sql.sessions().explainTimeoutsWith(probes::loginDelay);
     logins =
         new LoginProbe(
             sql.sessions(),

@@ -128,6 +128,7 @@ public final class Sessions {
   private volatile String database = POSTGRES;
 
   private volatile LoginProblem trouble = LoginProblem.NONE;
+  private volatile Supplier<LoginDelay> delays = () -> LoginDelay.UNKNOWN;
 
   /** Reads the database names without a session. */
   public interface Databases {
@@ -201,10 +202,15 @@ public final class Sessions {
       }
     } catch (SQLException e) {
       if (!isPaused()) {
-        trouble = trouble.failed(e);
+        trouble = trouble.failed(e, delays);
       }
       throw e;
     }
+  }
+
+  /** Sets the source that is asked when logins have timed out for a while. */
+  public void explainTimeoutsWith(Supplier<LoginDelay> source) {
+    delays = source;
   }
 
   /** Returns why this node cannot log in to the local server, and the remedy; empty if it can. */

@@ -2,6 +2,7 @@ package dev.regent.node.postgres.health;
 
 import dev.regent.core.values.Health;
 import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.database.sql.LoginDelay;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.postgres.process.ConnectionCheck;
@@ -9,6 +10,7 @@ import dev.regent.node.postgres.process.ConnectionCheck.Outcome;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessTitles;
 import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.PressureGauge;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -40,6 +42,7 @@ public final class Probes {
   private final Sessions sessions;
   private final DiskCheck disk;
   private final Overload overload;
+  private final PressureGauge gauge = PressureGauge.ofProcess();
   private final Duration deadline;
   private final List<Path> essentialFiles;
 
@@ -168,6 +171,16 @@ public final class Probes {
    */
   private boolean waitsForLock() {
     return postmaster.hasChildTitled(ProcessTitles.WAITING_NODE_SESSION);
+  }
+
+  /** Returns why logins time out. A lock comes first, because a busy machine can have one too. */
+  public LoginDelay loginDelay() {
+    if (waitsForLock()) {
+      return LoginDelay.LOCK;
+    }
+    synchronized (gauge) {
+      return gauge.read(System.nanoTime()).isPresent() ? LoginDelay.LOAD : LoginDelay.UNKNOWN;
+    }
   }
 
   /**
