@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class LoginProblemTest {
-  private static final SQLException TIMEOUT =
+  private final SQLException timeout =
       connectionFailure(new SocketTimeoutException("no answer in time"));
 
   /** Logins have failed for long enough, so the next failure is reported. */
@@ -22,12 +22,12 @@ class LoginProblemTest {
 
   @Test
   void aTimeoutUnderLoadIsNotReported() {
-    assertThat(due.failed(TIMEOUT, () -> LoginDelay.LOAD)).isEqualTo(LoginProblem.NONE);
+    assertThat(due.failed(timeout, () -> LoginDelay.LOAD)).isEqualTo(LoginProblem.NONE);
   }
 
   @Test
   void aLoginThatWaitsForALockNamesTheTransaction() {
-    LoginProblem problem = due.failed(TIMEOUT, () -> LoginDelay.LOCK);
+    LoginProblem problem = due.failed(timeout, () -> LoginDelay.LOCK);
 
     assertThat(remedy(problem)).startsWith("end the transaction that has locked a system catalog");
     assertThat(problem.isOfAllClients()).isTrue();
@@ -35,7 +35,7 @@ class LoginProblemTest {
 
   @Test
   void anUnexplainedTimeoutIsReportedWithoutALock() {
-    LoginProblem problem = due.failed(TIMEOUT, () -> LoginDelay.UNKNOWN);
+    LoginProblem problem = due.failed(timeout, () -> LoginDelay.UNKNOWN);
 
     assertThat(remedy(problem)).startsWith("check this machine's CPUs, memory and disks");
     assertThat(problem.isOfAllClients()).isTrue();
