@@ -39,6 +39,10 @@ public final class Failures {
       case TimeoutException e -> "timed out";
       case EOFException e when e.getMessage() == null -> "unexpected end of input";
       case CharacterCodingException e -> "invalid character encoding";
+      // The JDBC driver's message for a network error omits the cause.
+      case Exception e
+          when "The connection attempt failed.".equals(e.getMessage()) && e.getCause() != null ->
+          "The connection attempt failed: " + inWords(rootCause(e));
       default -> message(failure);
     };
   }

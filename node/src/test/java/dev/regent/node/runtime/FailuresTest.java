@@ -12,6 +12,7 @@ import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,15 @@ class FailuresTest {
 
     assertThat(Failures.describe(failure)).isEqualTo("handshake failed");
     assertThat(Failures.describeRootCause(failure)).isEqualTo("expired");
+  }
+
+  @Test
+  void aFailedLoginNamesItsCause() {
+    Throwable login =
+        new SQLException("The connection attempt failed.", "08001", new IOException("no answer"));
+
+    assertThat(Failures.describe(new CompletionException(login)))
+        .isEqualTo("The connection attempt failed: no answer");
   }
 
   @Test

@@ -184,11 +184,7 @@ public final class Session implements AutoCloseable {
   public static String reason(SQLException failure) {
     ServerErrorMessage said =
         failure instanceof PSQLException ours ? ours.getServerErrorMessage() : null;
-    String reason = String.valueOf(said == null ? failure.getMessage() : said.getMessage());
-    // The driver's own message for a network error omits the kernel's.
-    return reason.equals("The connection attempt failed.") && failure.getCause() != null
-        ? "The connection attempt failed: " + Failures.describeRootCause(failure)
-        : reason;
+    return said == null ? Failures.describe(failure) : String.valueOf(said.getMessage());
   }
 
   /** Sets the timeout for each answer. */
