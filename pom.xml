@@ -335,12 +335,14 @@
                 <fileset>
                   <directory>${project.build.directory}</directory>
                   <includes>
-                    <include>regent*-SNAPSHOT*</include>
-                    <include>lib/regent*-SNAPSHOT*</include>
+                    <include>regent*.*.*.*</include>
+                    <include>lib/regent*.*.*.*</include>
                   </includes>
                   <excludes>
-                    <exclude>regent*${project.version}*</exclude>
-                    <exclude>lib/regent*${project.version}*</exclude>
+                    <!-- A wildcard right after the version would also match the snapshot of a release. -->
+                    <exclude>**/regent*${project.version}.*</exclude>
+                    <exclude>regent_${project.version}_*</exclude>
+                    <exclude>regent-${project.version}-linux-*</exclude>
                   </excludes>
                 </fileset>
               </filesets>
