@@ -14,6 +14,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +46,10 @@ final class Nft {
 
   private final String program;
   private final String first;
+  private final Consumer<RunningProgram> kill;
   private volatile @Nullable Running running;
   private @Nullable Running successor;
+  private @Nullable Running predecessor;
   private int calls;
 
   /**
@@ -55,8 +58,13 @@ final class Nft {
    * @param first the command that every new process runs first; it may fail
    */
   Nft(String program, String first) {
+    this(program, first, RunningProgram::kill);
+  }
+
+  Nft(String program, String first, Consumer<RunningProgram> kill) {
     this.program = program;
     this.first = first;
+    this.kill = kill;
   }
 
   /**
@@ -103,10 +111,10 @@ final class Nft {
     return current != null && current.process().isRunning() ? current.process().pid() : 0;
   }
 
-  /** Applies a batch, which is built only when the process is ready to read it. */
+  /** Applies a batch, which is built only if and when a process is ready to read it. */
   Outcome apply(Supplier<String> batch) throws IOException, InterruptedException {
-    Running current = ensureRunning();
-    return apply(batch.get(), current);
+    Optional<Running> current = ensureRunning();
+    return current.isPresent() ? apply(batch.get(), current.get()) : timeout();
   }
 
   private Outcome apply(String batch, Running current) throws InterruptedException {
@@ -119,23 +127,33 @@ final class Nft {
     return answer(current);
   }
 
-  private Running ensureRunning() throws IOException, InterruptedException {
+  /**
+   * Returns no process if the machine is too slow to replace it in time. A new process can take
+   * over the nftables table only after its predecessor has exited. If it tried earlier, the kernel
+   * would reject its batches, and the table would then be left without an owner.
+   */
+  private Optional<Running> ensureRunning() throws IOException, InterruptedException {
     Running current = running;
     boolean works = current != null && current.process().isRunning();
     if (current != null && works && (++calls <= MAX_CALLS || !probeSuccessor())) {
-      return current;
+      return Optional.of(current);
+    }
+    end();
+    if (predecessor != null && !predecessor.process().exitsWithin(TIMEOUT)) {
+      return Optional.empty();
     }
     Running next = successor;
     successor = null;
+    if (next != null && !works) {
+      next.process().kill(); // Its answer to the probe may still be on the way.
+    }
     if (!works || next == null) {
       next = Running.start(program);
     }
-    end();
     next.lines().clear();
     running = next;
     calls = 0;
-    var unused = apply(first, next);
-    return next;
+    return apply(first, next).timedOut() ? Optional.empty() : Optional.of(next);
   }
 
   /**
@@ -168,8 +186,7 @@ final class Nft {
           current.lines().poll(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
       if (line == null) {
         end();
-        return new Outcome(
-            false, program + " has not answered within " + TIMEOUT.toSeconds() + " s", true);
+        return timeout();
       }
       if (line.isEmpty()) {
         end();
@@ -185,17 +202,18 @@ final class Nft {
     }
   }
 
-  /**
-   * Kills the process, so that its delayed output is not mistaken for the answer to the next call.
-   * This method waits until the process has exited, because only then can the next process take
-   * over the nftables table.
-   */
-  private void end() throws InterruptedException {
+  private Outcome timeout() {
+    return new Outcome(
+        false, program + " has not answered within " + TIMEOUT.toSeconds() + " s", true);
+  }
+
+  /** Kills the process, so that its delayed output is not mistaken for the next call's answer. */
+  private void end() {
     Running current = running;
     running = null;
     if (current != null) {
-      current.process().kill();
-      current.process().exitsWithin(TIMEOUT);
+      kill.accept(current.process());
+      predecessor = current;
     }
   }
 }

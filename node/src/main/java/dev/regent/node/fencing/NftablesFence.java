@@ -364,7 +364,7 @@ public final class NftablesFence implements Fence {
     for (int attempt = 1; true; attempt++) {
       LongFunction<String> next = batch;
       long foreseen = margin;
-      AtomicLong composed = new AtomicLong();
+      AtomicLong composed = new AtomicLong(clock.getAsLong());
       AtomicLong left = new AtomicLong();
       Nft.Outcome outcome =
           nft.apply(
