@@ -5,6 +5,7 @@ import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.net.SocketTimeoutException;
+import java.nio.channels.ClosedByInterruptException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,6 +31,9 @@ record LoginProblem(Deadline report, Optional<Finding> caveat, boolean isOfAllCl
    * because clients wait longer than this node does, and the health check reports a silent server.
    */
   LoginProblem failed(SQLException failure, Supplier<LoginDelay> delays) {
+    if (failure.getCause() instanceof ClosedByInterruptException) {
+      return this; // This node has cancelled the login, which says nothing about the server.
+    }
     if (equals(NONE)) {
       return new LoginProblem(Deadline.after(REPORT_AFTER), Optional.empty(), false);
     }

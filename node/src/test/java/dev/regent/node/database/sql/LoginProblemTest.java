@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.runtime.Deadline;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
+import java.nio.channels.ClosedByInterruptException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,6 +24,13 @@ class LoginProblemTest {
   @Test
   void aTimeoutUnderLoadIsNotReported() {
     assertThat(due.failed(timeout, () -> LoginDelay.LOAD)).isEqualTo(LoginProblem.NONE);
+  }
+
+  @Test
+  void aCancelledLoginIsNotReported() {
+    SQLException cancelled = connectionFailure(new ClosedByInterruptException());
+
+    assertThat(due.failed(cancelled, () -> LoginDelay.UNKNOWN).caveat()).isEmpty();
   }
 
   @Test
