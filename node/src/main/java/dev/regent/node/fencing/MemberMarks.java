@@ -68,6 +68,20 @@ record MemberMarks(int port) {
           .replace("MARK", MARK)
           .replace("NOTICE", NOTICE);
 
+  /**
+   * Gives a member's replies their socket's port while Linux looks up that socket. The kernel does
+   * so after the prerouting hook, but translates the port only at the end of the input hook. It
+   * would otherwise deliver the replies to a client on this machine that has the same source port.
+   * The second rule restores the real port for other firewalls.
+   */
+  private static final String SOCKET_LOOKUP =
+      """
+      add chain TABLE before_lookup { type filter hook prerouting priority 1000; }
+      add rule TABLE before_lookup tcp sport PORT ct original proto-dst ENTRANCE tcp sport set ENTRANCE
+      add chain TABLE after_lookup { type filter hook input priority -1000; }
+      add rule TABLE after_lookup tcp sport ENTRANCE ct original proto-dst ENTRANCE ct reply proto-src PORT tcp sport set PORT
+      """;
+
   /** Returns the destination port that PostgreSQL uses for another member's server. */
   int entrance() {
     return port ^ 0x8000;
@@ -103,6 +117,7 @@ record MemberMarks(int port) {
         add chain TABLE from_member { type nat hook postrouting priority 100; }
         add rule TABLE from_member tcp dport PORT ct original proto-dst ENTRANCE goto source
         """
+            + SOCKET_LOOKUP
             + source.map(MemberMarks::from).orElse("")
             + """
             add rule TABLE source ip daddr @reserved4 tcp dport PORT snat to :512-1023

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.regent.core.values.Marking;
 import dev.regent.testing.NeedsRoot;
 import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Path;
@@ -101,6 +103,31 @@ class MemberMarksIT {
     assertThat(Net.inside("nft", "delete table inet marking")).isTrue();
 
     assertThatThrownBy(() -> Net.connect(port)).isInstanceOf(ConnectException.class);
+  }
+
+  /** The two sockets have different destination ports, so Linux may give them one source port. */
+  @Test
+  void memberReceivesDataWhileAClientOnItsMachineHasTheSameSourcePort() throws Exception {
+    admit(Net.OUTSIDE);
+    String firewall =
+        "table inet acl { chain arriving { type filter hook input priority 0; tcp sport != %d drop; }; }";
+    assertThat(Net.inside("nft", firewall.formatted(Net.PORT))).isTrue();
+    String script =
+        """
+        echo 40000 40000 >/proc/sys/net/ipv4/ip_local_port_range &&
+        exec 3<>/dev/tcp/%1$s/%2$d 4<>/dev/tcp/%1$s/%3$d && read -n 1 <&3 && read -n 1 <&4"""
+            .formatted(Net.OUTSIDE, entrance, Net.PORT);
+    try (ServerSocket server = new ServerSocket(Net.PORT, 0, InetAddress.getByName(Net.OUTSIDE))) {
+      server.setSoTimeout(30_000);
+      Process machine = Net.start("timeout", "30", "bash", "-c", script);
+      try (Socket member = server.accept();
+          Socket client = server.accept()) {
+        member.getOutputStream().write('a');
+        client.getOutputStream().write('a');
+
+        assertThat(machine.waitFor()).isZero();
+      }
+    }
   }
 
   @Test
