@@ -80,7 +80,7 @@ public final class Sessions {
   /**
    * The SQLSTATE if no line of pg_hba.conf matches, or the role does not exist or may not log in.
    */
-  private static final String REFUSED = "28000";
+  public static final String REFUSED = "28000";
 
   /** The SQLSTATE if the role may log in, but is not a superuser. */
   private static final String NOT_SUPERUSER = "42501";
@@ -516,17 +516,15 @@ public final class Sessions {
   }
 
   /**
-   * Tests whether the active pg_hba.conf blocks clients, by trying to log in as {@link
-   * HostAuthentication#ANY_CLIENT}. The server asks for a password if client access is open, and
-   * rejects the login outright if access is blocked.
+   * Tries to log in as {@link HostAuthentication#ANY_CLIENT}, and returns the SQLSTATE. The server
+   * asks for a password if client access is open, and answers {@link #REFUSED} if it is blocked.
    */
-  public boolean refuseClients(Duration timeout) {
-    Properties properties = properties(timeout);
+  public String tryClientLogin(Duration timeout) {
     try {
-      local(HostAuthentication.ANY_CLIENT, properties).close();
-      return false;
+      local(HostAuthentication.ANY_CLIENT, properties(timeout)).close();
+      return "00000";
     } catch (SQLException e) {
-      return REFUSED.equals(e.getSQLState());
+      return String.valueOf(e.getSQLState());
     }
   }
 

@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,9 @@ public final class HbaClientAccess {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+  /** The SQLSTATEs of a server that cannot read the files that precede any authentication. */
+  private static final Pattern DAMAGE = Pattern.compile("(58|XX)...|42501");
 
   private final DataFolder folder;
   private final Configuration configuration;
@@ -109,13 +114,15 @@ public final class HbaClientAccess {
 
   /**
    * Verifies that clients cannot log in, if the server was started with client access blocked.
-   * Called once the server accepts sessions.
+   * Called once the server accepts sessions. Damage that prevents the test login does not fail the
+   * start, because only a running server is repaired. Unlike after a reload, the server cannot have
+   * kept an older {@code pg_hba.conf}.
    */
   void confirmStart() throws Exception {
     lock.lockInterruptibly();
     try {
       if (access == ClientAccess.SHUT) {
-        awaitRefusal();
+        awaitRefusal(DAMAGE.asMatchPredicate().or(Sessions.REFUSED::equals));
       }
     } finally {
       lock.unlock();
@@ -256,7 +263,7 @@ public final class HbaClientAccess {
               postmaster.children().filter(child -> !serverProcesses.contains(child)).toList(),
               new ProcessTitles(postmaster.titles()))
           .run();
-      awaitRefusal();
+      awaitRefusal(Sessions.REFUSED::equals);
     }
   }
 
@@ -268,12 +275,12 @@ public final class HbaClientAccess {
    * <p>Checking the settings is not enough, because PostgreSQL keeps the old {@code pg_hba.conf} if
    * it cannot read the new one.
    */
-  private void awaitRefusal() throws Exception {
+  private void awaitRefusal(Predicate<String> isRejection) throws Exception {
     if (!Deadline.after(TIMEOUT)
         .await(
             POLL_INTERVAL,
             () ->
-                sessions.refuseClients(ANSWER_TIMEOUT)
+                isRejection.test(sessions.tryClientLogin(ANSWER_TIMEOUT))
                     || postmaster.hasChildTitled(ProcessTitles.WAITING_ACCESS_TEST)
                     || !Processes.any(folder.data))) {
       throw new PostgresException(

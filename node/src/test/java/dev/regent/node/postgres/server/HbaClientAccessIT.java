@@ -167,6 +167,19 @@ class HbaClientAccessIT {
     }
   }
 
+  @Test
+  void aServerThatIsTooDamagedForAnyLoginStartsAndReportsItsDamage() throws Exception {
+    try (TestMember one = TestMember.shutPrimary("one", folder)) {
+      one.ask("kill", one.postgres.server().kill());
+      Files.write(one.settings.dataDirectory().resolve("global/pg_filenode.map"), new byte[524]);
+
+      one.ask("start", one.postgres.server().start());
+
+      assertThat(one.ask("probe", one.postgres.diagnostics().probe()))
+          .isInstanceOf(Health.Faulty.class);
+    }
+  }
+
   /** S14: it is still a planned stop, and reports the end of its WAL. */
   @Test
   void aStopSucceedsEvenIfPgHbaConfCannotBeWritten() throws Exception {
