@@ -82,6 +82,16 @@ record MemberMarks(int port) {
       add rule TABLE after_lookup tcp sport ENTRANCE ct original proto-dst ENTRANCE ct reply proto-src PORT tcp sport set PORT
       """;
 
+  /**
+   * Treats every connection that was redirected from another port as a client's. It can have the
+   * same source port as a member's connection, and would then share or remove that one's mark.
+   */
+  private static final String REDIRECTED =
+      """
+      insert rule TABLE members_in ct status dnat meta l4proto tcp ct original proto-dst != { PORT, ENTRANCE } return
+      insert rule TABLE members_out ct status dnat meta l4proto tcp ct original proto-dst != { PORT, ENTRANCE } return
+      """;
+
   /** Returns the destination port that PostgreSQL uses for another member's server. */
   int entrance() {
     return port ^ 0x8000;
@@ -96,8 +106,9 @@ record MemberMarks(int port) {
   }
 
   /**
-   * Returns the commands that mark this member's connections. They need a kernel that can translate
-   * addresses. A member of Regent 0.4.0 gets the mark that it knows, a reserved source port.
+   * Returns the commands that mark this member's connections, and the others that need a kernel
+   * that can translate addresses. A member of Regent 0.4.0 gets the mark that it knows, a reserved
+   * source port.
    *
    * @param source the address from which the connections must come. The other members admit only
    *     the configured address, and libpq cannot choose one
@@ -118,6 +129,7 @@ record MemberMarks(int port) {
         add rule TABLE from_member tcp dport PORT ct original proto-dst ENTRANCE goto source
         """
             + SOCKET_LOOKUP
+            + REDIRECTED
             + source.map(MemberMarks::from).orElse("")
             + """
             add rule TABLE source ip daddr @reserved4 tcp dport PORT snat to :512-1023

@@ -25,11 +25,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * S10 on a real kernel. The namespace is its own peer, so one table marks each connection and
- * recognizes it. Clients are blocked throughout.
+ * recognizes it. Clients are blocked unless a test opens the fence.
  */
 @NeedsRoot
 @ResourceLock(Net.NAME)
 class MemberMarksIT {
+  private static final int PRIMARY_PORT = Net.PORT + 1;
+
   @TempDir Path folder;
   private Net net;
   private Fence fence;
@@ -38,7 +40,7 @@ class MemberMarksIT {
   @BeforeEach
   void installTheFence() throws Exception {
     net = Net.make(folder);
-    Ruleset rules = new Ruleset(Net.PORT, 0);
+    Ruleset rules = new Ruleset(Net.PORT, PRIMARY_PORT);
     fence =
         new NftablesFence(
             new Nft(net.nft(""), rules.adopt())::apply,
@@ -126,6 +128,23 @@ class MemberMarksIT {
         client.getOutputStream().write('a');
 
         assertThat(machine.waitFor()).isZero();
+      }
+    }
+  }
+
+  /** After the redirection, both connections have the same addresses and ports. */
+  @Test
+  void clientOfThePrimaryPortIsFencedWhenAMemberUsesItsSourcePort() throws Exception {
+    admit(Net.OUTSIDE);
+    fence.open(System.nanoTime() + Duration.ofMinutes(10).toNanos()).toCompletableFuture().join();
+    try (Socket client = Net.connectTo(PRIMARY_PORT)) {
+      Net.echo(client);
+      markEveryConnection();
+      try (Socket member = Net.connect(client.getLocalPort())) {
+        fence.close().toCompletableFuture().join();
+
+        Net.echo(member);
+        assertThatThrownBy(() -> Net.echo(client)).isInstanceOf(SocketException.class);
       }
     }
   }
