@@ -112,8 +112,9 @@ class MemberMarksIT {
   void memberReceivesDataWhileAClientOnItsMachineHasTheSameSourcePort() throws Exception {
     admit(Net.OUTSIDE);
     String firewall =
-        "table inet acl { chain arriving { type filter hook input priority 0; tcp sport != %d drop; }; }";
-    assertThat(Net.inside("nft", firewall.formatted(Net.PORT))).isTrue();
+        "table inet acl { chain arriving { type filter hook input priority 0; tcp sport != %d drop; }; }"
+            .formatted(Net.PORT);
+    assertThat(Net.inside("nft", firewall)).isTrue();
     String script =
         """
         echo 40000 40000 >/proc/sys/net/ipv4/ip_local_port_range &&
