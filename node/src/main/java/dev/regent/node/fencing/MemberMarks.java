@@ -106,14 +106,14 @@ record MemberMarks(int port) {
   }
 
   /**
-   * Returns the commands that mark this member's connections, and the others that need a kernel
-   * that can translate addresses. A member of Regent 0.4.0 gets the mark that it knows, a reserved
-   * source port.
+   * Returns the commands that need a kernel that can translate addresses. Most of them mark this
+   * member's connections. A member of Regent 0.4.0 gets the mark that it knows, a reserved source
+   * port.
    *
    * @param source the address from which the connections must come. The other members admit only
    *     the configured address, and libpq cannot choose one
    */
-  String sending(Optional<String> source) {
+  String translation(Optional<String> source) {
     return filled(
         """
         add chain TABLE marks { type filter hook output priority -110; }
@@ -152,8 +152,8 @@ record MemberMarks(int port) {
 
   /**
    * Returns the commands that keep connection tracking on for this machine's connections to other
-   * members' PostgreSQL, because {@link #sending} depends on it. The kernel ignores {@code notrack}
-   * for a packet that already has a conntrack zone, and zone 0 is the default one.
+   * members' PostgreSQL, because {@link #translation} depends on it. The kernel ignores {@code
+   * notrack} for a packet that already has a conntrack zone, and zone 0 is the default one.
    */
   String tracking() {
     return filled(

@@ -134,22 +134,17 @@ final class Nft {
    */
   private Optional<Running> ensureRunning() throws IOException, InterruptedException {
     Running current = running;
-    boolean works = current != null && current.process().isRunning();
-    if (current != null && works && (++calls <= MAX_CALLS || !probeSuccessor())) {
+    if (current == null || !current.process().isRunning()) {
+      discardSuccessor();
+    } else if (++calls <= MAX_CALLS || !probeSuccessor()) {
       return Optional.of(current);
     }
     end();
     if (predecessor != null && !predecessor.process().exitsWithin(TIMEOUT)) {
       return Optional.empty();
     }
-    Running next = successor;
+    Running next = successor == null ? Running.start(program) : successor;
     successor = null;
-    if (next != null && !works) {
-      next.process().kill(); // Its answer to the probe may still be on the way.
-    }
-    if (!works || next == null) {
-      next = Running.start(program);
-    }
     next.lines().clear();
     running = next;
     calls = 0;
@@ -175,6 +170,14 @@ final class Nft {
     return next.lines().stream()
         .flatMap(Optional::stream)
         .anyMatch(line -> line.startsWith(MARKED));
+  }
+
+  /** A late answer to the successor's probe would be mistaken for the answer to a batch. */
+  private void discardSuccessor() {
+    if (successor != null) {
+      successor.process().kill();
+      successor = null;
+    }
   }
 
   private Outcome answer(Running current) throws InterruptedException {

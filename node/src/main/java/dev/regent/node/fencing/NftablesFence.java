@@ -410,7 +410,9 @@ public final class NftablesFence implements Fence {
 
   private Nft.Outcome load(boolean marks) throws IOException, InterruptedException {
     String rest =
-        rules.peers(peers) + rules.detach(detached) + (marks ? rules.marks().sending(source) : "");
+        rules.peers(peers)
+            + rules.detach(detached)
+            + (marks ? rules.marks().translation(source) : "");
     Nft.Outcome owned = applyUntilAnswered(rules.table(true) + rest);
     removable = !owned.done();
     return owned.done() ? owned : applyUntilAnswered(rules.table(false) + rest);

@@ -12,7 +12,7 @@ class RulesetTest {
 
   @Test
   void rulesUseTheConfiguredPort() {
-    assertThat(rules.table(true) + rules.marks().sending(Optional.empty()))
+    assertThat(rules.table(true) + rules.marks().translation(Optional.empty()))
         .contains("tcp dport 5433", "tcp dport 38201")
         .doesNotContain("5432");
   }
