@@ -516,15 +516,16 @@ public final class Sessions {
   }
 
   /**
-   * Tries to log in as {@link HostAuthentication#ANY_CLIENT}, and returns the SQLSTATE. The server
-   * asks for a password if client access is open, and answers {@link #REFUSED} if it is blocked.
+   * Tries to log in as {@link HostAuthentication#ANY_CLIENT}, and returns the error, if any. The
+   * server asks for a password if client access is open, and answers {@link #REFUSED} if it is
+   * blocked.
    */
-  public String tryClientLogin(Duration timeout) {
+  public Optional<SQLException> tryClientLogin(Duration timeout) {
     try {
       local(HostAuthentication.ANY_CLIENT, properties(timeout)).close();
-      return "00000";
+      return Optional.empty();
     } catch (SQLException e) {
-      return String.valueOf(e.getSQLState());
+      return Optional.of(e);
     }
   }
 

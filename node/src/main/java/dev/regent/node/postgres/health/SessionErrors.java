@@ -13,7 +13,7 @@ import org.postgresql.util.ServerErrorMessage;
 /**
  * Tells the errors of a new session that show damage from those of load, locks and access rules.
  */
-final class SessionErrors {
+public final class SessionErrors {
   /** System errors, internal errors and corruption, and catalog entries that every database has. */
   private static final Pattern DAMAGE = Pattern.compile("(58|XX|3F|42(?!501)).*");
 
@@ -31,7 +31,7 @@ final class SessionErrors {
   private SessionErrors() {}
 
   /** Returns the fault that the error shows, at least in the session's database. */
-  static Optional<Health.Faulty> fault(SQLException failure) {
+  public static Optional<Health.Faulty> fault(SQLException failure) {
     String text = text(failure);
     if (isTemporary(failure)) {
       return Optional.empty();

@@ -7,6 +7,7 @@ import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.database.values.SupersededException;
+import dev.regent.node.postgres.health.SessionErrors;
 import dev.regent.node.postgres.process.Calls;
 import dev.regent.node.postgres.process.Postmaster;
 import dev.regent.node.postgres.process.ProcessTitles;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +33,6 @@ public final class HbaClientAccess {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
-
-  /** The SQLSTATEs of a server that cannot read the files that precede any authentication. */
-  private static final Pattern DAMAGE = Pattern.compile("(58|XX)...|42501");
 
   private final DataFolder folder;
   private final Configuration configuration;
@@ -122,7 +119,7 @@ public final class HbaClientAccess {
     lock.lockInterruptibly();
     try {
       if (access == ClientAccess.SHUT) {
-        awaitRefusal(DAMAGE.asMatchPredicate().or(Sessions.REFUSED::equals));
+        awaitRefusal(error -> isRefusal(error) || SessionErrors.fault(error).isPresent());
       }
     } finally {
       lock.unlock();
@@ -263,7 +260,7 @@ public final class HbaClientAccess {
               postmaster.children().filter(child -> !serverProcesses.contains(child)).toList(),
               new ProcessTitles(postmaster.titles()))
           .run();
-      awaitRefusal(Sessions.REFUSED::equals);
+      awaitRefusal(HbaClientAccess::isRefusal);
     }
   }
 
@@ -275,17 +272,21 @@ public final class HbaClientAccess {
    * <p>Checking the settings is not enough, because PostgreSQL keeps the old {@code pg_hba.conf} if
    * it cannot read the new one.
    */
-  private void awaitRefusal(Predicate<String> isRejection) throws Exception {
+  private void awaitRefusal(Predicate<SQLException> isRejection) throws Exception {
     if (!Deadline.after(TIMEOUT)
         .await(
             POLL_INTERVAL,
             () ->
-                isRejection.test(sessions.tryClientLogin(ANSWER_TIMEOUT))
+                sessions.tryClientLogin(ANSWER_TIMEOUT).filter(isRejection).isPresent()
                     || postmaster.hasChildTitled(ProcessTitles.WAITING_ACCESS_TEST)
                     || !Processes.any(folder.data))) {
       throw new PostgresException(
           "clients are still admitted: PostgreSQL did not load the new pg_hba.conf, and"
               + " its log says why");
     }
+  }
+
+  private static boolean isRefusal(SQLException error) {
+    return Sessions.REFUSED.equals(error.getSQLState());
   }
 }
