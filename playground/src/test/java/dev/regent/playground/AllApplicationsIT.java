@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @OnPlayground(older = true, started = false)
 @Area("applications")
 final class AllApplicationsIT {
-  /** The lease is long, because ten applications start on the members' own processors. */
+  /** Debezium needs logical decoding. */
   private static final String SETTINGS =
       """
       regent.postgres.settings.wal_level = logical
@@ -54,7 +54,7 @@ final class AllApplicationsIT {
       checkPatroniAccepts(cluster);
       suite.switchOver();
       suite.killPrimary();
-      suite.changePassword(pooler);
+      suite.changePassword(pooler, server.poolerFolder(pooler.port()).resolve("passwords/app"));
       suite.worksWithoutErrors("new password");
       suite.hasLostNothing();
       assertThat(doctor(processes)).doesNotContain("POOLER_", "SLOT_LOST");

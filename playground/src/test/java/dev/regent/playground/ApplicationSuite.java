@@ -8,6 +8,7 @@ import dev.regent.playground.cluster.Member;
 import dev.regent.playground.cluster.Status;
 import dev.regent.testing.Await;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,11 +122,14 @@ final class ApplicationSuite implements AutoCloseable {
    * Changes the password of the role {@code app} as the manual describes, and restarts the
    * applications with it.
    *
-   * @param beforePoolerKnows runs while the pooler still has the old password
+   * @param copies the pooler's password files, which only a replication role or a superuser needs
    */
-  void changePassword(Address pooler) throws Exception {
+  void changePassword(Address pooler, Path... copies) throws Exception {
     Files.writeString(processes.passwordFile(), UUID.randomUUID().toString());
     succeeds(new Operator(processes, cluster.primary().name()).exec("passwords"));
+    for (Path copy : copies) {
+      Files.write(copy, Files.readAllBytes(processes.passwordFile()));
+    }
     applications.forEach(ScriptedApplication::close);
     cluster.await("the pooler accepts the new password", now -> canLogIn(pooler));
   }
