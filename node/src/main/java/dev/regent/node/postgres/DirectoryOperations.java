@@ -133,11 +133,20 @@ final class DirectoryOperations implements Directory {
 
   @Override
   public CompletionStage<DataDirectory> inspect() {
+    return inspectAfter(process.cleanup()::runAtFirst);
+  }
+
+  @Override
+  public CompletionStage<DataDirectory> inspectAfterFailure() {
+    return inspectAfter(process.cleanup()::run);
+  }
+
+  private CompletionStage<DataDirectory> inspectAfter(Calls.Action cleanup) {
     return Calls.call(
         "reading the data directory",
         INITIALIZE_TIMEOUT,
         () -> {
-          process.cleanup().runAtFirst();
+          cleanup.run();
           return inspection.inspect();
         });
   }

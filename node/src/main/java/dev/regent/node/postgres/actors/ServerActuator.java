@@ -279,7 +279,7 @@ public final class ServerActuator {
       Predicate<DataDirectory> isReported, Throwable failure) {
     return postgres
         .directory()
-        .inspect()
+        .inspectAfterFailure()
         .handle(
             (found, another) -> {
               if (found != null && isReported.test(found)) {

@@ -29,6 +29,12 @@ public interface Directory {
   CompletionStage<DataDirectory> inspect();
 
   /**
+   * Reports what a failed operation has left. Unlike {@link #inspect}, this does not take a clone
+   * that has never started for a restored backup, so the copy keeps the id that the node knows.
+   */
+  CompletionStage<DataDirectory> inspectAfterFailure();
+
+  /**
    * Creates a new database system with checksums, the roles {@code replicator}, {@code rewind} and
    * {@code app}, the database {@code app}, and a new copy id. The system is created in a temporary
    * directory, which then becomes the data directory. If the data directory is a primary's and is

@@ -3,12 +3,16 @@ package dev.regent.node.postgres.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.core.decision.state.Effect;
+import dev.regent.core.decision.state.Event;
 import dev.regent.core.values.Health;
+import dev.regent.node.database.directory.CopyFile;
 import dev.regent.node.database.programs.Processes;
 import dev.regent.node.database.sql.Session;
 import dev.regent.node.database.values.DataDirectory;
 import dev.regent.node.database.values.SupersededException;
 import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.actors.ServerActuator;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Position;
 import dev.regent.testing.Await;
@@ -25,6 +29,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.FishingOutcomes;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
@@ -47,6 +54,36 @@ class ServerLifeIT {
           .isEqualTo(2);
       one.promote(new Epoch(2));
       one.app("create table t (n int)");
+    }
+  }
+
+  /**
+   * The clone still has its backup_label then, like a backup that an administrator has restored.
+   */
+  @Test
+  void aCloneKeepsItsCopyIdIfItsFirstStartFails() throws Exception {
+    ActorTestKit kit = ActorTestKit.create();
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder)) {
+      DataDirectory.Present clone = two.cloneFrom(one);
+      TestProbe<Event> coordinator = kit.createTestProbe(Event.class);
+      try (ServerSocket taken = new ServerSocket(two.settings.port())) {
+        assertThat(taken.isBound()).isTrue();
+        kit.spawn(
+                ServerActuator.create(
+                    two.postgres, member -> one.upstream(), error -> error, coordinator.ref()))
+            .tell(new ServerActuator.Execute(new Effect.Start()));
+        coordinator.fishForMessage(
+            Duration.ofMinutes(1),
+            event ->
+                event instanceof Event.Failed
+                    ? FishingOutcomes.complete()
+                    : FishingOutcomes.continueAndIgnore());
+      }
+
+      assertThat(new CopyFile(two.me, two.settings.dataDirectory()).read()).isEqualTo(clone.copy());
+    } finally {
+      kit.shutdownTestKit();
     }
   }
 
