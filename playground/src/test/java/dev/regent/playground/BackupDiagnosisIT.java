@@ -1,5 +1,6 @@
 package dev.regent.playground;
 
+import static dev.regent.protocol.status.ProblemCode.ARCHIVING_FAILED;
 import static dev.regent.protocol.status.ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE;
 import static dev.regent.protocol.status.ProblemCode.BACKUP_VERIFICATION_FAILED;
 import static dev.regent.protocol.status.ProblemCode.CONFIG_INVALID;
@@ -64,6 +65,18 @@ final class BackupDiagnosisIT {
     switchWal();
     drill.expectFromDoctor(BACKUP_REPOSITORY_UNAVAILABLE, "Permission denied", primary, standby);
     Files.setPosixFilePermissions(repository, PosixFilePermissions.fromString("rwx------"));
+    drill.expectHealthy();
+  }
+
+  @Test
+  void theStatusFollowsTheDoctorWhenArchivingFailsAndRecovers() throws Exception {
+    Path archive = repository.resolve("archive");
+    Files.setPosixFilePermissions(archive, PosixFilePermissions.fromString("---------"));
+    switchWal();
+    drill.expectStatusToFollowDoctor(ARCHIVING_FAILED, true);
+    Files.setPosixFilePermissions(archive, PosixFilePermissions.fromString("rwx------"));
+    switchWal();
+    drill.expectStatusToFollowDoctor(ARCHIVING_FAILED, false);
     drill.expectHealthy();
   }
 

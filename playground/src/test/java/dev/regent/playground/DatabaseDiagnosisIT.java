@@ -6,6 +6,7 @@ import static dev.regent.protocol.status.ProblemCode.LOGIN_FAILED;
 import static dev.regent.protocol.status.ProblemCode.PASSWORD_EXPIRING;
 import static dev.regent.protocol.status.ProblemCode.SLOT_RETAINS_WAL;
 import static dev.regent.protocol.status.ProblemCode.STANDBY_NOT_STREAMING;
+import static dev.regent.protocol.status.ProblemCode.SYNCHRONOUS_COMMIT_OVERRIDDEN;
 import static dev.regent.protocol.status.ProblemCode.TOO_MANY_CONFIRMATIONS;
 import static dev.regent.protocol.status.ProblemCode.UNLOGGED_TABLES;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -101,6 +102,15 @@ final class DatabaseDiagnosisIT {
     try (SqlSession client = SqlSession.superuser(standby, "app", processes.passwordFile())) {
       assertThat(client.text("select item from \"Cart\"")).isEqualTo("1");
     }
+  }
+
+  @Test
+  void theStatusFollowsTheDoctorWhenARoleOverridesTheCommitLevel() throws Exception {
+    cluster.sql(primary, "create role batch login; alter role batch set synchronous_commit = off");
+    drill.expectStatusToFollowDoctor(SYNCHRONOUS_COMMIT_OVERRIDDEN, true);
+    cluster.sql(primary, "drop role batch");
+    drill.expectStatusToFollowDoctor(SYNCHRONOUS_COMMIT_OVERRIDDEN, false);
+    drill.expectHealthy();
   }
 
   @Test

@@ -91,6 +91,23 @@ final class Drill implements AutoCloseable {
     softly.assertThat(isRight.test(last)).as("%s first in %s", code, last.findings()).isTrue();
   }
 
+  /**
+   * Waits until the doctor reports this problem, or no longer does. The status must then agree long
+   * before the member's next periodic check.
+   */
+  void expectStatusToFollowDoctor(ProblemCode code, boolean isReported) {
+    String label = "[%s]".formatted(code);
+    Await await = new Await(POLL_INTERVAL);
+    await.until(
+        "the doctor reports %s: %s".formatted(code, isReported),
+        TIMEOUT,
+        () -> doctor("arbiter").contains(label) == isReported);
+    await.until(
+        "the status agrees with the doctor",
+        Duration.ofSeconds(15),
+        () -> findings("arbiter").stream().anyMatch(it -> it.code() == code) == isReported);
+  }
+
   private static boolean advises(List<Finding> findings, String advice) {
     return !findings.isEmpty() && findings.getFirst().remedy().contains(advice);
   }

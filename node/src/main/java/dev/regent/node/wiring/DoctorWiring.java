@@ -198,14 +198,15 @@ record DoctorWiring(
           checks.add(new PasswordFiles(() -> postgres.passwordProblems(otherPrimary())));
           checks.add(new RemoteSettings(this::remoteSettings, members));
           Stream.of(
-                  new UnsafeCommits(postgres::caveats),
+                  // The status would otherwise contradict the doctor until its next periodic check.
+                  new UnsafeCommits(side.status()::refreshCaveats),
                   new MissingWal(postgres::missingWal),
                   new PendingRestart(postgres::ask),
                   new ExpiringPasswords(postgres::ask),
                   new IdleSlots(postgres::walUsage),
                   new SlotConsumers(postgres::walUsage),
                   new Archiving(
-                      postgres::walUsage,
+                      side.status()::refreshWalUsage,
                       settings.postgres().backupOverdue(),
                       settings.postgres().dataDirectory()),
                   new WalDiskSpace(postgres::ask, directory().resolve("pg_wal")),

@@ -299,8 +299,7 @@ record LocalDatabase(
         "requests",
         DispatcherSelector.blocking()); // Checking the trigger file blocks if the disk hangs.
     ActorRef<Poller.Command> caveatProbe =
-        context.spawn(
-            CaveatProbe.create(status::findCaveats, CAVEATS_PERIOD, status::setCaveats), "caveats");
+        context.spawn(CaveatProbe.create(status::refresh, CAVEATS_PERIOD, all -> {}), "caveats");
     context.spawn(
         CaveatProbe.create(
             new PendingRestart(postgres.diagnostics()::ask)::ask,

@@ -27,6 +27,7 @@ public final class DatabaseStatus {
   private final String version;
   private final SlotLimit slots = new SlotLimit();
   private volatile List<Finding> caveats = List.of();
+  private volatile List<Finding> archiving = List.of();
   private volatile List<Finding> pendingRestart = List.of();
   private volatile WalUsage wal = WalUsage.NONE;
 
@@ -36,11 +37,6 @@ public final class DatabaseStatus {
     this.postgres = postgres;
     this.fence = fence;
     this.version = version;
-  }
-
-  /** Sets the problems that weaken Regent's guarantees or would make a restore incomplete. */
-  public void setCaveats(List<Finding> next) {
-    caveats = next;
   }
 
   /** Sets the finding about parameters that wait for a restart; empty if there are none. */
@@ -77,7 +73,8 @@ public final class DatabaseStatus {
         .withFindings(postgres.diagnostics().standbyProblems())
         .withFindings(postgres.directory().cloneProblem().stream().toList())
         .withFindings(pendingRestart)
-        .withFindings(caveats);
+        .withFindings(caveats)
+        .withFindings(archiving);
   }
 
   /**
@@ -92,20 +89,36 @@ public final class DatabaseStatus {
     return wal.archive().flatMap(WalUsage.Archive::backup);
   }
 
-  /** Looks for the problems that {@link #setCaveats} takes, and notes the last backup. */
-  public CompletionStage<List<Finding>> findCaveats() {
+  /** Updates the problems that weaken Regent's guarantees or would make a restore incomplete. */
+  public CompletionStage<List<Finding>> refresh() {
+    return refreshCaveats()
+        .thenCombine(
+            refreshWalUsage(),
+            (found, usage) -> Stream.concat(caveats.stream(), archiving.stream()).toList());
+  }
+
+  /** Returns the current caveats, including the hints, which only the doctor shows. */
+  public CompletionStage<List<Finding>> refreshCaveats() {
     return postgres
         .diagnostics()
         .caveats()
-        .thenCombine(
-            postgres.diagnostics().walUsage(),
-            (found, usage) -> {
+        .thenApply(
+            found -> {
+              caveats = found.stream().filter(it -> it.tone() != Tone.GOOD).toList();
+              return found;
+            });
+  }
+
+  /** Returns the current WAL usage, and updates the archiving problems and the last backup. */
+  public CompletionStage<WalUsage> refreshWalUsage() {
+    return postgres
+        .diagnostics()
+        .walUsage()
+        .thenApply(
+            usage -> {
               wal = usage;
-              return Stream.concat(
-                      // Only the doctor shows hints.
-                      found.stream().filter(it -> it.tone() != Tone.GOOD),
-                      Archiving.of(usage, settings.postgres().backupOverdue()).stream())
-                  .toList();
+              archiving = Archiving.of(usage, settings.postgres().backupOverdue());
+              return usage;
             });
   }
 
