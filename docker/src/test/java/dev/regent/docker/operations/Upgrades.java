@@ -97,7 +97,7 @@ final class Upgrades {
       for (Member member : deployment.dataMembers()) {
         eventually(
             () ->
-                assertThat(deployment.onDisk(member, "find . -maxdepth 2 -name '*.former'"))
+                assertThat(deployment.onDisk(member, "find . -maxdepth 2 -name '*.former*'"))
                     .isEmpty());
       }
     }

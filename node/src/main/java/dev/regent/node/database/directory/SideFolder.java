@@ -85,6 +85,9 @@ public final class SideFolder {
    */
   public final Path former;
 
+  /** The name of {@link #former} while it is being deleted. */
+  private final Path deleting;
+
   /** The data directories that were set aside. */
   public final KeptCopies kept;
 
@@ -104,6 +107,7 @@ public final class SideFolder {
     this.cloneComplete = own.resolve("clone.complete");
     this.upgrade = own.resolve("upgrade");
     this.former = data.resolveSibling(data.getFileName() + ".former");
+    this.deleting = data.resolveSibling(former.getFileName() + ".deleting");
     this.kept = new KeptCopies(data);
     this.tablespaces = new Tablespaces(own.resolve("clone.tablespaces"));
   }
@@ -263,9 +267,21 @@ public final class SideFolder {
     }
   }
 
-  /** Deletes the copy from before an upgrade. */
+  /**
+   * Deletes the copy from before an upgrade or a restore. The copy is renamed first, because the
+   * deletion can take minutes. Meanwhile a job could write to {@link #former}, and the next restore
+   * could move the data directory there.
+   */
   public void deleteFormer() throws IOException {
-    Tablespaces.deleteWithCopy(former, data);
+    if (Files.exists(former)) {
+      completeDeletion();
+      Durable.rename(former, deleting);
+    }
+    completeDeletion();
+  }
+
+  private synchronized void completeDeletion() throws IOException {
+    Tablespaces.deleteWithCopy(deleting, data);
   }
 
   private void createOwnFolder() throws IOException {
