@@ -163,5 +163,15 @@ public final class BackedUp implements AutoCloseable {
   @Override
   public void close() {
     member.close();
+    // With archive-async, pgBackRest starts a daemon that outlives the server, and that would
+    // create its spool directory again while the test's folder is being deleted.
+    new Await().until("pgBackRest's daemon has exited", Duration.ofMinutes(1), this::hasNoDaemon);
+  }
+
+  private boolean hasNoDaemon() {
+    String configuration = "--config=" + repository.settings().configurationFile();
+    return ProcessHandle.allProcesses()
+        .flatMap(process -> process.info().commandLine().stream())
+        .noneMatch(command -> command.contains(configuration) && command.contains(":async"));
   }
 }
