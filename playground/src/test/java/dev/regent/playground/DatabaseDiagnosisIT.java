@@ -59,7 +59,9 @@ final class DatabaseDiagnosisIT {
     try (SqlSession session = SqlSession.superuser(primary, "app", processes.passwordFile())) {
       long pid = Long.parseLong(session.text("select pg_backend_pid()"));
       session.run("begin; lock table pg_authid, pg_database, pg_proc in access exclusive mode");
-      drill.expect(LOGIN_FAILED, "locked a system catalog", primary);
+      drill.expectInStatus(LOGIN_FAILED, "locked a system catalog", primary);
+      // The standby replays the locks, and notices them when the doctor makes it log in.
+      drill.expectFromDoctor(LOGIN_FAILED, "locked a system catalog", primary, standby);
       assertThat(Path.of("/proc/%d/cmdline".formatted(pid)))
           .content()
           .contains(drill.printed("idle in transaction"));
