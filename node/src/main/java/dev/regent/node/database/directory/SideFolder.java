@@ -280,7 +280,8 @@ public final class SideFolder {
     completeDeletion();
   }
 
-  private synchronized void completeDeletion() throws IOException {
+  /** Completes a call of {@link #deleteFormer} that a crash interrupted. */
+  public synchronized void completeDeletion() throws IOException {
     Tablespaces.deleteWithCopy(deleting, data);
   }
 

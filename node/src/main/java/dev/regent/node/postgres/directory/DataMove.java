@@ -84,6 +84,8 @@ public final class DataMove {
         Files.exists(moved, NOFOLLOW_LINKS),
         "%s already exists: choose another directory, or delete it if an interrupted move left it there"
             .formatted(moved));
+    // After the move, the node would look for these remains next to the new directory.
+    new SideFolder(data).completeDeletion();
     if (disk.equals(source)) {
       checkLinks(source);
       WalFolder.makeLinkAbsolute(source);

@@ -144,6 +144,15 @@ class DataMoveTest {
   }
 
   @Test
+  void moveCompletesAnInterruptedDeletionOfTheFormerData() throws IOException {
+    Path remains = data.resolveSibling("data.former.deleting");
+    Files.createDirectories(remains.resolve("base/1"));
+    move(disk);
+    assertThat(remains).doesNotExist();
+    assertDatabaseIn(disk.resolve("pgdata"));
+  }
+
+  @Test
   void moveBackToAMountPointNeverAdvisesDeletingTheLinkToTheDatabase() throws IOException {
     move(data);
     DataMove onMountPoint = new DataMove(DataLocation.of(data));
