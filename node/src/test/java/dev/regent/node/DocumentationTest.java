@@ -32,14 +32,16 @@ class DocumentationTest {
   private static final Pattern UNBREAKABLE =
       Pattern.compile(" *\\|.*| *([-*] |\\d+\\. )?\\S+( \\\\)?");
 
-  /** Matches a README row: the fault, Regent's outage, and the outage with other tools. */
+  /** Matches a README row: the fault, and the outages of Regent and of the two other tools. */
   private static final Pattern HEADLINE =
-      Pattern.compile("(?m)^\\| ([^|]+) \\| ([\\d.]+) \\| ([\\d.]+) \\|$");
+      Pattern.compile("(?m)^\\| ([^|]+) \\| ([\\d.]+) \\| ([\\d.]+ \\| [\\d.]+) \\|$");
 
-  /** Matches a row of the evidence page, which also has the command and the worst outage. */
+  /**
+   * Matches a row of the evidence page, which also has the command, the image and the worst run.
+   */
   private static final Pattern MEASURED =
       Pattern.compile(
-          "(?m)^\\| ([^|]+) \\| `\\w+` \\| ([\\d.]+) s \\| [\\d.]+ s \\| ([\\d.]+) s \\|$");
+          "(?m)^\\| ([^|]+) \\| `\\w+` \\| ([\\d.]+) \\|(?: [\\d.]+ \\|){2} ([\\d.]+ \\| [\\d.]+) \\|$");
 
   @Test
   void everyLinkHasATarget() throws IOException {
@@ -85,9 +87,7 @@ class DocumentationTest {
 
   private static String rounded(MatchResult row) {
     return "%s s, others %s s"
-        .formatted(
-            new BigDecimal(row.group(2)).setScale(1, RoundingMode.HALF_UP),
-            new BigDecimal(row.group(3)).setScale(1, RoundingMode.HALF_UP));
+        .formatted(new BigDecimal(row.group(2)).setScale(1, RoundingMode.HALF_UP), row.group(3));
   }
 
   private static List<Path> pages() throws IOException {
