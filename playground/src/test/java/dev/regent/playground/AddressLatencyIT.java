@@ -21,7 +21,7 @@ final class AddressLatencyIT {
   private static final int ROUNDS = Integer.getInteger("rounds", 40);
   private static final int STATEMENTS = 200;
 
-  /** These are about twice the multiples on an idle machine with two cores. */
+  /** These are about twice the multiples that two cores gave beside a second cluster. */
   private static final Map<String, Double> LIMITS =
       Map.of("direct", 1.0, "proxy", 5.0, "pooler", 8.0, "pooler without reset", 3.0);
 
