@@ -3,10 +3,12 @@ package dev.regent.node.network.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.values.PortState;
+import dev.regent.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +23,13 @@ class NodeProbeTest {
       address = new InetSocketAddress(LOOPBACK, server.getLocalPort());
       assertThat(NodeProbe.probe(address)).isEqualTo(PortState.OPEN);
     }
+    // A process that another test is starting holds a copy of the socket until it has run exec.
+    new Await()
+        .until(
+            "the port is closed",
+            Duration.ofMinutes(1),
+            () -> NodeProbe.probe(address),
+            PortState.CLOSED::equals);
     assertThat(NodeProbe.probe(address)).isEqualTo(PortState.CLOSED);
   }
 
