@@ -8,6 +8,9 @@ const NOTEWORTHY = new Set(['failover', 'switchover', 'start', 'outage', 'databa
 const CHANGES = new Set(['failover', 'switchover']);
 const FEW = 3;
 
+/** The interval between requests while the status is unchanged, because members record some entries later. */
+const PERIOD = 10000;
+
 const find = id => document.getElementById(id);
 const list = find('timeline');
 const older = find('older');
@@ -17,7 +20,7 @@ const today = new Intl.DateTimeFormat(undefined, {timeStyle: 'medium'});
 const earlier = new Intl.DateTimeFormat(undefined, {dateStyle: 'medium', timeStyle: 'medium'});
 let shown = SHOWN;
 let known = '';
-let later = 0;
+let asked = 0;
 
 function clock(at) {
   const date = new Date(at);
@@ -116,20 +119,20 @@ async function refresh(origin) {
   draw();
 }
 
-/** Ignores a failure, because the next change triggers another request. */
-const ask = origin => refresh(origin).catch(() => {});
+/** Ignores a failure, because another request follows. */
+function ask(origin) {
+  asked = performance.now();
+  refresh(origin).catch(() => {});
+}
 
-/** Refreshes the history when the status has changed. */
+/** Refreshes the history when the status has changed, and otherwise once per period. */
 export function remember(status, origin) {
   const state = status.clusterState;
   const now = JSON.stringify([state?.epoch, state?.revision,
     status.members.map(member => [member.role, member.reachable, member.ready]), status.findings?.map(finding => finding.code)]);
-  if (now === known) return;
+  if (now !== known) setTimeout(ask, 3000, origin); // A failover is recorded only after it has completed.
+  if (now !== known || performance.now() - asked > PERIOD) ask(origin);
   known = now;
-  ask(origin);
-  setTimeout(ask, 3000, origin); // A failover is recorded only after it has completed.
-  clearTimeout(later);
-  later = setTimeout(ask, 25000, origin); // A problem is recorded only after it has lasted for two checks.
 }
 
 older.addEventListener('click', () => {

@@ -3,6 +3,7 @@ package dev.regent.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import dev.regent.testing.Area;
 import dev.regent.testing.Await;
 import dev.regent.testing.SpeedLimit;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +39,11 @@ final class WebUiIT {
         setInterval(() => window.said.push(
             [Date.now(), document.querySelector('#summary dd').textContent]), 500);
       }""";
+
+  private static final String LATE_ENTRY =
+      """
+      {"silent": [], "entries": [{"number": 1000000, "at": "2099-01-01T00:00:00Z",
+        "member": "arbiter", "kind": "finding", "sentence": "a late problem"}]}""";
 
   @Test
   @Timed
@@ -83,6 +90,29 @@ final class WebUiIT {
       }
     }
     assertThat(errors).isEmpty();
+  }
+
+  /** A node that has just started records a problem long after the status has shown it. */
+  @Test
+  void theHistoryShowsALateEntryAlthoughTheStatusIsUnchanged(ContainerCluster cluster) {
+    cluster.redundant(CommitLevel.REMOTE_APPLY);
+    AtomicInteger requests = new AtomicInteger();
+    try (Browser browser = Browser.start(new Await())) {
+      Page page =
+          browser.open("http://localhost:%d/".formatted(cluster.primary().managementPort()));
+      page.route(
+          "**/regent/histories",
+          route -> {
+            // The requests that follow a change of the status must miss the entry.
+            if (requests.incrementAndGet() <= 3) {
+              route.resume();
+            } else {
+              route.fulfill(new Route.FulfillOptions().setBody(LATE_ENTRY));
+            }
+          });
+
+      page.waitForSelector("#timeline > .finding:has-text('a late problem')");
+    }
   }
 
   private static void assertRightWithinASecond(
