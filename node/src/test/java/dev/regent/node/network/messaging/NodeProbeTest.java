@@ -3,6 +3,7 @@ package dev.regent.node.network.messaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.values.PortState;
+import dev.regent.protocol.FreePorts;
 import dev.regent.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,9 +19,9 @@ class NodeProbeTest {
   @Test
   void aPortIsOpenEvenIfItsProcessAcceptsNothingAndClosedOnceTheProcessHasGone()
       throws IOException {
-    InetSocketAddress address;
-    try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
-      address = new InetSocketAddress(LOOPBACK, server.getLocalPort());
+    InetSocketAddress address = new InetSocketAddress(LOOPBACK, FreePorts.choose());
+    try (ServerSocket server = new ServerSocket()) {
+      server.bind(address, 1);
       assertThat(NodeProbe.probe(address)).isEqualTo(PortState.OPEN);
     }
     // A process that another test is starting holds a copy of the socket until it has run exec.
@@ -30,7 +31,6 @@ class NodeProbeTest {
             Duration.ofMinutes(1),
             () -> NodeProbe.probe(address),
             PortState.CLOSED::equals);
-    assertThat(NodeProbe.probe(address)).isEqualTo(PortState.CLOSED);
   }
 
   /** The kernel drops new connections once the backlog is full. */
