@@ -24,11 +24,15 @@ import dev.regent.node.addon.pooler.filter.FilterMain;
 import dev.regent.node.cli.Regent;
 import dev.regent.node.cli.view.DoctorCommand;
 import dev.regent.node.cli.view.StatusCommand;
-import dev.regent.node.core.witness.Bookmark;
-import dev.regent.node.core.witness.Checksum;
-import dev.regent.node.core.witness.DurableRecord;
-import dev.regent.node.core.witness.RecordFile;
-import dev.regent.node.core.witness.RecordFormat;
+import dev.regent.node.consensus.witness.Bookmark;
+import dev.regent.node.consensus.witness.Checksum;
+import dev.regent.node.consensus.witness.DurableRecord;
+import dev.regent.node.consensus.witness.RecordFile;
+import dev.regent.node.consensus.witness.RecordFormat;
+import dev.regent.node.instance.JdbcPostgres;
+import dev.regent.node.instance.adopt.AdoptionRequest;
+import dev.regent.node.instance.directory.DataMove;
+import dev.regent.node.instance.server.TriggerFile;
 import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.network.pekko.ControlProvider;
 import dev.regent.node.network.pekko.RingProvider;
@@ -36,10 +40,6 @@ import dev.regent.node.network.pekko.SharedCbor;
 import dev.regent.node.network.pekko.SharedTransport;
 import dev.regent.node.observation.environment.Environment;
 import dev.regent.node.observation.hooks.Systemd;
-import dev.regent.node.postgres.JdbcPostgres;
-import dev.regent.node.postgres.adopt.AdoptionRequest;
-import dev.regent.node.postgres.directory.DataMove;
-import dev.regent.node.postgres.server.TriggerFile;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.node.runtime.Program;
@@ -60,7 +60,7 @@ import java.util.stream.Stream;
 @AnalyzeClasses(packages = "dev.regent.node", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
   private static final List<String> SENSORS_AND_ACTUATORS =
-      List.of("network.gossip", "core.heartbeat", "fencing", "postgres.actors");
+      List.of("network.gossip", "consensus.heartbeat", "fencing", "instance.actors");
 
   /** The classes that run in the guard process. */
   private static final DescribedPredicate<JavaClass> OF_THE_GUARD =
@@ -72,7 +72,7 @@ class ArchitectureTest {
                   .matches(
                       "dev\\.regent\\.node\\.(fencing\\.(GuardMain|LeaseWatch|GuardLine)"
                           + "|runtime\\.(Program|RunningProgram|Output|Workers|ProcessStat|Unprivileged|Deadline|Threads)"
-                          + "|database\\.(programs\\.(Processes|SignalShell)|values\\.PostgresException))(\\$.*)?"));
+                          + "|postgres\\.(programs\\.(Processes|SignalShell)|values\\.PostgresException))(\\$.*)?"));
 
   /** The classes of the PostgreSQL implementation that other packages may use directly. */
   private static final DescribedPredicate<JavaClass> ENTRY_POINTS =
@@ -84,15 +84,15 @@ class ArchitectureTest {
 
   /** The code that works with PostgreSQL and blocks. The actors call it through its interface. */
   private static final DescribedPredicate<JavaClass> POSTGRES_IMPLEMENTATION =
-      JavaClass.Predicates.resideInAPackage("..node.postgres..")
-          .and(not(JavaClass.Predicates.resideInAPackage("..node.postgres.actors..")));
+      JavaClass.Predicates.resideInAPackage("..node.instance..")
+          .and(not(JavaClass.Predicates.resideInAPackage("..node.instance.actors..")));
 
   private static final DescribedPredicate<JavaClass> ADD_ONS =
       JavaClass.Predicates.resideInAPackage("..node.addon..");
 
   /** The folders that know nothing about a running member. */
   private static final DescribedPredicate<JavaClass> LIBRARIES =
-      folders("addresses", "certificates", "database", "disk", "jobs", "runtime", "settings");
+      folders("addresses", "certificates", "postgres", "disk", "jobs", "runtime", "settings");
 
   /** The member's own code. The package {@code cli.command} is the API for commands. */
   private static final DescribedPredicate<JavaClass> OF_THE_MEMBER =
@@ -156,7 +156,7 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule onlyPostgresKnowsJdbc =
       noClasses()
-          .that(are(not(POSTGRES_IMPLEMENTATION.or(folders("database", "addon")))))
+          .that(are(not(POSTGRES_IMPLEMENTATION.or(folders("postgres", "addon")))))
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("java.sql..", "javax.sql..", "org.postgresql..")
@@ -169,7 +169,7 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat(
               POSTGRES_IMPLEMENTATION
-                  .and(not(JavaClass.Predicates.resideInAPackage("..node.postgres.api..")))
+                  .and(not(JavaClass.Predicates.resideInAPackage("..node.instance.api..")))
                   .and(not(ENTRY_POINTS)))
           .because("the way in which the server is run can then change without its callers");
 
@@ -226,7 +226,8 @@ class ArchitectureTest {
                   not(
                       folders(
                           "fencing",
-                          "core.heartbeat")))) // The lease ends at a time that other code chooses.
+                          "consensus.heartbeat")))) // The lease ends at a time that other code
+          // chooses.
           .and()
           .areDeclaredInClassesThat()
           .doNotBelongToAnyOf(Deadline.class, EventLoop.class)
@@ -356,7 +357,7 @@ class ArchitectureTest {
               "dev.regent.node.http.ConfigRoutes") // The later of two concurrent changes wins.
           .and()
           .doNotHaveFullyQualifiedName(
-              "dev.regent.node.database.directory.SwitchoverMark") // Its hour spans reboots.
+              "dev.regent.node.postgres.directory.SwitchoverMark") // Its hour spans reboots.
           .should()
           .callMethod(System.class, "currentTimeMillis")
           .orShould()
@@ -371,11 +372,11 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideInAnyPackage(
-              "..node.core.coordinator..",
-              "..node.core.witness..",
-              "..node.core.heartbeat..",
+              "..node.consensus.coordinator..",
+              "..node.consensus.witness..",
+              "..node.consensus.heartbeat..",
               "..node.fencing..",
-              "..node.postgres.actors..")
+              "..node.instance.actors..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.core.witness.LocalRecord;
-import dev.regent.node.core.witness.Witness;
-import dev.regent.node.core.witness.WitnessIdentity;
-import dev.regent.node.database.directory.CopyFile;
+import dev.regent.node.consensus.witness.LocalRecord;
+import dev.regent.node.consensus.witness.Witness;
+import dev.regent.node.consensus.witness.WitnessIdentity;
+import dev.regent.node.instance.directory.ConfirmedWal;
 import dev.regent.node.observation.history.History;
-import dev.regent.node.postgres.directory.ConfirmedWal;
+import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;

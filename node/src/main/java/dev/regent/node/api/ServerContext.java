@@ -1,11 +1,11 @@
 package dev.regent.node.api;
 
-import dev.regent.node.database.directory.DataFolder;
-import dev.regent.node.database.programs.InstalledVersions;
-import dev.regent.node.database.sql.OwnTransactions;
-import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Sessions;
-import dev.regent.node.database.values.WalUsage;
+import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.postgres.programs.InstalledVersions;
+import dev.regent.node.postgres.sql.OwnTransactions;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.postgres.values.WalUsage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

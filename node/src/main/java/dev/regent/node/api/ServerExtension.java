@@ -1,9 +1,9 @@
 package dev.regent.node.api;
 
-import dev.regent.node.database.values.DataDirectory;
-import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.LongJob;
+import dev.regent.node.postgres.values.DataDirectory;
+import dev.regent.node.postgres.values.WalUsage;
 import java.util.List;
 import java.util.Optional;
 

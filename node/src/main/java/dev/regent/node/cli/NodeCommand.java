@@ -1,7 +1,7 @@
 package dev.regent.node.cli;
 
 import com.typesafe.config.Config;
-import dev.regent.node.core.witness.RecordFile;
+import dev.regent.node.consensus.witness.RecordFile;
 import dev.regent.node.disk.FileModes;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.settings.NodeSettings;

@@ -1,7 +1,7 @@
 package dev.regent.node.fencing;
 
-import dev.regent.node.database.programs.Processes;
-import dev.regent.node.database.programs.SignalShell;
+import dev.regent.node.postgres.programs.Processes;
+import dev.regent.node.postgres.programs.SignalShell;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Threads;
 import java.io.BufferedReader;

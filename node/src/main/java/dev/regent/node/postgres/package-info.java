@@ -1,6 +1,6 @@
 /**
- * Runs the member's PostgreSQL server. Only this package and its subpackages use JDBC and
- * PostgreSQL's programs.
+ * A library for PostgreSQL's files, programs and sessions. It knows nothing about a running member,
+ * so commands and add-ons use it too.
  */
 @NullMarked
 package dev.regent.node.postgres;

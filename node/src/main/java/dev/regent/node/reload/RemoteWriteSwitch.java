@@ -1,8 +1,8 @@
 package dev.regent.node.reload;
 
 import dev.regent.core.replication.RemoteWrite;
+import dev.regent.node.instance.api.Postgres;
 import dev.regent.node.network.messaging.AllMembers;
-import dev.regent.node.postgres.api.Postgres;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.MemberStatus;

@@ -2,7 +2,7 @@ package dev.regent.node.reload;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
-import dev.regent.node.postgres.api.PendingSetting;
+import dev.regent.node.instance.api.PendingSetting;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.settings.AddOnSettings;
 import dev.regent.node.settings.FormerNames;

@@ -5,7 +5,7 @@ import dev.regent.core.decision.state.Event;
 import dev.regent.core.report.Change;
 import dev.regent.node.api.MemberContext;
 import dev.regent.node.api.ServerContext;
-import dev.regent.node.core.coordinator.CurrentState;
+import dev.regent.node.consensus.coordinator.CurrentState;
 import dev.regent.node.observation.doctor.check.PortReachability;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.WrittenSettings;

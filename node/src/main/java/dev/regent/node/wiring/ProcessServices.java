@@ -2,7 +2,7 @@ package dev.regent.node.wiring;
 
 import com.typesafe.config.Config;
 import dev.regent.node.api.AddOn;
-import dev.regent.node.core.witness.DurableRecord;
+import dev.regent.node.consensus.witness.DurableRecord;
 import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.observation.hooks.Systemd;
 import dev.regent.node.settings.cluster.Overlay;

@@ -1,7 +1,7 @@
 package dev.regent.node.wiring;
 
 import dev.regent.core.decision.state.Event;
-import dev.regent.node.core.witness.Witness;
+import dev.regent.node.consensus.witness.Witness;
 import dev.regent.node.http.RingRoutes;
 import dev.regent.node.network.gossip.Liveness;
 import dev.regent.node.network.gossip.Membership;

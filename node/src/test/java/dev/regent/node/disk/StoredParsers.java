@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.regent.core.voter.WitnessRecord;
 import dev.regent.node.certificates.Pem;
-import dev.regent.node.core.witness.Checksum;
-import dev.regent.node.core.witness.RecordFormat;
-import dev.regent.node.database.config.LastStart;
-import dev.regent.node.database.directory.CopyFile;
-import dev.regent.node.postgres.directory.ConfirmedWal;
+import dev.regent.node.consensus.witness.Checksum;
+import dev.regent.node.consensus.witness.RecordFormat;
+import dev.regent.node.instance.directory.ConfirmedWal;
+import dev.regent.node.postgres.config.LastStart;
+import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettingsBuilder;

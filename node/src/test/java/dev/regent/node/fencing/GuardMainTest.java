@@ -3,9 +3,9 @@ package dev.regent.node.fencing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.database.programs.Processes;
-import dev.regent.node.database.programs.SignalShell;
 import dev.regent.node.fencing.GuardLine.Command;
+import dev.regent.node.postgres.programs.Processes;
+import dev.regent.node.postgres.programs.SignalShell;
 import dev.regent.node.runtime.Deadline;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -3,8 +3,8 @@ package dev.regent.node.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.database.programs.Processes;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.programs.Processes;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -27,8 +27,8 @@ class LastCrashTest {
 
       Java frames: (J=compiled Java code, j=interpreted, Vv=VM code)
       J 272 c1 java.util.Arrays.copyOf([BI)[B java.base@25.0.3 (33 bytes) @ 0x00007f7103546521
-      j  dev.regent.node.postgres.process.Postmaster.pump(Ljava/lang/Process;)V+18
-      j  dev.regent.node.postgres.process.Postmaster.lambda$start$0(Ljava/lang/Process;)V+2
+      j  dev.regent.node.instance.process.Postmaster.pump(Ljava/lang/Process;)V+18
+      j  dev.regent.node.instance.process.Postmaster.lambda$start$0(Ljava/lang/Process;)V+2
       """;
 
   @Test
@@ -38,7 +38,7 @@ class LastCrashTest {
     assertThat(LastCrash.in(file))
         .isEqualTo(
             "OutOfMemory encountered: Java heap space, \"postgresql's log\","
-                + " dev.regent.node.postgres.process.Postmaster.pump");
+                + " dev.regent.node.instance.process.Postmaster.pump");
   }
 
   /** A program that allocates memory until it runs out. */

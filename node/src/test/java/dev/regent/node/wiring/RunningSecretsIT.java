@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.node.Main;
-import dev.regent.node.database.config.ArchiveCommand;
-import dev.regent.node.postgres.Binaries;
+import dev.regent.node.instance.Binaries;
+import dev.regent.node.postgres.config.ArchiveCommand;
 import dev.regent.protocol.FreePorts;
 import dev.regent.testing.Area;
 import dev.regent.testing.Await;

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.cache;
 
 import dev.regent.node.api.MemberContext;
-import dev.regent.node.database.sql.RemoteFiles;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.sql.Sessions;
-import dev.regent.node.database.values.Upstream;
+import dev.regent.node.postgres.sql.RemoteFiles;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.postgres.values.Upstream;
 import dev.regent.protocol.status.CacheStatus;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;

@@ -1,7 +1,7 @@
 package dev.regent.node.addon.cache;
 
 import dev.regent.node.api.ServerContext;
-import dev.regent.node.database.sql.Session;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.CacheStatus;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.regent.node.addon.cache;
 
-import dev.regent.node.database.config.HostAuthentication;
-import dev.regent.node.database.sql.OwnTransactions;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.postgres.sql.OwnTransactions;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;

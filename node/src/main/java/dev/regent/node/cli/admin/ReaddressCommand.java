@@ -6,7 +6,7 @@ import dev.regent.node.cli.command.ExitStatus;
 import dev.regent.node.cli.command.MoveRequest;
 import dev.regent.node.cli.command.NodeClient;
 import dev.regent.node.cli.command.ResultCommand;
-import dev.regent.node.core.witness.RecordedAddresses;
+import dev.regent.node.consensus.witness.RecordedAddresses;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.values.Member;

@@ -9,7 +9,7 @@ import dev.regent.node.cli.command.Outcome;
 import dev.regent.node.cli.command.ResultCommand;
 import dev.regent.node.cli.command.StartTime;
 import dev.regent.node.cli.command.Usage;
-import dev.regent.node.postgres.server.OpenTransactions;
+import dev.regent.node.instance.server.OpenTransactions;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;

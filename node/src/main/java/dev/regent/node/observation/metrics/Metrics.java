@@ -1,8 +1,8 @@
 package dev.regent.node.observation.metrics;
 
 import dev.regent.core.report.Observation;
-import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.observation.SharedCall;
+import dev.regent.node.postgres.values.WalUsage;
 import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.status.ClusterStatus;

@@ -1,11 +1,11 @@
 package dev.regent.node.observation.status;
 
 import dev.regent.core.report.StatusBuilder;
-import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.fencing.Fence;
+import dev.regent.node.instance.api.Postgres;
+import dev.regent.node.instance.api.Running;
 import dev.regent.node.observation.doctor.check.Archiving;
-import dev.regent.node.postgres.api.Postgres;
-import dev.regent.node.postgres.api.Running;
+import dev.regent.node.postgres.values.WalUsage;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;

@@ -1,4 +1,4 @@
-/** Finds problems in the running database, such as data that a failover may lose. */
+/** Reads system catalogs, through a session or directly from their files. */
 @NullMarked
 package dev.regent.node.postgres.catalog;
 

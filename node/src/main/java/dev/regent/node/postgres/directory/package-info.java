@@ -1,4 +1,7 @@
-/** Moves the member's data directory, and watches its disk space and its confirmed WAL. */
+/**
+ * The layout of a data directory and of the workspace next to it, and the files that identify a
+ * copy.
+ */
 @NullMarked
 package dev.regent.node.postgres.directory;
 

@@ -1,4 +1,4 @@
-/** Creates the image's user, and checks and repairs the roles of the running server. */
+/** The roles that Regent needs in a database, with their privileges and passwords. */
 @NullMarked
 package dev.regent.node.postgres.roles;
 

@@ -1,4 +1,4 @@
-/** Reads, copies, replays and archives WAL files, and finds their timelines and ends. */
+/** The formats of WAL segments, WAL records, timeline histories and archive status files. */
 @NullMarked
 package dev.regent.node.postgres.wal;
 

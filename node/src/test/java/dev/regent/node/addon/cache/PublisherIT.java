@@ -2,9 +2,9 @@ package dev.regent.node.addon.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.database.sql.OwnTransactions;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.sql.OwnTransactions;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.CacheStatus;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.regent.node.http.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.TestMember;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static dev.regent.node.network.messaging.MessagingFixture.SLAVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.decision.state.Event;
-import dev.regent.node.core.witness.Witness;
+import dev.regent.node.consensus.witness.Witness;
 import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.messages.Envelope;
 import dev.regent.protocol.messages.Refusal;

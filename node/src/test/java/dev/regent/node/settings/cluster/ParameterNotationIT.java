@@ -3,9 +3,9 @@ package dev.regent.node.settings.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.node.database.config.RuntimeSettings;
-import dev.regent.node.postgres.FormerServer;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.FormerServer;
+import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.config.RuntimeSettings;
 import dev.regent.node.settings.syntax.ParameterValues;
 import dev.regent.node.settings.syntax.SingleQuotes;
 import dev.regent.testing.Area;

@@ -1,8 +1,8 @@
 package dev.regent.node.addon.backup.catalog;
 
-import dev.regent.node.database.wal.WalPage;
-import dev.regent.node.database.wal.WalRecord;
-import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.postgres.wal.WalPage;
+import dev.regent.node.postgres.wal.WalRecord;
+import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package dev.regent.node.addon.backup.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import java.time.DateTimeException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.catalog;
 
-import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package dev.regent.node.addon.backup.catalog;
 
-import dev.regent.node.database.wal.TimelineSwitch;
-import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.postgres.wal.TimelineSwitch;
+import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import java.util.Map;
 import java.util.NavigableMap;

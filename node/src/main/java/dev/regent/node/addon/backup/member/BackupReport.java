@@ -5,7 +5,7 @@ import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.repository.BackupSettings;
-import dev.regent.node.database.values.WalUsage.Archive;
+import dev.regent.node.postgres.values.WalUsage.Archive;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.BackupStatus;

@@ -2,9 +2,9 @@ package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.api.Check;
-import dev.regent.node.database.config.KeptFiles;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.GeneratedFile;
+import dev.regent.node.postgres.config.KeptFiles;
 import dev.regent.protocol.status.Finding;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.node.database.config.ArchiveCommand;
-import dev.regent.node.database.wal.ArchiveStatus;
-import dev.regent.node.database.wal.WalSegment;
 import dev.regent.node.disk.Folders;
+import dev.regent.node.postgres.config.ArchiveCommand;
+import dev.regent.node.postgres.wal.ArchiveStatus;
+import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.regent.node.addon.backup.member;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.api.ServerContext;
-import dev.regent.node.database.sql.Session;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.net.URLEncoder;

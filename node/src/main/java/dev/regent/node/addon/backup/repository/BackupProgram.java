@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.repository;
 
-import dev.regent.node.database.programs.ServerEnvironment;
+import dev.regent.node.postgres.programs.ServerEnvironment;
 import dev.regent.node.runtime.Program;
 import java.nio.file.Path;
 import java.time.Duration;

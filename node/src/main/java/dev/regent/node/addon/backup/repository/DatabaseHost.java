@@ -1,6 +1,6 @@
 package dev.regent.node.addon.backup.repository;
 
-import dev.regent.node.database.programs.ServerSocketFolder;
+import dev.regent.node.postgres.programs.ServerSocketFolder;
 import dev.regent.node.settings.PostgresSettings;
 
 /**

@@ -1,8 +1,8 @@
 package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.repository.BackupSettings;
-import dev.regent.node.database.directory.Tablespaces;
-import dev.regent.node.database.programs.InstalledVersions;
+import dev.regent.node.postgres.directory.Tablespaces;
+import dev.regent.node.postgres.programs.InstalledVersions;
 import dev.regent.protocol.KnownVersions;
 import java.io.File;
 import java.io.IOException;

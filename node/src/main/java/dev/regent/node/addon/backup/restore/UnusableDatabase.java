@@ -1,7 +1,7 @@
 package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.protocol.text.PlainText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.TakeoverMark;
 import dev.regent.node.addon.backup.restore.Disks;
 import dev.regent.node.cli.command.Cancellation;
-import dev.regent.node.database.roles.Passwords;
+import dev.regent.node.postgres.roles.Passwords;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;

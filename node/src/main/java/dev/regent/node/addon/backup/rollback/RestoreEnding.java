@@ -6,7 +6,7 @@ import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.cli.command.Force;
 import dev.regent.node.cli.command.NodeClient;
-import dev.regent.node.database.directory.RestoreFolder.Founding;
+import dev.regent.node.postgres.directory.RestoreFolder.Founding;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;

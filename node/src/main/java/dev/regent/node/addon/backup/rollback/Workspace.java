@@ -4,9 +4,9 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.database.directory.RestoreFolder;
-import dev.regent.node.database.programs.Processes;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.directory.RestoreFolder;
+import dev.regent.node.postgres.programs.Processes;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.text.PlainJson;

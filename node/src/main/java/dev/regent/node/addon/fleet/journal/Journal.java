@@ -1,8 +1,8 @@
 package dev.regent.node.addon.fleet.journal;
 
-import dev.regent.node.core.witness.Bookmark;
-import dev.regent.node.core.witness.RecordFile;
-import dev.regent.node.core.witness.RecordFormat;
+import dev.regent.node.consensus.witness.Bookmark;
+import dev.regent.node.consensus.witness.RecordFile;
+import dev.regent.node.consensus.witness.RecordFormat;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.runtime.Failures;

@@ -3,10 +3,10 @@ package dev.regent.node.addon.fleet.journal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.regent.core.voter.WitnessRecord;
-import dev.regent.node.core.witness.Bookmark;
-import dev.regent.node.core.witness.Checksum;
-import dev.regent.node.core.witness.RecordFile;
-import dev.regent.node.core.witness.RecordFormat;
+import dev.regent.node.consensus.witness.Bookmark;
+import dev.regent.node.consensus.witness.Checksum;
+import dev.regent.node.consensus.witness.RecordFile;
+import dev.regent.node.consensus.witness.RecordFormat;
 import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.fleet.journal;
 
 import dev.regent.core.voter.WitnessRecord;
-import dev.regent.node.core.witness.Bookmark;
-import dev.regent.node.core.witness.DurableRecord;
-import dev.regent.node.core.witness.RecordFile;
-import dev.regent.node.core.witness.RecordFormat;
+import dev.regent.node.consensus.witness.Bookmark;
+import dev.regent.node.consensus.witness.DurableRecord;
+import dev.regent.node.consensus.witness.RecordFile;
+import dev.regent.node.consensus.witness.RecordFormat;
 import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.runtime.DiskThreads;

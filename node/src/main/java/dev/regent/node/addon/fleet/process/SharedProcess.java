@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.addon.fleet.clusters.ClusterFile;
 import dev.regent.node.api.AddOn;
-import dev.regent.node.core.witness.DurableRecord;
+import dev.regent.node.consensus.witness.DurableRecord;
 import dev.regent.node.network.pekko.ActorSystems;
 import dev.regent.node.observation.hooks.Systemd;
 import dev.regent.node.wiring.ProcessServices;

@@ -1,11 +1,11 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
-import static dev.regent.node.database.config.HostAuthentication.MEMBERS_DATABASE;
-import static dev.regent.node.database.config.HostAuthentication.POOLER;
+import static dev.regent.node.postgres.config.HostAuthentication.MEMBERS_DATABASE;
+import static dev.regent.node.postgres.config.HostAuthentication.POOLER;
 
 import dev.regent.node.addon.pooler.polling.Endpoint;
-import dev.regent.node.database.roles.ScramVerifier;
-import dev.regent.node.database.sql.Session;
+import dev.regent.node.postgres.roles.ScramVerifier;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.runtime.Threads;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -6,7 +6,7 @@ import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.MemberSource;
 import dev.regent.node.addon.pooler.polling.MemberWatch;
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
-import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
 import dev.regent.node.addon.pooler.polling.Endpoint;
-import dev.regent.node.database.sql.Session;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.runtime.Threads;
 import java.io.IOException;
 import java.sql.Connection;

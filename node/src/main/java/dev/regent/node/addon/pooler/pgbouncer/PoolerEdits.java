@@ -1,7 +1,7 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
-import dev.regent.node.database.config.KeptFiles;
 import dev.regent.node.disk.GeneratedFile;
+import dev.regent.node.postgres.config.KeptFiles;
 import dev.regent.node.runtime.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;

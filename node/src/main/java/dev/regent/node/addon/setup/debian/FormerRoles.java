@@ -3,7 +3,7 @@ package dev.regent.node.addon.setup.debian;
 import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
-import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.postgres.config.HostAuthentication;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

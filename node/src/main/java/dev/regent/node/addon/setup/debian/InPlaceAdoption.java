@@ -10,7 +10,7 @@ import dev.regent.node.addon.setup.host.Programs;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.addon.setup.host.Units;
-import dev.regent.node.database.config.FormerConfiguration;
+import dev.regent.node.postgres.config.FormerConfiguration;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.node.settings.PostgresSettings.Certificate;
 import dev.regent.protocol.text.PlainJson;

@@ -5,7 +5,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.LocalServer;
 import dev.regent.node.addon.setup.host.PostgresUser;
 import dev.regent.node.addon.setup.host.SetupException;
-import dev.regent.node.database.directory.ControlFile;
+import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package dev.regent.node.addon.setup.host;
 
-import dev.regent.node.database.supervisors.Supervisor;
-import dev.regent.node.database.supervisors.SupervisorKind;
-import dev.regent.node.database.supervisors.SupervisorSearch;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.supervisors.Supervisor;
+import dev.regent.node.postgres.supervisors.SupervisorKind;
+import dev.regent.node.postgres.supervisors.SupervisorSearch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -3,7 +3,7 @@ package dev.regent.node.addon.setup.patroni;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.addon.setup.bundle.ListedMember;
 import dev.regent.node.addon.setup.patroni.PatroniCluster.Node;
-import dev.regent.node.database.roles.RolesAndDatabases;
+import dev.regent.node.postgres.roles.RolesAndDatabases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

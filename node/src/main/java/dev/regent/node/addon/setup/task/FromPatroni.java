@@ -18,7 +18,7 @@ import dev.regent.node.addon.setup.patroni.Obstacles;
 import dev.regent.node.addon.setup.patroni.PatroniAgent;
 import dev.regent.node.addon.setup.patroni.PatroniCluster;
 import dev.regent.node.addon.setup.patroni.PatroniServer;
-import dev.regent.node.database.supervisors.Supervisor;
+import dev.regent.node.postgres.supervisors.Supervisor;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings.Certificate;
 import dev.regent.node.settings.SettingsException;

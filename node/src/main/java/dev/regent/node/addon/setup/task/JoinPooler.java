@@ -6,7 +6,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.Units;
 import dev.regent.node.certificates.Credentials;
-import dev.regent.node.database.config.HostAuthentication;
+import dev.regent.node.postgres.config.HostAuthentication;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

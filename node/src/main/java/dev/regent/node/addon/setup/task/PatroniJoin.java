@@ -12,7 +12,7 @@ import dev.regent.node.addon.setup.patroni.PatroniAgent;
 import dev.regent.node.addon.setup.patroni.PatroniCluster;
 import dev.regent.node.addon.setup.patroni.PatroniServer;
 import dev.regent.node.addon.setup.patroni.Takeover;
-import dev.regent.node.database.supervisors.Supervisor;
+import dev.regent.node.postgres.supervisors.Supervisor;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.text.PlainJson;
 import dev.regent.protocol.values.Member;

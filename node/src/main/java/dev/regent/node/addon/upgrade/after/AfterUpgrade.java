@@ -1,14 +1,14 @@
 package dev.regent.node.addon.upgrade.after;
 
 import dev.regent.node.api.ServerContext;
-import dev.regent.node.database.sql.AllDatabases;
-import dev.regent.node.database.sql.OwnTransactions;
-import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.LongJob;
+import dev.regent.node.postgres.sql.AllDatabases;
+import dev.regent.node.postgres.sql.OwnTransactions;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
 import java.nio.file.Files;

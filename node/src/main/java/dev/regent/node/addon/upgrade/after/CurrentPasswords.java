@@ -1,9 +1,9 @@
 package dev.regent.node.addon.upgrade.after;
 
-import dev.regent.node.database.directory.DataFolder;
-import dev.regent.node.database.roles.Passwords;
-import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.directory.DataFolder;
+import dev.regent.node.postgres.roles.Passwords;
+import dev.regent.node.postgres.values.PostgresException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package dev.regent.node.addon.upgrade.after;
 
-import dev.regent.node.database.directory.ControlFile;
-import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.sql.WalWrite;
-import dev.regent.node.database.wal.WalRecord;
-import dev.regent.node.database.wal.WalTail;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.WalWrite;
+import dev.regent.node.postgres.wal.WalRecord;
+import dev.regent.node.postgres.wal.WalTail;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package dev.regent.node.addon.upgrade.after;
 
 import dev.regent.node.api.ServerContext;
-import dev.regent.node.database.directory.ControlFile;
-import dev.regent.node.database.programs.Commands;
-import dev.regent.node.database.sql.AllDatabases;
-import dev.regent.node.database.sql.PsqlLine;
-import dev.regent.node.database.values.PostgresException;
-import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.programs.Commands;
+import dev.regent.node.postgres.sql.AllDatabases;
+import dev.regent.node.postgres.sql.PsqlLine;
+import dev.regent.node.postgres.values.PostgresException;
+import dev.regent.node.postgres.values.WalUsage;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;

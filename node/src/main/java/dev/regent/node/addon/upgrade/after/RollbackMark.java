@@ -1,12 +1,12 @@
 package dev.regent.node.addon.upgrade.after;
 
 import dev.regent.node.api.ServerContext;
-import dev.regent.node.database.directory.ControlFile;
-import dev.regent.node.database.directory.CopyFile;
-import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.wal.Timelines;
 import dev.regent.node.disk.Mark;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.directory.CopyFile;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.wal.Timelines;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.DatabaseSystem;

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.upgrade.after;
 
 import dev.regent.node.api.ServerContext;
-import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.MemberId;

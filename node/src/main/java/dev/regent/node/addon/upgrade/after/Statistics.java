@@ -1,7 +1,7 @@
 package dev.regent.node.addon.upgrade.after;
 
-import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

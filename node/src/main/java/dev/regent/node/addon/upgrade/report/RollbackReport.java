@@ -2,7 +2,7 @@ package dev.regent.node.addon.upgrade.report;
 
 import dev.regent.node.addon.upgrade.server.FormerCopy;
 import dev.regent.node.api.ServerContext;
-import dev.regent.node.database.config.LogicalSlots;
+import dev.regent.node.postgres.config.LogicalSlots;
 import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;

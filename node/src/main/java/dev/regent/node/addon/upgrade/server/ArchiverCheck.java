@@ -1,9 +1,9 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.programs.Commands;
-import dev.regent.node.database.programs.ProgramFailedException;
-import dev.regent.node.database.programs.ScratchServer;
-import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.postgres.programs.Commands;
+import dev.regent.node.postgres.programs.ProgramFailedException;
+import dev.regent.node.postgres.programs.ScratchServer;
+import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.config.LogicalSlots;
-import dev.regent.node.database.directory.ControlFile;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.values.PostgresException;
-import dev.regent.node.database.wal.WalTail;
+import dev.regent.node.postgres.config.LogicalSlots;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.values.PostgresException;
+import dev.regent.node.postgres.wal.WalTail;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;

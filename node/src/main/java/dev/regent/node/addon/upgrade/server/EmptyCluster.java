@@ -1,7 +1,7 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.directory.ControlFile;
-import dev.regent.node.database.programs.Commands;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.wal.WalTail;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.wal.WalTail;
 import dev.regent.node.settings.syntax.Quoted;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.programs.ServerVersion;
+import dev.regent.node.postgres.programs.ServerVersion;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.util.Map;

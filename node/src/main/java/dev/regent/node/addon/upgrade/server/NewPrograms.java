@@ -1,14 +1,14 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.catalog.DatabaseLocale;
-import dev.regent.node.database.catalog.Extensions;
-import dev.regent.node.database.config.FormerSettings;
-import dev.regent.node.database.config.OfflineSettings;
-import dev.regent.node.database.programs.Commands;
-import dev.regent.node.database.programs.LastLines;
-import dev.regent.node.database.programs.ProgramFailedException;
-import dev.regent.node.database.programs.ScratchServer;
-import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.postgres.catalog.DatabaseLocale;
+import dev.regent.node.postgres.catalog.Extensions;
+import dev.regent.node.postgres.config.FormerSettings;
+import dev.regent.node.postgres.config.OfflineSettings;
+import dev.regent.node.postgres.programs.Commands;
+import dev.regent.node.postgres.programs.LastLines;
+import dev.regent.node.postgres.programs.ProgramFailedException;
+import dev.regent.node.postgres.programs.ScratchServer;
+import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;

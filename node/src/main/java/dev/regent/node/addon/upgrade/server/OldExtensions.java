@@ -1,8 +1,8 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.catalog.Extensions;
-import dev.regent.node.database.config.OfflineSettings;
-import dev.regent.node.database.programs.Commands;
+import dev.regent.node.postgres.catalog.Extensions;
+import dev.regent.node.postgres.config.OfflineSettings;
+import dev.regent.node.postgres.programs.Commands;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.config.FormerConfiguration;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.postgres.config.FormerConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

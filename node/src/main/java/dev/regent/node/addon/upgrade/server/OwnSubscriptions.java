@@ -1,8 +1,8 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.sql.AllDatabases;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.postgres.sql.AllDatabases;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.programs.Commands;
-import dev.regent.node.database.programs.Processes;
-import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.postgres.programs.Commands;
+import dev.regent.node.postgres.programs.Processes;
+import dev.regent.node.postgres.values.PostgresException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.sql.Session;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.sql.SQLException;

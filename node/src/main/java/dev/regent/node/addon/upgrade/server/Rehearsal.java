@@ -1,13 +1,13 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.config.Configuration;
-import dev.regent.node.database.directory.ControlFile;
-import dev.regent.node.database.directory.SideFolder;
-import dev.regent.node.database.programs.Commands;
-import dev.regent.node.database.programs.Processes;
-import dev.regent.node.database.sql.Sessions;
-import dev.regent.node.database.values.PostgresException;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.directory.SideFolder;
+import dev.regent.node.postgres.programs.Commands;
+import dev.regent.node.postgres.programs.Processes;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;

@@ -1,8 +1,8 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.sql.AllDatabases;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.sql.Sessions;
+import dev.regent.node.postgres.sql.AllDatabases;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.programs.Commands;
-import dev.regent.node.database.programs.LastLines;
-import dev.regent.node.database.programs.SingleUser;
-import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.postgres.programs.Commands;
+import dev.regent.node.postgres.programs.LastLines;
+import dev.regent.node.postgres.programs.SingleUser;
+import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.file.Files;

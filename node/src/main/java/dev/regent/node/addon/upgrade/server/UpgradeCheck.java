@@ -1,14 +1,14 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.database.directory.Placement;
-import dev.regent.node.database.programs.Commands;
-import dev.regent.node.database.programs.InstalledVersions;
-import dev.regent.node.database.programs.ServerVersion;
-import dev.regent.node.database.sql.AllDatabases;
-import dev.regent.node.database.sql.PersistentSession;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.sql.Sessions;
 import dev.regent.node.disk.DataLocation;
+import dev.regent.node.postgres.directory.Placement;
+import dev.regent.node.postgres.programs.Commands;
+import dev.regent.node.postgres.programs.InstalledVersions;
+import dev.regent.node.postgres.programs.ServerVersion;
+import dev.regent.node.postgres.sql.AllDatabases;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.status.Finding;

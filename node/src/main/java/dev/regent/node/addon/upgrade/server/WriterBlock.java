@@ -1,12 +1,12 @@
 package dev.regent.node.addon.upgrade.server;
 
 import dev.regent.node.api.ServerContext;
-import dev.regent.node.database.config.FormerConfiguration;
-import dev.regent.node.database.config.MainFile;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.sql.Sessions;
-import dev.regent.node.database.sql.WalWrite;
-import dev.regent.node.database.values.PostgresException;
+import dev.regent.node.postgres.config.FormerConfiguration;
+import dev.regent.node.postgres.config.MainFile;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.postgres.sql.WalWrite;
+import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.Threads;

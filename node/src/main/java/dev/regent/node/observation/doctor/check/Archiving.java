@@ -3,8 +3,8 @@ package dev.regent.node.observation.doctor.check;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.regent.node.api.Check;
-import dev.regent.node.database.values.WalUsage;
-import dev.regent.node.database.values.WalUsage.Archive;
+import dev.regent.node.postgres.values.WalUsage;
+import dev.regent.node.postgres.values.WalUsage.Archive;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;

@@ -1,7 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
-import dev.regent.node.database.directory.Placement;
+import dev.regent.node.postgres.directory.Placement;
 import dev.regent.protocol.status.Finding;
 import java.io.IOException;
 import java.util.List;

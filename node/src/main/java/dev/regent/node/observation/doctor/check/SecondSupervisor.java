@@ -1,7 +1,7 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
-import dev.regent.node.database.supervisors.Supervisor;
+import dev.regent.node.postgres.supervisors.Supervisor;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
-import dev.regent.node.database.sql.PsqlLine;
 import dev.regent.node.observation.doctor.Queries;
+import dev.regent.node.postgres.sql.PsqlLine;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.PlainText;

@@ -1,8 +1,8 @@
 package dev.regent.node.observation.doctor.slots;
 
 import dev.regent.node.api.Check;
-import dev.regent.node.database.values.WalUsage;
-import dev.regent.node.database.values.WalUsage.Slot;
+import dev.regent.node.postgres.values.WalUsage;
+import dev.regent.node.postgres.values.WalUsage.Slot;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.text.Names;

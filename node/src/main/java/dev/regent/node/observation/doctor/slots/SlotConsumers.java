@@ -1,7 +1,7 @@
 package dev.regent.node.observation.doctor.slots;
 
 import dev.regent.node.api.Check;
-import dev.regent.node.database.values.WalUsage;
+import dev.regent.node.postgres.values.WalUsage;
 import dev.regent.protocol.messages.MemberStatus.Slot;
 import dev.regent.protocol.messages.MemberStatus.SlotState;
 import dev.regent.protocol.status.Finding;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.backup.catalog.Catalog.Range;
-import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;

@@ -1,8 +1,8 @@
 package dev.regent.node.addon.backup.catalog;
 
-import dev.regent.node.database.values.PostgresException;
-import dev.regent.node.database.wal.WalSegment;
-import dev.regent.node.postgres.wal.WalParsers;
+import dev.regent.node.instance.wal.WalParsers;
+import dev.regent.node.postgres.values.PostgresException;
+import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.fuzz.Parser;
 import java.io.IOException;

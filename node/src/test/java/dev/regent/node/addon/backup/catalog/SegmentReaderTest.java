@@ -2,7 +2,7 @@ package dev.regent.node.addon.backup.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.database.wal.WalSegment;
+import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

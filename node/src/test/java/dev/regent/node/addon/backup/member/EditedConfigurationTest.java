@@ -3,8 +3,8 @@ package dev.regent.node.addon.backup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.report.Change;
-import dev.regent.node.database.config.KeptFiles;
 import dev.regent.node.disk.GeneratedFile;
+import dev.regent.node.postgres.config.KeptFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.backup.BackedUp;
-import dev.regent.node.database.directory.ControlFile;
-import dev.regent.node.database.wal.ArchiveStatus;
 import dev.regent.node.observation.status.Statuses;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.wal.ArchiveStatus;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatusBuilder;
 import dev.regent.protocol.status.Finding;

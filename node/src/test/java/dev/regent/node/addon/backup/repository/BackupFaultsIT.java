@@ -7,7 +7,7 @@ import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.restore.Verifier;
-import dev.regent.node.database.programs.Processes;
+import dev.regent.node.postgres.programs.Processes;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
 import dev.regent.testing.Await;

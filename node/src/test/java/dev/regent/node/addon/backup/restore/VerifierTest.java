@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
-import dev.regent.node.database.programs.LastLines;
+import dev.regent.node.postgres.programs.LastLines;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.fleet.journal.Journals;
-import dev.regent.node.core.witness.RecordFiles;
+import dev.regent.node.consensus.witness.RecordFiles;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.settings.SettingsException;
 import java.io.BufferedReader;

@@ -1,8 +1,8 @@
 package dev.regent.node.addon.fleet.journal;
 
-import dev.regent.node.core.witness.Bookmark;
-import dev.regent.node.core.witness.Checksum;
-import dev.regent.node.core.witness.RecordFormat;
+import dev.regent.node.consensus.witness.Bookmark;
+import dev.regent.node.consensus.witness.Checksum;
+import dev.regent.node.consensus.witness.RecordFormat;
 import dev.regent.node.disk.Disk;
 import dev.regent.testing.fuzz.Parser;
 import java.io.IOException;

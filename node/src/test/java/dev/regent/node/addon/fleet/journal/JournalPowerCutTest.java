@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.core.voter.Records;
 import dev.regent.core.voter.WitnessRecord;
-import dev.regent.node.core.witness.RecordFile;
-import dev.regent.node.core.witness.RecordFormat;
+import dev.regent.node.consensus.witness.RecordFile;
+import dev.regent.node.consensus.witness.RecordFormat;
 import dev.regent.node.disk.Disk;
 import dev.regent.node.disk.ForgetfulDisk;
 import dev.regent.node.disk.ForgetfulDisk.Fate;

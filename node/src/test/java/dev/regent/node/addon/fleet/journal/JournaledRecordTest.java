@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.core.voter.Records;
 import dev.regent.core.voter.WitnessRecord;
-import dev.regent.node.core.witness.LocalRecord;
-import dev.regent.node.core.witness.RecordFile;
+import dev.regent.node.consensus.witness.LocalRecord;
+import dev.regent.node.consensus.witness.RecordFile;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.ForgetfulDisk;
 import dev.regent.node.disk.ForgetfulDisk.Fate;

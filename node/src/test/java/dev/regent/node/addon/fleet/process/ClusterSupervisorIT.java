@@ -7,7 +7,7 @@ import dev.regent.node.addon.fleet.clusters.ClusterFile;
 import dev.regent.node.addon.fleet.clusters.ClusterFiles;
 import dev.regent.node.addon.fleet.journal.Journal;
 import dev.regent.node.addon.fleet.journal.Journals;
-import dev.regent.node.core.witness.RecordFiles;
+import dev.regent.node.consensus.witness.RecordFiles;
 import dev.regent.node.network.gossip.CurrentMembers;
 import dev.regent.node.network.messaging.Peers;
 import dev.regent.node.network.pekko.ActorSystems;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.pooler.filter.WireClient.Answer;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.TestMember;
 import dev.regent.testing.Area;
 import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.node.addon.pooler.polling.FakeMember;
 import dev.regent.node.addon.pooler.polling.MemberSource;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.setup.FakeMachine;
 import dev.regent.node.addon.setup.host.PostgresUser;
-import dev.regent.node.postgres.Binaries;
+import dev.regent.node.instance.Binaries;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
 import java.nio.file.Files;

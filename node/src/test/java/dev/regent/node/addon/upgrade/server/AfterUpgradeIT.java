@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
 import dev.regent.node.addon.upgrade.after.RemainingWork;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.status.Finding;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;

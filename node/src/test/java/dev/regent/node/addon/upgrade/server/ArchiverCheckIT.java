@@ -2,8 +2,8 @@ package dev.regent.node.addon.upgrade.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.database.programs.Commands;
-import dev.regent.node.postgres.Binaries;
+import dev.regent.node.instance.Binaries;
+import dev.regent.node.postgres.programs.Commands;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package dev.regent.node.addon.upgrade.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.testing.Area;

@@ -3,9 +3,9 @@ package dev.regent.node.addon.upgrade.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.addon.upgrade.report.RollbackReport;
-import dev.regent.node.database.directory.CopyFile;
-import dev.regent.node.database.values.DataDirectory;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.directory.CopyFile;
+import dev.regent.node.postgres.values.DataDirectory;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.ClusterStateBuilder;
 import dev.regent.protocol.values.Copy;

@@ -2,9 +2,9 @@ package dev.regent.node.addon.upgrade.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.database.sql.AllDatabases;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.sql.AllDatabases;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
 import dev.regent.node.addon.upgrade.after.RemainingWork;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.postgres.Binaries;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.Binaries;
+import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.InSyncSet;

@@ -2,7 +2,7 @@ package dev.regent.node.addon.upgrade.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.database.programs.ServerVersion;
+import dev.regent.node.postgres.programs.ServerVersion;
 import dev.regent.protocol.status.Finding;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.addon.upgrade.after.RollbackMark;
 import dev.regent.node.addon.upgrade.after.RolledBackReplication;
-import dev.regent.node.database.directory.ControlFile;
-import dev.regent.node.database.roles.Passwords;
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.roles.Passwords;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.PromotionRecord;

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.upgrade.server;
 
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.TestMember;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Epoch;

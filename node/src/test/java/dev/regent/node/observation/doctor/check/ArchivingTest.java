@@ -2,7 +2,7 @@ package dev.regent.node.observation.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.database.values.WalUsage;
+import dev.regent.node.postgres.values.WalUsage;
 import dev.regent.protocol.status.Finding;
 import java.nio.file.Path;
 import java.time.Duration;

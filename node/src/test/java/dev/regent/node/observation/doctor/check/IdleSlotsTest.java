@@ -2,8 +2,8 @@ package dev.regent.node.observation.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.observation.doctor.slots.IdleSlots;
+import dev.regent.node.postgres.values.WalUsage;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;

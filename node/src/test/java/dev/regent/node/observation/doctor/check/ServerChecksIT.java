@@ -2,11 +2,11 @@ package dev.regent.node.observation.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.database.sql.Session;
+import dev.regent.node.instance.Binaries;
+import dev.regent.node.instance.TestMember;
 import dev.regent.node.observation.doctor.Queries;
 import dev.regent.node.observation.doctor.slots.UnreadSlots;
-import dev.regent.node.postgres.Binaries;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.settings.syntax.Quoted;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;

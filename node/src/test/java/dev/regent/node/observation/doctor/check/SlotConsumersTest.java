@@ -2,8 +2,8 @@ package dev.regent.node.observation.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.database.values.WalUsage;
 import dev.regent.node.observation.doctor.slots.SlotConsumers;
+import dev.regent.node.postgres.values.WalUsage;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.MemberStatus.SlotState;
 import dev.regent.protocol.status.Finding;

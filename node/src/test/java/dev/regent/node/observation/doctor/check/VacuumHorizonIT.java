@@ -2,9 +2,9 @@ package dev.regent.node.observation.doctor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.node.database.sql.Session;
-import dev.regent.node.database.values.WalUsage;
-import dev.regent.node.postgres.TestMember;
+import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.values.WalUsage;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;

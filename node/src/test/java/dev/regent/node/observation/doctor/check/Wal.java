@@ -1,6 +1,6 @@
 package dev.regent.node.observation.doctor.check;
 
-import dev.regent.node.database.values.WalUsage;
+import dev.regent.node.postgres.values.WalUsage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,0 @@
-/**
- * The actor that holds the member's state. It passes each event to the failover policy and
- * dispatches the resulting effects.
- */
-@NullMarked
-package dev.regent.node.core.coordinator;
-
-import org.jspecify.annotations.NullMarked;

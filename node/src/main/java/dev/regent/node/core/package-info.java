@@ -1,5 +1,0 @@
-/** The actors that run the module {@code core}: the coordinator, the witness and the heartbeat. */
-@NullMarked
-package dev.regent.node.core;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The layout of a data directory and of the workspace next to it, and the files that identify a
- * copy.
- */
-@NullMarked
-package dev.regent.node.database.directory;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * A library for PostgreSQL's files, programs and sessions. It knows nothing about a running member,
- * so commands and add-ons use it too.
- */
-@NullMarked
-package dev.regent.node.database;
-
-import org.jspecify.annotations.NullMarked;

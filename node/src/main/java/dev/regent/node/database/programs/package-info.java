@@ -1,5 +1,0 @@
-/** Finds and runs PostgreSQL's programs, and signals its processes. */
-@NullMarked
-package dev.regent.node.database.programs;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The roles that Regent needs in a database, with their privileges and passwords. */
-@NullMarked
-package dev.regent.node.database.roles;
-
-import org.jspecify.annotations.NullMarked;

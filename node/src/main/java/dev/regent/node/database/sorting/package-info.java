@@ -1,5 +1,0 @@
-/** Rebuilds text indexes after a change of the operating system's collation versions. */
-@NullMarked
-package dev.regent.node.database.sorting;
-
-import org.jspecify.annotations.NullMarked;

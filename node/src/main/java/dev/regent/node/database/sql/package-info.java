@@ -1,5 +1,0 @@
-/** Sessions with PostgreSQL servers, and queries through them. */
-@NullMarked
-package dev.regent.node.database.sql;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package dev.regent.node.database.values;
-
-/** The data directory lacks WAL that its control file requires, so it must be replaced. */
-public final class MissingWalException extends PostgresException {
-  public MissingWalException(String message) {
-    super(message);
-  }
-}

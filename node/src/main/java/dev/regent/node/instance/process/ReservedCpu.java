@@ -1,0 +1,135 @@
+package dev.regent.node.instance.process;
+
+import dev.regent.node.postgres.programs.Processes;
+import dev.regent.node.runtime.Libc;
+import java.io.IOException;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+
+/** Keeps PostgreSQL's processes off one CPU, and can bind the node to it. Not thread-safe. */
+final class ReservedCpu implements AutoCloseable {
+  private static final int MASK_BYTES = 1024;
+  private static final int GUESTS = 16;
+
+  private enum Place {
+    /** The title is read in the next update, by which a member has logged in. */
+    NEW,
+    EXCLUDED,
+    GUEST,
+    WITH_NODE
+  }
+
+  private final MethodHandle setAffinity = Libc.function("sched_setaffinity");
+  private final ByteBuffer mask = ByteBuffer.allocateDirect(MASK_BYTES);
+  private final long address = Libc.addressOf(mask);
+
+  private final String postmaster;
+  private final BitSet all;
+  private final BitSet reserved = new BitSet();
+  private final BitSet others;
+  private final Map<String, Place> places = new HashMap<>();
+  private BitSet ofNode;
+
+  ReservedCpu(long postmaster) throws IOException {
+    this.postmaster = Long.toString(postmaster);
+    if ((int) Libc.call(Libc.function("sched_getaffinity"), 0, MASK_BYTES, address) != 0) {
+      throw new IOException("the kernel rejects sched_getaffinity");
+    }
+    all = BitSet.valueOf(mask);
+    // The choice is random, so that the servers of one machine do not all avoid the same CPU.
+    reserved.set(all.stream().toArray()[ThreadLocalRandom.current().nextInt(all.cardinality())]);
+    others = (BitSet) all.clone();
+    others.andNot(reserved);
+    ofNode = all;
+  }
+
+  /** Returns the number of CPUs that remain for PostgreSQL. */
+  int remaining() {
+    return others.cardinality();
+  }
+
+  boolean isReserved() {
+    return !places.isEmpty();
+  }
+
+  /**
+   * Moves the postmaster's children off the reserved CPU. New ones are moved before any title is
+   * read, because that takes much longer.
+   *
+   * @param bindsNode whether the node runs only on that CPU. The kernel would otherwise move it to
+   *     the crowded ones
+   */
+  void reserve(List<String> children, boolean bindsNode) throws IOException {
+    places.keySet().retainAll(Set.copyOf(children));
+    List<String> unread = at(Place.NEW).toList();
+    apply(others, children.stream().filter(pid -> places.putIfAbsent(pid, Place.NEW) == null));
+    bindNode(bindsNode ? reserved : all);
+    for (String pid : unread) {
+      boolean isWithNode =
+          Processes.title(pid).filter(ProcessTitles.ON_COMMIT_PATH.asMatchPredicate()).isPresent();
+      places.put(pid, isWithNode ? Place.WITH_NODE : Place.EXCLUDED);
+      apply(isWithNode ? ofNode : others, Stream.of(pid));
+    }
+  }
+
+  /** Moves a few processes to the reserved CPU, so that a node with priority does not waste it. */
+  void share() throws IOException {
+    List<String> invited = at(Place.EXCLUDED).limit(GUESTS - at(Place.GUEST).count()).toList();
+    invited.forEach(pid -> places.put(pid, Place.GUEST));
+    apply(reserved, invited.stream());
+  }
+
+  /** Gives all CPUs back to the postmaster's children and to the node. */
+  void release(List<String> children) throws IOException {
+    apply(all, children.stream().filter(places::containsKey));
+    places.clear();
+    bindNode(all);
+  }
+
+  /** A new server would otherwise inherit the node's single CPU. */
+  @Override
+  public void close() throws IOException {
+    release(List.of());
+  }
+
+  private Stream<String> at(Place place) {
+    return places.keySet().stream().filter(pid -> places.get(pid) == place);
+  }
+
+  /** Also binds the node's programs, such as {@code nft}. */
+  private void bindNode(BitSet cpus) throws IOException {
+    if (cpus.equals(ofNode)) {
+      return;
+    }
+    ofNode = cpus;
+    apply(cpus, at(Place.WITH_NODE));
+    // The second pass finds the threads that have inherited the old value during the first.
+    for (int pass = 0; pass < 2; pass++) {
+      try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
+        apply(cpus, threads.flatMap(this::withPrograms));
+      }
+    }
+  }
+
+  private Stream<String> withPrograms(Path thread) {
+    return Stream.concat(Stream.of(thread.toFile().getName()), Processes.children(thread).stream())
+        .filter(id -> !id.equals(postmaster));
+  }
+
+  /** A failure is ignored, because some processes have always exited in the meantime. */
+  private void apply(BitSet cpus, Stream<String> ids) throws IOException {
+    mask.put(0, new byte[MASK_BYTES]).put(0, cpus.toByteArray());
+    for (String id : ids.toList()) {
+      var unused = Libc.call(setAffinity, Long.parseLong(id), MASK_BYTES, address);
+    }
+  }
+}

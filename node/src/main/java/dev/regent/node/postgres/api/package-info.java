@@ -1,5 +1,0 @@
-/** The interfaces through which the rest of the node uses its PostgreSQL server. */
-@NullMarked
-package dev.regent.node.postgres.api;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,54 @@
+package dev.regent.node.postgres.directory;
+
+import dev.regent.node.postgres.values.PostgresException;
+import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The {@code backup_label} file of a base backup or a rewind. It says where recovery begins, which
+ * may differ from the latest checkpoint in pg_control. PostgreSQL removes the file when recovery
+ * has started.
+ *
+ * @param start the timeline and position from which WAL is needed
+ * @param checkpoint the position of the checkpoint record
+ * @param ofStandby whether the backup was taken from a standby. If so, pg_control says at which LSN
+ *     the backup becomes consistent; otherwise a WAL record says that
+ */
+public record BackupLabel(Position start, Lsn checkpoint, boolean ofStandby) {
+  public static final String FILE = "backup_label";
+
+  /** The name of a segment begins with its timeline. */
+  private static final Pattern START =
+      Pattern.compile(
+          "START WAL LOCATION: ([0-9A-F]{1,8}/[0-9A-F]{1,8}) \\(file ([0-9A-F]{8})[0-9A-F]{16}\\)");
+
+  private static final Pattern CHECKPOINT =
+      Pattern.compile("(?m)^CHECKPOINT LOCATION: ([0-9A-F]{1,8}/[0-9A-F]{1,8})$");
+  private static final Pattern OF_STANDBY = Pattern.compile("(?m)^BACKUP FROM: standby$");
+
+  public static boolean isIn(Path directory) {
+    return Files.exists(directory.resolve(FILE));
+  }
+
+  public static BackupLabel of(Path directory) throws IOException {
+    return parse(Files.readString(directory.resolve(FILE)));
+  }
+
+  static BackupLabel parse(String text) {
+    Matcher start = START.matcher(text);
+    Matcher checkpoint = CHECKPOINT.matcher(text);
+    if (!start.find() || !checkpoint.find()) {
+      throw new PostgresException("backup_label has no START WAL LOCATION");
+    }
+    int timeline = Integer.parseUnsignedInt(start.group(2), 16);
+    return new BackupLabel(
+        new Position(timeline, Lsn.parse(start.group(1))),
+        Lsn.parse(checkpoint.group(1)),
+        OF_STANDBY.matcher(text).find());
+  }
+}

@@ -1,5 +1,0 @@
-/** Distinguishes a server that is gone or stopped from one that is slow. */
-@NullMarked
-package dev.regent.node.postgres.health;
-
-import org.jspecify.annotations.NullMarked;

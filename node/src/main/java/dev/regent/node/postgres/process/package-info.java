@@ -1,5 +1,0 @@
-/** Runs and watches the postmaster and its processes. */
-@NullMarked
-package dev.regent.node.postgres.process;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Streaming replication: the server's upstream, its replication slots, and its synchronous
- * standbys.
- */
-@NullMarked
-package dev.regent.node.postgres.replication;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,87 @@
+package dev.regent.node.postgres.roles;
+
+import com.ongres.saslprep.SASLprep;
+import com.ongres.stringprep.Profile;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * The SCRAM verifier that PostgreSQL stores for a password. A verifier can check a password, but
+ * cannot be used to log in.
+ *
+ * @see <a href="https://www.rfc-editor.org/rfc/rfc5802">RFC 5802</a>
+ */
+public final class ScramVerifier {
+  private static final int ITERATIONS = 4096;
+  private static final Pattern STORED =
+      Pattern.compile("SCRAM-SHA-256\\$(\\d{1,9}):([A-Za-z0-9+/=]+)\\$.*");
+  private static final Profile SASLPREP = new SASLprep();
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private ScramVerifier() {}
+
+  /** Whether the text is a SCRAM verifier, which contains no character that SQL must escape. */
+  public static boolean isVerifier(String stored) {
+    return stored.matches("SCRAM-SHA-256[$:A-Za-z0-9+/=]+");
+  }
+
+  /** Whether the stored verifier matches this password. */
+  public static boolean fits(String stored, String password) {
+    Matcher parts = STORED.matcher(stored);
+    return parts.matches()
+        && of(
+                password,
+                Base64.getDecoder().decode(parts.group(2)),
+                Integer.parseInt(parts.group(1)))
+            .equals(stored);
+  }
+
+  public static String of(String password) {
+    byte[] salt = new byte[16];
+    RANDOM.nextBytes(salt);
+    return of(password, salt, ITERATIONS);
+  }
+
+  static String of(String password, byte[] salt, int iterations) {
+    try {
+      PBEKeySpec spec = new PBEKeySpec(prepared(password), salt, iterations, 256);
+      byte[] salted =
+          SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(spec).getEncoded();
+      byte[] storedKey = MessageDigest.getInstance("SHA-256").digest(hmac(salted, "Client Key"));
+      byte[] serverKey = hmac(salted, "Server Key");
+      Base64.Encoder base64 = Base64.getEncoder();
+      return "SCRAM-SHA-256$%d:%s$%s:%s"
+          .formatted(
+              iterations,
+              base64.encodeToString(salt),
+              base64.encodeToString(storedKey),
+              base64.encodeToString(serverKey));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java runtime has SHA-256", e);
+    }
+  }
+
+  /** Normalizes a password as clients do. A password that SASLprep rejects is used unchanged. */
+  private static char[] prepared(String password) {
+    try {
+      return SASLPREP.prepareStored(password).toCharArray();
+    } catch (IllegalArgumentException e) {
+      return password.toCharArray();
+    }
+  }
+
+  private static byte[] hmac(byte[] key, String text) throws GeneralSecurityException {
+    Mac mac = Mac.getInstance("HmacSHA256");
+    mac.init(new SecretKeySpec(key, "HmacSHA256"));
+    return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,171 @@
+package dev.regent.node.postgres.sorting;
+
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.text.Names;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rebuilds the indexes of one database that depend on a collation whose version has changed, then
+ * records the current collation versions. Clients can read and write during the rebuild.
+ */
+record IndexRebuild(Session session, String database, Path data) {
+  private static final Logger LOG = LoggerFactory.getLogger(IndexRebuild.class);
+
+  /** The first OID of user-defined objects. */
+  private static final int FIRST_USER_OID = 16384;
+
+  /** The OID of the database's default collation. */
+  private static final int DEFAULT_COLLATION = 100;
+
+  /**
+   * Disables parallel workers to leave resources for clients, and makes the server cancel the
+   * rebuild when the session is closed.
+   */
+  private static final String PREPARE =
+      """
+      select set_config('max_parallel_maintenance_workers', '0', false),
+          case when version() like '%linux%' then
+            set_config('client_connection_check_interval', '100ms', false) end""";
+
+  /** Selects the changed collations that an index or a partition key uses. */
+  private static final String CHANGED =
+      """
+      select rules from (
+          select unnest(indcollation::oid[]) as rules from pg_index where indrelid >= %1$d
+          union select found[1]::oid from pg_index,
+              regexp_matches(concat(indexprs, indpred), 'collid ([0-9]+)', 'g') found
+            where indrelid >= %1$d
+          union select unnest(partcollation::oid[]) from pg_partitioned_table) used
+        left join pg_collation on pg_collation.oid = rules
+        where rules > 0 and case rules when %2$d
+          then (select datcollversion is distinct from pg_database_collation_actual_version(oid)
+            from pg_database where datname = current_database())
+          else collversion is distinct from pg_collation_actual_version(rules) end"""
+          .formatted(FIRST_USER_OID, DEFAULT_COLLATION);
+
+  /** Selects the invalid indexes that an interrupted {@code REINDEX CONCURRENTLY} left behind. */
+  private static final String LEFTOVERS =
+      """
+      select indexrelid::regclass from pg_index join pg_class on pg_class.oid = indexrelid
+        where indrelid >= %d and not indisvalid and relkind = 'i' and relname ~ '_cc(new|old)[0-9]*$'
+          and indrelid not in (select relid from pg_stat_progress_create_index)"""
+          .formatted(FIRST_USER_OID);
+
+  /**
+   * Updates the catalogs directly, because {@code REFRESH VERSION} fails if the previous system
+   * recorded no collation version, as on Alpine Linux.
+   */
+  private static final String REFRESH =
+      """
+      update pg_collation set collversion = pg_collation_actual_version(oid)
+        where collprovider in ('c', 'i')
+          and collversion is distinct from pg_collation_actual_version(oid);
+      update pg_database set datcollversion = pg_database_collation_actual_version(oid)
+        where datname = current_database()
+          and datcollversion is distinct from pg_database_collation_actual_version(oid)""";
+
+  /** Rebuilds the indexes without a timeout. Fails if the session ends. */
+  void run() throws SQLException, IOException {
+    session.timeout(Duration.ZERO);
+    session.run(PREPARE);
+    List<String> changed = session.column(CHANGED);
+    List<String> obstacles = new ArrayList<>();
+    if (!changed.isEmpty()) {
+      dropLeftovers();
+      obstacles.addAll(rebuild(changed));
+      Names ranges = Names.of(ranges(changed));
+      if (!ranges.isEmpty()) {
+        obstacles.add(
+            "rows of these tables may be in the wrong partition, because the partition"
+                + " key is text: "
+                + ranges);
+      }
+    }
+    if (obstacles.isEmpty()) {
+      session.run(REFRESH);
+    } else {
+      LOG.error(
+          "the collation version of the database {} has changed, and queries may miss"
+              + " rows: {}. Fix this, then run in that database: REINDEX DATABASE; ALTER"
+              + " DATABASE … REFRESH COLLATION VERSION",
+          database,
+          String.join("; ", obstacles));
+    }
+  }
+
+  /** Rebuilds the affected indexes, and returns a message for each one that failed. */
+  private List<String> rebuild(List<String> changed) throws SQLException, IOException {
+    long begin = System.nanoTime();
+    List<List<String>> indexes = dependent(changed);
+    List<String> obstacles = new ArrayList<>();
+    for (List<String> index : indexes) {
+      if (!hasDiskSpace(Long.parseLong(index.get(2)))) {
+        obstacles.add("there is not enough disk space to rebuild " + index.getFirst());
+        continue;
+      }
+      try {
+        session.run("reindex index %2$s %1$s".formatted(index.get(0), index.get(1)));
+      } catch (SQLException e) {
+        if (PersistentSession.hasEnded(e)) {
+          throw e;
+        }
+        obstacles.add("%s cannot be rebuilt: %s".formatted(index.getFirst(), Session.reason(e)));
+        dropLeftovers();
+      }
+    }
+    LOG.info(
+        "rebuilt {} of {} text indexes in the database {} after a collation change, in {} s",
+        indexes.size() - obstacles.size(),
+        indexes.size(),
+        database,
+        Duration.ofNanos(System.nanoTime() - begin).toSeconds());
+    return obstacles;
+  }
+
+  /**
+   * Returns the name, the REINDEX option and the size of each affected index. The index of an
+   * exclusion constraint cannot be rebuilt concurrently.
+   */
+  private List<List<String>> dependent(List<String> rules) throws SQLException {
+    return session.ask(
+        """
+        select indexrelid::regclass, case when indisexclusion then '' else 'concurrently' end,
+            pg_relation_size(indexrelid)
+          from pg_index join pg_class on pg_class.oid = indexrelid
+          where indrelid >= %1$d and indisvalid and relkind = 'i' and relpersistence <> 't'
+            and (indcollation::oid[] && array[%2$s]::oid[]
+              or concat(indexprs, indpred) ~ 'collid (%3$s)[^0-9]')
+          order by 3"""
+            .formatted(FIRST_USER_OID, String.join(",", rules), String.join("|", rules)),
+        Session.Reader::texts);
+  }
+
+  /** Returns the tables that are range-partitioned with one of these collations. */
+  private List<String> ranges(List<String> rules) throws SQLException {
+    return session.column(
+        """
+        select partrelid::regclass from pg_partitioned_table
+          where partstrat = 'r' and partcollation::oid[] && array[%s]::oid[] order by 1"""
+            .formatted(String.join(",", rules)));
+  }
+
+  /** Requires three times the index size: for the new index, for its WAL, and as a reserve. */
+  private boolean hasDiskSpace(long size) throws IOException {
+    return Files.getFileStore(data).getUsableSpace() > 3 * size;
+  }
+
+  private void dropLeftovers() throws SQLException {
+    for (String index : session.column(LEFTOVERS)) {
+      session.run("drop index concurrently " + index);
+    }
+  }
+}

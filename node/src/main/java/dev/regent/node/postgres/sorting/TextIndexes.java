@@ -1,0 +1,119 @@
+package dev.regent.node.postgres.sorting;
+
+import dev.regent.node.jobs.Job;
+import dev.regent.node.jobs.LongJob;
+import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.postgres.sql.AllDatabases;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Failures;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rebuilds the text indexes of an adopted database in the background if the collation versions on
+ * this machine differ from those on the database's previous machine. The pending work is recorded
+ * in the database, so that a new primary resumes it after a failover.
+ */
+public final class TextIndexes {
+  private static final Logger LOG = LoggerFactory.getLogger(TextIndexes.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** The delay before a failed or interrupted rebuild is retried. */
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
+
+  private static final String SETTING = "regent.text_indexes";
+
+  /** The statement that records that the indexes of all databases have to be checked. */
+  public static final String REQUEST =
+      "alter database %s set %s = 'to check'"
+          .formatted(HostAuthentication.MEMBERS_DATABASE, SETTING);
+
+  /** The statement that records that the check is complete. */
+  public static final String DONE =
+      "alter database %s reset %s".formatted(HostAuthentication.MEMBERS_DATABASE, SETTING);
+
+  private static final String REQUESTED =
+      """
+      select not pg_is_in_recovery() and exists(select from pg_db_role_setting, unnest(setconfig) each
+        where starts_with(each, '%s='))"""
+          .formatted(SETTING);
+
+  private final Path data;
+  private final Sessions sessions;
+  private final PersistentSession maintenanceSession;
+  private final BooleanSupplier adopted;
+  private final LongJob job =
+      new LongJob("text-indexes", new Job("checking the text indexes", this::rebuild));
+  private volatile @Nullable Session open;
+  private final Deadline retry = Deadline.expired(RETRY_DELAY);
+
+  /**
+   * Creates the job without starting it.
+   *
+   * @param adopted whether this data directory, or the one that it was cloned from, was adopted
+   */
+  public TextIndexes(
+      Path data, Sessions sessions, PersistentSession maintenanceSession, BooleanSupplier adopted) {
+    this.data = data;
+    this.sessions = sessions;
+    this.maintenanceSession = maintenanceSession;
+    this.adopted = adopted;
+  }
+
+  /** Requests the rebuild if this is the primary and a check is pending. */
+  public void keep() throws SQLException, IOException, InterruptedException {
+    if (isDue()) {
+      job.request();
+    }
+  }
+
+  public LongJob job() {
+    return job;
+  }
+
+  private boolean isDue() throws SQLException, IOException, InterruptedException {
+    return adopted.getAsBoolean() && retry.hasPassed() && maintenanceSession.isTrue(REQUESTED);
+  }
+
+  /** Interrupts the rebuild before a shutdown. May be called from any thread. */
+  public void interrupt() {
+    Session current = open;
+    if (current != null) {
+      retry.renew();
+      current.abort();
+    }
+  }
+
+  private void rebuild() throws InterruptedException {
+    try {
+      if (!isDue()) {
+        return;
+      }
+      for (String database : maintenanceSession.use(AllDatabases::namesIn)) {
+        try (Session session = sessions.open(database, TIMEOUT)) {
+          open = session;
+          new IndexRebuild(session, database, data).run();
+        } finally {
+          open = null;
+        }
+      }
+      maintenanceSession.run(DONE);
+    } catch (SQLException | IOException e) {
+      retry.renew();
+      LOG.warn(
+          "could not check the text indexes for collation changes, so queries may miss"
+              + " rows; retrying in {} s: {}",
+          RETRY_DELAY.toSeconds(),
+          Failures.describe(e));
+    }
+  }
+}

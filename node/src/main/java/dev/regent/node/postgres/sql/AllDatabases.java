@@ -1,0 +1,67 @@
+package dev.regent.node.postgres.sql;
+
+import dev.regent.protocol.text.Names;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Runs a query in every database of the local server that accepts connections. */
+public record AllDatabases(Sessions sessions) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** More statements than this do not fit into a {@link PsqlLine}. */
+  private static final int MAX_STATEMENTS = 100;
+
+  /** A connection limit of -2 marks a database whose {@code DROP DATABASE} was interrupted. */
+  private static final String NAMES =
+      "select datname from pg_database where datallowconn and datconnlimit <> -2 order by datname";
+
+  /** Returns the names of the databases. */
+  public List<String> names() throws SQLException {
+    try (Session session = sessions.open(TIMEOUT)) {
+      return namesIn(session);
+    }
+  }
+
+  /** Like {@link #names}, but uses a session that is already open. */
+  public static List<String> namesIn(Session session) throws SQLException {
+    return session.column(NAMES);
+  }
+
+  /** Runs a query with one column, and returns the values from all databases. */
+  public List<String> ask(String query) throws SQLException {
+    List<String> values = new ArrayList<>();
+    for (String database : names()) {
+      try (Session session = sessions.open(database, TIMEOUT)) {
+        values.addAll(session.column(query));
+      }
+    }
+    return values;
+  }
+
+  /** The names of the objects that need a repair, and the statements for the first of them. */
+  public record Repairs(Names names, List<PsqlLine.Statement> statements) {}
+
+  /** Runs a query whose columns are the name of an object and the statement that repairs it. */
+  public Repairs repairs(String query, Predicate<String> isWanted) throws SQLException {
+    Names[] objects = {Names.NONE};
+    List<PsqlLine.Statement> statements = new ArrayList<>();
+    for (String database : names()) {
+      try (Session session = sessions.open(database, TIMEOUT)) {
+        session.forEachRow(
+            query,
+            row -> {
+              if (isWanted.test(row.get(0))) {
+                objects[0] = objects[0].and(row.get(0));
+                if (statements.size() < MAX_STATEMENTS) {
+                  statements.add(new PsqlLine.Statement(database, row.get(1)));
+                }
+              }
+            });
+      }
+    }
+    return new Repairs(objects[0], statements);
+  }
+}

@@ -1,0 +1,52 @@
+package dev.regent.node.instance.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Isolated // It changes the CPU affinity of this JVM.
+class ReservedCpuTest {
+  @Test
+  void clientsLeaveTheNodesCpuToItAndToReplicationUntilTheRelease() throws Exception {
+    try (TitledProcess client = TitledProcess.start("postgres: app app 10.0.0.7(4011) SELECT");
+        TitledProcess sender = TitledProcess.start("postgres: walsender replicator 10.0.0.2(512)");
+        ReservedCpu cpu = new ReservedCpu(0)) {
+      List<String> children = List.of("" + client.handle().pid(), "" + sender.handle().pid());
+      BigInteger all = mask("thread-self");
+      assumeThat(all.bitCount()).isGreaterThan(1);
+
+      cpu.reserve(children, false);
+      assertThat(mask("thread-self")).isEqualTo(all);
+
+      cpu.reserve(children, true);
+      BigInteger ofNode = mask("thread-self");
+      assertThat(ofNode.bitCount()).isEqualTo(1);
+      assertThat(mask(children.getFirst())).isEqualTo(all.andNot(ofNode));
+      assertThat(mask(children.getLast())).isEqualTo(ofNode);
+
+      cpu.share();
+      cpu.reserve(children, true);
+      assertThat(mask(children.getFirst())).isEqualTo(ofNode);
+
+      cpu.release(children);
+      for (String pid : List.of("thread-self", children.getFirst(), children.getLast())) {
+        assertThat(mask(pid)).isEqualTo(all);
+      }
+    }
+  }
+
+  private static BigInteger mask(String pid) throws IOException {
+    return Files.readAllLines(Path.of("/proc", pid, "status")).stream()
+        .filter(line -> line.startsWith("Cpus_allowed:"))
+        .map(line -> new BigInteger(line.replaceAll(".*:|[\\s,]", ""), 16))
+        .findFirst()
+        .orElseThrow();
+  }
+}

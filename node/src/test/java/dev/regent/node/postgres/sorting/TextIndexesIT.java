@@ -1,0 +1,119 @@
+package dev.regent.node.postgres.sorting;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.Session;
+import dev.regent.testing.Area;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses a database whose catalogs record a different collation version. */
+@NeedsPostgres
+@Area("postgres")
+class TextIndexesIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private static final String FILES =
+      "select string_agg(relname || relfilenode, ' ' order by relname) from pg_class"
+          + " where relname in (%s)";
+
+  /**
+   * These indexes depend on a collation through the database, a column, an expression or a
+   * predicate.
+   */
+  private static final String DEPENDENT = "'name', 'german', 'lower_case', 'of_a', 'excluded'";
+
+  private static final String OTHERS = "'number', 'bytes'";
+
+  private static final List<String> TABLE =
+      List.of(
+          "create table word (n int, name text, german text collate \"de-x-icu\", bytes text collate \"C\")",
+          "insert into word select n, 'a' || n, 'ä' || n, n from generate_series(1, 1000) n",
+          "create index name on word (name)",
+          "create index german on word (german)",
+          "create index lower_case on word ((lower(name) > 'b'))",
+          "create index of_a on word (n) where name < 'b'",
+          "create index number on word (n)",
+          "create index bytes on word (bytes)",
+          "alter table word add constraint excluded exclude using btree (name with =)",
+          "update pg_collation set collversion = '1' where collname = 'de-x-icu'",
+          "update pg_database set datcollversion = '1' where datname = current_database()");
+
+  private static final String OLD =
+      "select count(*) from (select from pg_database where datcollversion = '1'"
+          + " union all select from pg_collation where collversion = '1') old";
+
+  private static final String REQUESTED =
+      "select count(*) from pg_db_role_setting where 'regent.text_indexes=to check' = any(setconfig)";
+
+  @TempDir Path folder;
+
+  private static TextIndexes indexes(TestMember member) {
+    return new TextIndexes(
+        member.settings.dataDirectory(),
+        member.sessions(),
+        new PersistentSession(member.sessions(), TIMEOUT),
+        () -> true);
+  }
+
+  private static void work(TextIndexes indexes, Session session) throws Exception {
+    session.run(TextIndexes.REQUEST);
+    indexes.keep();
+    assertThat(indexes.job().plan().isNeeded().getAsBoolean()).isTrue();
+    indexes.job().plan().job().action().run();
+    assertThat(session.text(REQUESTED)).isEqualTo("0");
+  }
+
+  private static Session words(TestMember member) throws Exception {
+    try (Session session = member.superuser()) {
+      session.run("create database words template template0 locale_provider icu icu_locale 'en'");
+    }
+    Session words = member.sessions().open("words", TIMEOUT);
+    words.run("set search_path = public, pg_catalog");
+    for (String statement : TABLE) {
+      words.run(statement);
+    }
+    return words;
+  }
+
+  @Test
+  void indexesWithAChangedCollationAreRebuiltAndTheVersionsRefreshed() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = words(one)) {
+      String dependent = session.text(FILES.formatted(DEPENDENT));
+      String others = session.text(FILES.formatted(OTHERS));
+
+      work(indexes(one), session);
+
+      assertThat(session.text(OLD)).isEqualTo("0");
+      assertThat(session.text(FILES.formatted(DEPENDENT)).split(" "))
+          .hasSize(5)
+          .doesNotContain(dependent.split(" "));
+      assertThat(session.text(FILES.formatted(OTHERS))).isEqualTo(others);
+      work(indexes(one), session);
+    }
+  }
+
+  /** The changed collation has let in a duplicate, and only the owner knows which row is right. */
+  @Test
+  void aFailedRebuildKeepsTheCollationVersionAndLeavesNoInvalidIndex() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = words(one)) {
+      session.run("create table twice as select 'a' as name from generate_series(1, 2)");
+      session.run("create index twice_name on twice (name)");
+      session.run(
+          "update pg_index set indisunique = true where indexrelid = 'public.twice_name'::regclass");
+
+      work(indexes(one), session);
+
+      assertThat(session.text(OLD)).isEqualTo("2");
+      assertThat(session.text("select count(*) from pg_index where not indisvalid")).isEqualTo("0");
+    }
+  }
+}
