@@ -4,7 +4,7 @@
 
   <groupId>dev.regent</groupId>
   <artifactId>regent</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Regent</name>
   <description>High availability for PostgreSQL, with automatic failover and fencing.</description>

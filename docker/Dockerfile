@@ -101,7 +101,7 @@ RUN regent writer --help >/usr/lib/regent/help/writer \
  && echo '. /usr/lib/regent/completion.bash' >>/etc/bash.bashrc
 
 # ImageIT checks that this is the version in pom.xml.
-LABEL org.opencontainers.image.title=Regent org.opencontainers.image.version=0.6.0
+LABEL org.opencontainers.image.title=Regent org.opencontainers.image.version=0.7.0
 USER postgres
 WORKDIR /var/lib/regent
 ENTRYPOINT ["tini", "--", "regent-entrypoint"]

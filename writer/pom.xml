@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.regent</groupId>
     <artifactId>regent</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
   <artifactId>regent-writer</artifactId>
   <name>Regent writer</name>
