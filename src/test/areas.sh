@@ -14,32 +14,7 @@ area_column() { # area_column AREA tier|minutes|requirements|contents
 
 is_search() { [[ $1 == random-* ]]; }
 
-# Prints the areas that a name selects. The names of earlier versions select the areas that have their tests now.
-areas_named() { # areas_named NAME
-  case $1 in
-    core) echo verify ;;
-    manual | alerts) echo lint ;;
-    server | replication | adoption) echo postgres ;;
-    partitions) echo networks failover ;;
-    members) echo administration ;;
-    diagnosis-data) echo diagnosis ;;
-    restore | backup-faults) echo backup ;;
-    upgrade-faults | rollback-faults) echo upgrade interruptions ;;
-    pooler | image) echo clients ;;
-    debian13 | packages) echo install systemd ;;
-    layouts) echo install ;;
-    machines | tasks) echo procedures ;;
-    unit) echo systemd ;;
-    workload) echo failover operations ;;
-    servers-2) echo operations ;;
-    servers | servers-3) echo random-machines ;;
-    operations-2 | operations-3) echo random-operations ;;
-    damage | exact-restores) echo random-faults ;;
-    patroni) echo migration patroni-layouts ;;
-    patroni-faults) echo migration interruptions ;;
-    *) area_names | grep -xF -- "$1" ;;
-  esac
-}
+is_area() { area_names | grep -qxF -- "$1"; }
 
 list_areas() {
   awk -F ' *[|] *' 'BEGIN { format = "%-17s %-9s %7s  %s\n"; printf format, "AREA", "TIER", "MINUTES", "CONTENTS" }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 
 /** Stalls the package's node. */
-@Area("operations")
+@Area("operation-series")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class MachineStallIT extends StallCases<Machine> {
   private final MachineCluster cluster = new MachineCluster();

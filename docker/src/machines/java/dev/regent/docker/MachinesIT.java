@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Runs every command of {@code docs/install/debian.md} on machines with plain Debian. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Area("procedures")
+@Area("manual-pages")
 final class MachinesIT {
   private static final String VIRTUAL_ADDRESS = "10.0.7.100";
   private static final String PROXY = "localhost:6433";

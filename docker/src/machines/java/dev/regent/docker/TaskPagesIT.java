@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Runs the commands of the task pages on one cluster, and checks that no acknowledged write is
  * lost. Each test can run alone. The move to other machines must be the last.
  */
-@Area("procedures")
+@Area("manual-pages")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class TaskPagesIT {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * also {@link FrozenNodeIT}, {@link UpgradeIT} and {@link RepeatedStopsIT}.
  */
 @OnContainers
-@Area("administration")
+@Area("reconfiguration")
 final class AdministratorIT {
   private static final Duration ARCHIVING = Duration.ofSeconds(30);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** An operator's commands in a container, under load. */
 @OnContainers
-@Area("administration")
+@Area("reconfiguration")
 final class CommandsIT {
   /** This is longer than an election would take. */
   private static final Duration LONG = Duration.ofSeconds(5);

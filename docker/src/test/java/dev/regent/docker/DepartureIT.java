@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Members that are down for a long time, or permanently. */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs clusters of its own.
-@Area("administration")
+@Area("reconfiguration")
 final class DepartureIT {
   private static final Duration GONE = Duration.ofSeconds(4);
   private static final int NOT_CONFIRMED = 2;

@@ -215,25 +215,6 @@ final class GateTest {
     assertThat(results().getLast()).startsWith("failover ");
   }
 
-  @Test
-  void everyAreaOfVersion050IsStillAccepted() {
-    String names =
-        """
-        core server failover networks partitions members administration replication pooler adoption upgrade upgrade-faults
-        rollback-faults restore backup backup-faults exact-restores newest-backrest releases workload operations operations-2
-        operations-3 servers servers-2 servers-3 image machines debian12 debian13 tasks packages simulation speed failover-times
-        manual alerts damage patroni patroni-faults unit layouts arm64 release diagnosis diagnosis-data""";
-
-    assertThat(
-            shell(
-                0,
-                """
-                cd "$ORIGINAL"; source src/test/areas.sh
-                for name in %s; do areas_named $name || echo $name; done | xargs -n 1 | grep -vxFf <(area_names) || true"""
-                    .formatted(names.replace('\n', ' '))))
-        .isEmpty();
-  }
-
   private String status(int expected) {
     return shell(expected, "./regent test --status");
   }

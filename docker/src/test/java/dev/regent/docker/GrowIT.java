@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnContainers
 @Order(Order.DEFAULT + 4) // Other tests cannot reuse the cluster that it leaves.
-@Area("administration")
+@Area("reconfiguration")
 final class GrowIT {
   @Test
   void membersAreAddedAndRemovedUnderLoadWithoutLosingACommit(ContainerCluster cluster) {

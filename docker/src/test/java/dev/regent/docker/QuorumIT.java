@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs clusters of its own.
-@Area("administration")
+@Area("reconfiguration")
 final class QuorumIT {
   private static final Duration REPOINTING_LIMIT = Duration.ofSeconds(1);
   private static final int READERS = 3;

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A member with a wrong configuration reports that in one line, and changes nothing. */
 @OnContainers
 @TestInstance(Lifecycle.PER_CLASS)
-@Area("administration")
+@Area("reconfiguration")
 final class WrongConfigurationIT {
   private Member standby = Member.PG_SLAVE;
   private String before = "";

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Habits of administrators that are harmless on a single server, or seem to be. */
 @OnPlayground(patient = true)
-@Area("habits")
+@Area("outside-edits")
 final class AdministratorHabitsIT {
   private ProcessCluster cluster;
   private Cluster processes;

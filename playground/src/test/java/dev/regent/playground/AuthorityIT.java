@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the manual's procedure that replaces the certificate authority, under load. */
 @OnPlayground(patient = true, fresh = true)
-@Area("habits")
+@Area("outside-edits")
 final class AuthorityIT {
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** What clients of the pooler and of the proxy's read port expect without asking for it. */
 @OnPlayground(patient = true)
-@Area("habits")
+@Area("outside-edits")
 final class ClientHabitsIT {
   @Test
   void thePoolerFollowsNewRolesPasswordsAndNologin(ProcessCluster cluster) throws Exception {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /** {@code regent config} on a real cluster. */
 @OnPlayground(fresh = true)
-@Area("administration")
+@Area("reconfiguration")
 final class ClusterSettingsIT {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterSettingsIT.class);
 

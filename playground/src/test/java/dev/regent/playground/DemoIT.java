@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 /** The command {@code regent demo} itself, as its user starts and ends it. */
 @DisabledIfSystemProperty(named = "regent.playground", matches = "false")
 @NeedsPostgres
-@Area("administration")
+@Area("reconfiguration")
 final class DemoIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 @DisabledIfSystemProperty(named = "regent.playground", matches = "false")
 @NeedsPostgres
-@Area("administration")
+@Area("reconfiguration")
 final class FleetIT {
   private static final Logger LOG = LoggerFactory.getLogger(FleetIT.class);
   private static final int CLUSTERS = Integer.getInteger("regent.clusters", 2);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** The lease is raised and lowered with {@code regent reload} while clients write. */
 @OnPlayground(patient = true)
-@Area("administration")
+@Area("reconfiguration")
 final class LeaseReloadIT {
   @Test
   void theLeaseAndItsTimeoutsChangeWithoutARestart(ProcessCluster cluster) throws Exception {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /** An operator's commands, under load. */
 @OnPlayground(shared = true)
 @Order(1)
-@Area("administration")
+@Area("reconfiguration")
 final class ProcessCommandsIT {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessCommandsIT.class);
 

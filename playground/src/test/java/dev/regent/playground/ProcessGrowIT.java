@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /** Members are added and removed under load, and no other member is restarted. */
 @OnPlayground(shared = true)
 @Order(2) // Other tests cannot reuse the cluster that it leaves.
-@Area("administration")
+@Area("reconfiguration")
 final class ProcessGrowIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Logger LOG = LoggerFactory.getLogger(ProcessGrowIT.class);

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /** Members move to other disks and to other loopback addresses, as the manual describes. */
 @OnPlayground(started = false)
-@Area("administration")
+@Area("reconfiguration")
 final class RelocationIT {
   private static final Logger LOG = LoggerFactory.getLogger(RelocationIT.class);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code regent doctor --report} has every reachable member's files, and no secret. */
 @OnPlayground(patient = true, started = false)
-@Area("administration")
+@Area("reconfiguration")
 final class ReportIT {
   /** Every planted secret contains "planted". Statements are logged, as on many real servers. */
   private static final String SETTINGS =

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * embedded PostgreSQL, which has no pg_basebackup.
  */
 @OnPlayground(standbys = 2, embedded = true)
-@Area("administration")
+@Area("reconfiguration")
 final class TwoStandbysIT {
   /**
    * All members answer, so the election waits for none: the furthest WAL wins, then the higher

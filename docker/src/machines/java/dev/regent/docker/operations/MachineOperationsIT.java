@@ -64,7 +64,7 @@ final class MachineOperationsIT {
 
   @ParameterizedTest
   @MethodSource("sequences")
-  @Area("operations")
+  @Area("operation-series")
   void replay(String steps) {
     Servers.Origin origin = Servers.Origin.valueOf(System.getProperty("operations.origin", "NEW"));
     new Run<>(() -> new MachineMode(origin, RELEASE), "servers-%08x".formatted(steps.hashCode()))

@@ -42,7 +42,7 @@ final class LongOperationsIT {
 
   @ParameterizedTest
   @MethodSource("sequences")
-  @Area("operations")
+  @Area("operation-series")
   void replay(String steps, ContainerCluster cluster) {
     Optional<Release> release =
         Optional.ofNullable(System.getProperty("operations.release")).map(Release::valueOf);

@@ -128,7 +128,7 @@ class MembershipIT {
   }
 
   @Test
-  @Area("administration")
+  @Area("reconfiguration")
   void aKilledMemberStaysLostAfterGossipRemovesIt() {
     formRing(Duration.ofSeconds(2));
     kill(C);
@@ -142,7 +142,7 @@ class MembershipIT {
   /** This test waits the longest, so it starts first. */
   @Test
   @Order(1)
-  @Area("administration")
+  @Area("reconfiguration")
   void twoOfThreeMeetAgainThoughTheThirdIsDead() {
     formRing(NEVER);
     kill(A);
@@ -156,7 +156,7 @@ class MembershipIT {
   }
 
   @Test
-  @Area("administration")
+  @Area("reconfiguration")
   void aRestartedMemberRejoinsWhileAnotherIsDead() {
     members = List.of(A, B, C, D, E);
     addresses = addresses(members);

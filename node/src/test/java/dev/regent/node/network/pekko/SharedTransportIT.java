@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import scala.Option;
 
 /** An arbiter with the shared transport, and a member with Pekko's own. */
-@Area("administration")
+@Area("reconfiguration")
 class SharedTransportIT extends ControlSystems {
   /** Serializes strings in the same way as members' messages. */
   private static final Config WORDS =
