@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The failover slots of a former primary (PostgreSQL 17 and later). {@code pg_rewind} deletes all
@@ -22,6 +24,7 @@ import java.util.regex.Pattern;
  * continue when this member is the primary again.
  */
 final class FormerSlots {
+  private static final Logger LOG = LoggerFactory.getLogger(FormerSlots.class);
   private static final String FOLDER = "pg_replslot";
   private static final String FILE = "state";
   private static final Pattern DIVERGED = Pattern.compile("diverged at WAL location (\\S+) on");
@@ -55,7 +58,12 @@ final class FormerSlots {
     Lsn undone = Lsn.parse(diverged.group(1));
     for (Map.Entry<String, byte[]> slot : slots.entrySet()) {
       String name = slot.getKey();
-      if (survives(slot.getValue(), undone)
+      if (!hasKnownFormat(slot.getValue())) {
+        LOG.warn(
+            "the state file of the replication slot {} has an unknown format, so the slot was not"
+                + " restored after the rewind. Create the slot again if the primary lacks it",
+            name);
+      } else if (survives(slot.getValue(), undone)
           && primary.isTrue(
               "select count(*) = 0 from pg_replication_slots where slot_name = '%s'"
                   .formatted(name))) {
@@ -65,18 +73,23 @@ final class FormerSlots {
     }
   }
 
-  /** Whether a slot can be restored. The file must have the format of PostgreSQL 17 or 18. */
+  /** Whether a slot can be restored. */
   static boolean survives(byte[] file, Lsn undone) {
     ByteBuffer state = ByteBuffer.wrap(file).order(ByteOrder.nativeOrder());
-    return file.length == Layout.LENGTH
-        && state.getInt(Layout.VERSION) == Layout.KNOWN_VERSION
+    return hasKnownFormat(file)
         && LogicalSlots.isValid(file)
         && state.get(Layout.SYNCED) == 0
         && state.get(Layout.FAILOVER) == 1
         && !new Lsn(state.getLong(Layout.CONFIRMED_LSN_OFFSET)).isAfter(undone);
   }
 
-  /** Offsets in the file. */
+  private static boolean hasKnownFormat(byte[] file) {
+    return file.length == Layout.LENGTH
+        && ByteBuffer.wrap(file).order(ByteOrder.nativeOrder()).getInt(Layout.VERSION)
+            == Layout.KNOWN_VERSION;
+  }
+
+  /** Offsets in the state file of PostgreSQL 17 to 19. */
   private static final class Layout {
     static final int KNOWN_VERSION = 5;
     static final int VERSION = 8;

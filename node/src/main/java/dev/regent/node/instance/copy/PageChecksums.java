@@ -37,6 +37,13 @@ public final class PageChecksums {
 
   public static final long PAGES_IN_A_FILE = (1L << 30) / PAGE;
 
+  /**
+   * The SQL condition that the server was built with these sizes. Otherwise Regent would compute
+   * wrong block numbers, and take intact pages for damaged ones.
+   */
+  public static final String HAS_USUAL_SIZES =
+      "current_setting('block_size') = '8192' and current_setting('segment_size') = '1GB'";
+
   private final boolean enabled;
   private final Lsn start;
   private final Set<String> damaged = new LinkedHashSet<>();

@@ -113,7 +113,11 @@ public final class SqlBaseBackup implements BaseBackup {
     session.timeout(TIMEOUT);
     WalCopy wal = WalCopy.from(session, remote, start, side.resolve("pg_wal"));
     PageChecksums pages =
-        new PageChecksums(session.text("show data_checksums").equals("on"), start);
+        new PageChecksums(
+            session.isTrue(
+                "select current_setting('data_checksums') = 'on' and "
+                    + PageChecksums.HAS_USUAL_SIZES),
+            start);
     long begin = System.nanoTime();
     AtomicLong reused = new AtomicLong();
     done = () -> reused.get() + remote.sent();

@@ -3,6 +3,7 @@ package dev.regent.node.instance.health;
 import static dev.regent.node.instance.copy.PageChecksums.PAGES_IN_A_FILE;
 
 import dev.regent.core.values.Health;
+import dev.regent.node.instance.copy.PageChecksums;
 import dev.regent.node.instance.health.RelationFile.Flaw;
 import dev.regent.node.postgres.directory.LossMark;
 import dev.regent.node.postgres.sql.Checkpoints;
@@ -56,9 +57,10 @@ final class DamagedRelations {
       """
       select pg_relation_filepath(oid), relname, relkind in ('r', 't') is_table, relpages,
           relkind in ('i', 'S') and relam < 16384 is_structured,
-          current_setting('data_checksums')::bool checksums
+          current_setting('data_checksums') = 'on' checksums
         from pg_class where oid not in (select indexrelid from pg_index where not indisvalid)
-         and relpersistence = 'p' and current_setting('block_size') = '8192' and\s""";
+         and relpersistence = 'p' and %s and\s"""
+          .formatted(PageChecksums.HAS_USUAL_SIZES);
 
   private record Relation(RelationFile files, String name, boolean isTable, long pages) {}
 

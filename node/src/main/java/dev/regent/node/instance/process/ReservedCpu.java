@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 final class ReservedCpu implements AutoCloseable {
   private static final int MASK_BYTES = 1024;
   private static final int GUESTS = 16;
+  private static final String THIS_THREAD = "0";
 
   private enum Place {
     /** The title is read in the next update, by which a member has logged in. */
@@ -33,7 +34,11 @@ final class ReservedCpu implements AutoCloseable {
   private final long address = Libc.addressOf(mask);
 
   private final String postmaster;
+  private final int count;
+
+  /** The mask that leaves a process as unrestricted as the node was. */
   private final BitSet all;
+
   private final BitSet reserved = new BitSet();
   private final BitSet others;
   private final Map<String, Place> places = new HashMap<>();
@@ -41,20 +46,47 @@ final class ReservedCpu implements AutoCloseable {
 
   ReservedCpu(long postmaster) throws IOException {
     this.postmaster = Long.toString(postmaster);
-    if ((int) Libc.call(Libc.function("sched_getaffinity"), 0, MASK_BYTES, address) != 0) {
-      throw new IOException("the kernel rejects sched_getaffinity");
-    }
-    all = BitSet.valueOf(mask);
+    BitSet usable = affinity();
+    count = usable.cardinality();
+    all = unrestricted(usable);
     // The choice is random, so that the servers of one machine do not all avoid the same CPU.
-    reserved.set(all.stream().toArray()[ThreadLocalRandom.current().nextInt(all.cardinality())]);
+    reserved.set(usable.stream().toArray()[ThreadLocalRandom.current().nextInt(count)]);
     others = (BitSet) all.clone();
     others.andNot(reserved);
     ofNode = all;
   }
 
+  private BitSet affinity() throws IOException {
+    mask.put(0, new byte[MASK_BYTES]);
+    if ((int) Libc.call(Libc.function("sched_getaffinity"), 0, MASK_BYTES, address) != 0) {
+      throw new IOException("the kernel rejects sched_getaffinity");
+    }
+    return BitSet.valueOf(mask);
+  }
+
+  /**
+   * Returns a mask with every possible CPU, unless the operator has set an affinity. The kernel
+   * remembers a mask, so one with only today's CPUs would exclude those that are added later.
+   */
+  private BitSet unrestricted(BitSet usable) throws IOException {
+    BitSet every = new BitSet();
+    every.set(0, MASK_BYTES * Byte.SIZE);
+    apply(every, Stream.of(THIS_THREAD));
+    if (affinity().equals(usable)) {
+      return every;
+    }
+    apply(usable, Stream.of(THIS_THREAD));
+    return usable;
+  }
+
+  /** Whether a process may use this CPU after the release, even if it does not exist yet. */
+  boolean releases(int cpu) {
+    return all.get(cpu);
+  }
+
   /** Returns the number of CPUs that remain for PostgreSQL. */
   int remaining() {
-    return others.cardinality();
+    return count - 1;
   }
 
   boolean isReserved() {

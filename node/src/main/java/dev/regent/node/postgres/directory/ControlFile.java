@@ -190,10 +190,15 @@ public record ControlFile(
     if (state < 0 || state >= State.values().length) {
       throw new PostgresException("pg_control is damaged: it has the unknown state " + state);
     }
+    Lsn checkpoint = new Lsn(bytes.getLong(32));
+    if (checkpoint.value() % Long.BYTES != 0) {
+      throw new PostgresException(
+          "pg_control is damaged: it has the invalid checkpoint location " + checkpoint);
+    }
     return new ControlFile(
         Long.toUnsignedString(bytes.getLong(0)),
         State.values()[state],
-        new Position(bytes.getInt(48), new Lsn(bytes.getLong(32))),
+        new Position(bytes.getInt(48), checkpoint),
         new Position(bytes.getInt(minimum + 8), new Lsn(bytes.getLong(minimum))),
         size("WAL block", bytes.getInt(layout.sizes()), 1 << 10, 1 << 16),
         size("WAL segment", bytes.getInt(layout.sizes() + 4), 1 << 20, 1 << 30),

@@ -15,6 +15,7 @@ public record WalPage(ByteBuffer bytes, int segmentSize) {
   private static final int LONG_HEADER = 40;
 
   // These are offsets in the header.
+  private static final int MAGIC = 0;
   private static final int INFO = 2;
   private static final int ADDRESS = 8;
   private static final int REMAINING = 16;
@@ -22,7 +23,11 @@ public record WalPage(ByteBuffer bytes, int segmentSize) {
   private static final int BLOCK_SIZE = 36;
 
   private static final int CONTINUES = 1;
-  private static final int OVERWRITES = 8;
+
+  // PostgreSQL 19 has given this flag the bit that earlier versions set on most pages.
+  private static final int OVERWRITES = 4;
+  private static final int OVERWRITES_UNTIL_18 = 8;
+  private static final int MAGIC_OF_18 = 0xD118;
 
   WalPage(int size, int segmentSize) {
     this(ByteBuffer.allocate(size).order(ByteOrder.nativeOrder()), segmentSize);
@@ -64,7 +69,8 @@ public record WalPage(ByteBuffer bytes, int segmentSize) {
 
   /** Whether the page replaces the rest of a record that was never completed. */
   boolean overwrites() {
-    return (bytes.getShort(INFO) & OVERWRITES) != 0;
+    boolean isAfter18 = Short.toUnsignedInt(bytes.getShort(MAGIC)) > MAGIC_OF_18;
+    return (bytes.getShort(INFO) & (isAfter18 ? OVERWRITES : OVERWRITES_UNTIL_18)) != 0;
   }
 
   /** Returns the remaining length of the record that the page continues. */

@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * The parts of a WAL record that show whether a client caused it, and when. The layout and the
  * numbers are those of PostgreSQL's {@code xlogrecord.h}, {@code rmgrlist.h} and the headers of its
- * resource managers, REL_16_STABLE to REL_19_STABLE.
+ * resource managers, REL_15_STABLE to REL_19_STABLE.
  *
  * @param manager the resource manager id
  * @param operation the resource manager's operation code

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the end of the WAL in a data directory, which is the position at which recovery would stop.
  * Reads from the latest checkpoint up to the first record that has a wrong checksum or a wrong link
  * to the previous record. The rules and the layout are those of PostgreSQL's {@code xlogreader.c}
- * and {@code xlog_internal.h}, REL_15_STABLE to REL_18_STABLE.
+ * and {@code xlog_internal.h}, REL_15_STABLE to REL_19_STABLE.
  */
 public final class WalTail {
   private static final long NO_PAGE = -1;
@@ -214,6 +214,9 @@ public final class WalTail {
 
   /** Reads one more record; false at the end. */
   private boolean advance(byte[] header) throws IOException {
+    if (next != WalPage.padded(next)) {
+      return false; // Every record is aligned.
+    }
     CRC32C checksum = new CRC32C();
     long at = next;
     long start = at;

@@ -42,6 +42,24 @@ class ReservedCpuTest {
     }
   }
 
+  @Test
+  void addedCpusAreUsedUnlessTheOperatorHasSetAnAffinity() throws Exception {
+    int online = mask("1").bitCount();
+    assumeThat(mask("thread-self").bitCount()).isGreaterThan(1).isEqualTo(online);
+    int added = mask("1").bitLength();
+    try (ReservedCpu cpu = new ReservedCpu(0)) {
+      assertThat(cpu.releases(added)).isTrue();
+
+      cpu.reserve(List.of(), true); // This binds the process as taskset would.
+      BigInteger bound = mask("thread-self");
+      try (ReservedCpu restricted = new ReservedCpu(0)) {
+        assertThat(restricted.releases(added)).isFalse();
+        assertThat(restricted.remaining()).isZero();
+      }
+      assertThat(mask("thread-self")).isEqualTo(bound);
+    }
+  }
+
   private static BigInteger mask(String pid) throws IOException {
     return Files.readAllLines(Path.of("/proc", pid, "status")).stream()
         .filter(line -> line.startsWith("Cpus_allowed:"))

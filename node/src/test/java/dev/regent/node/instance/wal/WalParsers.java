@@ -157,6 +157,7 @@ public final class WalParsers {
         .rejectingWith(NoSuchFileException.class)
         .withInvalid(
             with(samples.getFirst(), 16, 7),
+            with(samples.getFirst(), 32, SEGMENT + PAGE - 1),
             with(samples.getFirst(), 36, Integer.MIN_VALUE),
             with(samples.getFirst(), 224, 1 << 30),
             with(samples.getFirst(), 228, 0));

@@ -13,6 +13,7 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -182,5 +183,27 @@ class WalTailTest {
             PAGE,
             SEGMENT,
             Map.of()));
+  }
+
+  @Test
+  void noRecordBeginsAtAnUnalignedPosition() throws IOException {
+    append(NOOP, 104);
+
+    assertThat(write().endOf(new Lsn(SEGMENT + PAGE - 1), it -> true)).isEmpty();
+  }
+
+  @Test
+  void aControlFileWithAnUnalignedCheckpointIsRejected() {
+    byte[] file =
+        Base64.getMimeDecoder()
+            .decode(
+                """
+                BwAAAAAAAABxBwAAAAAAAAEAAAAAAAAAAAAAAAAAAAD/AxAAAAAAAAAAAAAAAAAAAQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA
+                AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA
+                AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAIAAAAAAAAAAAAAAABAAAAAAQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA
+                AAAAAAAAAAAAAAAAAAAAAAAAk+iBrMdLZ0gAAAAAAAAAAAAAAADqmnBCAAAAAAAAAAA=""");
+
+    assertThat(catchThrowable(() -> ControlFile.parse(file)))
+        .hasMessage("pg_control is damaged: it has the invalid checkpoint location 0/1003FF");
   }
 }
