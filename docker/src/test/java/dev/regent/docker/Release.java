@@ -16,7 +16,8 @@ public enum Release {
   SECOND("0.2.0"),
   THIRD("0.3.0"),
   FOURTH("0.4.0"),
-  FIFTH("0.5.0");
+  FIFTH("0.5.0"),
+  SIXTH("0.6.0");
 
   private static final Path CHANGELOG = Path.of("../CHANGELOG.md");
   private static final Duration BUILD = Duration.ofMinutes(20);

@@ -90,15 +90,17 @@ class FormerReleasesTest {
         .isEqualTo(new Position(4, new Lsn(0x1971C50)));
   }
 
-  @Test
-  void theSettingsAndTheConfirmedPositionOfRelease050AreRead() throws IOException {
-    Path release = Path.of("src/test/resources/releases/0.5.0");
+  @ParameterizedTest
+  @CsvSource({"0.5.0, 0x191C450", "0.6.0, 0x18FE8D0"})
+  void theSettingsAndTheConfirmedPositionAreRead(String version, long confirmed)
+      throws IOException {
+    Path release = Path.of("src/test/resources/releases", version);
 
     assertThat(ClusterSettingsFile.in(release).read().changes())
         .extracting(ClusterSetting::key, ClusterSetting::value)
         .contains(tuple("postgres.settings.search_path", Optional.of("app, public")));
     assertThat(new ConfirmedWal(new MemberId("pg-1"), release).read())
-        .isEqualTo(new Position(4, new Lsn(0x191C450)));
+        .isEqualTo(new Position(4, new Lsn(confirmed)));
   }
 
   /** After a downgrade, this version must not overwrite what only the later version can read. */
