@@ -17,13 +17,15 @@ jobs:
       areas: ${{ steps.list.outputs.areas }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false}
+        with: {fetch-depth: 0, persist-credentials: false}
       - id: list
         shell: bash
         env:
           TIER: ${{ inputs.tier }}
+          # Some long areas execute the manual's commands, so the push of a merged change still runs them.
+          BASE: ${{ github.event.pull_request.base.sha }}
         run: |
-          areas=$(./regent test --list | awk -v tier="$TIER" '$2 == tier { print $1 }' | jq --raw-input . | jq --slurp --compact-output .)
+          areas=$(.ci/areas "$TIER" "$BASE" | jq --raw-input . | jq --slurp --compact-output .)
           echo "areas=$areas" >>"$GITHUB_OUTPUT"
 
   area:

@@ -14,7 +14,7 @@ area_column() { # area_column AREA tier|minutes|requirements|contents
 
 is_search() { [[ $1 == random-* ]]; }
 
-is_area() { area_names | grep -qxF -- "$1"; }
+is_area() { area_names | grep -xF -- "$1" >/dev/null; }
 
 list_areas() {
   awk -F ' *[|] *' 'BEGIN { format = "%-17s %-9s %7s  %s\n"; printf format, "AREA", "TIER", "MINUTES", "CONTENTS" }
@@ -95,6 +95,20 @@ test_area() { # test_area AREA [--seed N] [--minutes N] [MAVEN-OPTION…]
     echo "regent: the result is in $results. Commit that file."
   fi
   [ $outcome = passed ]
+}
+
+# Runs the areas one after another, and continues after a failure. The options apply to each of them.
+test_areas() { # test_areas AREA… [OPTION…]
+  local areas=() area status=0
+  while [ $# -gt 0 ] && [[ $1 != -* ]]; do
+    is_area "$1" || fail "there is no area $1. See ./regent test --list."
+    areas+=("$1")
+    shift
+  done
+  for area in "${areas[@]}"; do
+    test_area "$area" "$@" || status=$?
+  done
+  return $status
 }
 
 # Runs the areas that do not count yet, and continues after a failure.

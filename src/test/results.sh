@@ -27,30 +27,89 @@ recording_obstacle() {
   fi
 }
 
-record() { # record AREA COMMIT OUTCOME SECONDS SEED
-  [ -z "$(tail -c 1 $results 2>/dev/null)" ] || echo >>$results
-  printf '%-17s %s %s %5d:%02d %s %s\n' "$1" "$2" "$3" $(($4 / 60)) $(($4 % 60)) "$(date -u +%FT%TZ)" "${5:--}" >>$results
-}
-
-# Prints the valid lines by date, because a merge does not keep their order, or the numbers of the damaged lines.
+# Prints the valid lines by date, or the damaged lines with their numbers. After a merge, an area can have two lines.
 read_results() { # read_results valid|damaged
   [ -f $results ] || return 0
   tr -d '\r' <$results | tr '\0' '?' | LC_ALL=C awk -v wanted="$1" '
+    function is_commit(text) { return text ~ /^[0-9a-f]+$/ && length(text) >= 12 }
     /^#/ || NF == 0 { next }
-    NF == 6 && $1 ~ /^[a-z0-9-]+$/ && $2 ~ /^[0-9a-f]+$/ && length($2) >= 12 && $3 ~ /^(passed|failed)$/ &&
-      $4 ~ /^[0-9]+:[0-9][0-9]$/ && $5 ~ /^[0-9-]+T[0-9:]+Z$/ && length($5) == 20 && $6 ~ /^(-|[0-9]+)$/ {
-      if (wanted == "valid") print $1, $2, $3, $4, $5, $6
+    NF == 7 && $1 ~ /^[a-z0-9-]+$/ && is_commit($2) && $3 ~ /^(passed|failed)$/ && $4 ~ /^[0-9]+:[0-9][0-9]$/ &&
+      $5 ~ /^[0-9-]+T[0-9:]+Z$/ && length($5) == 20 && $6 ~ /^(-|[0-9]+)$/ && split($7, failure, "/") &&
+      ($7 == "-" || is_commit(failure[1])) {
+      if (wanted == "valid") print $1, $2, $3, $4, $5, $6, $7
       next
     }
-    wanted == "damaged" { print NR }' | LC_ALL=C sort -s -k 5,5
+    wanted == "damaged" { print NR, $0 }' | LC_ALL=C sort -s -k 5,5
 }
 
-# Prints "AREA FILE" for each test source that names an area. A class that extends shared cases brings their file with it.
+# Prints the area's latest result, with the latest failure that the file has for it as COMMIT or COMMIT/SEED.
+latest_result() { # latest_result AREA
+  read_results valid | awk -v area="$1" '
+    $1 == area { latest = $2 " " $3 " " $4 " " $5 " " $6 }
+    $1 == area && $7 != "-" { failure = $7 }
+    $1 == area && $3 == "failed" { failure = $2 ($6 == "-" ? "" : "/" $6) }
+    END { print latest ? latest : "- - - - -", failure ? failure : "-" }'
+}
+
+# Succeeds unless code or tests have changed between the failure and the pass. An unknown commit cannot show a fix.
+is_unexplained() { # is_unexplained AREA FAILURE PASSED-COMMIT
+  local ignored=(":!$results")
+  [[ $1 =~ ^(verify|lint)$ ]] || ignored+=(':!*.md') # These two areas check the documentation.
+  [ "$2" != - ] && { ! is_known "${2%/*}" || git diff --quiet "${2%/*}" "$3" -- . "${ignored[@]}"; }
+}
+
+# Replaces the area's line. Damaged lines stay, because they may have been failures.
+record() { # record AREA COMMIT OUTCOME SECONDS SEED
+  local failure
+  failure=$(latest_result "$1" | cut -d ' ' -f 6)
+  [ "$3" = passed ] && is_unexplained "$1" "$failure" "$2" || failure=-
+  {
+    grep -as '^#' $results || true
+    {
+      read_results valid | awk -v area="$1" '$1 != area'
+      printf '%s %s %s %d:%02d %s %s %s\n' "$1" "$2" "$3" $(($4 / 60)) $(($4 % 60)) "$(date -u +%FT%TZ)" "${5:--}" "$failure"
+    } | LC_ALL=C sort -s -k 1,1 | awk '{ printf "%-17s %s %s %8s %s %-10s %s\n", $1, $2, $3, $4, $5, $6, $7 }'
+    read_results damaged | cut -d ' ' -f 2-
+  } >target/results.new
+  mv target/results.new $results
+}
+
+test_sources=('src/test/java/*' '*/src/test/*' '*/src/fixtures/*' '*/src/machines/*' '*/src/browser/*')
+
+# Prints "AREA FILE" for each test class that names an area, and for the fixtures that it uses, directly or through others.
+# A class uses the classes that it imports or names in its own package, and the other files of its module that it names.
 area_sources() {
-  git grep --untracked -oE '^ *@Area\(("[a-z0-9-]+"|Area\.VERIFY)\)|^ *@Timed| extends [A-Za-z]+Cases' -- '*/src/*.java' | awk -F : '
-    $2 ~ /extends/ { sub(/.* /, "", $2); sub(/[^\/]*$/, $2 ".java", $1); print area, $1; sub(/machines/, "test", $1); print area, $1; next }
-    { area = $2 ~ /VERIFY/ ? "verify" : $2 ~ /Timed/ ? "limits" : $2; gsub(/.*\("|"\)/, "", area); print area, $1 }
-    $2 ~ /^@Area/ { print "not-verify", $1 }'
+  {
+    git ls-files --cached --others --exclude-standard -- "${test_sources[@]}" | sed 's/$/:/'
+    git grep --untracked -oE '^ *@Area\(("[a-z0-9-]+"|Area\.VERIFY)\)|^ *@Timed' -- '*/src/*.java'
+    git grep --untracked --heading --no-line-number -E '[A-Z"]' -- "${test_sources[@]/%/.java}" | sed 's/^/ /'
+  } | LC_ALL=C awk -F : '
+    function module(path) { return substr(path, 1, index(path, "/")) }
+    function package(path) { sub(/.*\/java\//, "", path); sub(/\/[^\/]*$/, "", path); gsub(/\//, ".", path); return path }
+    function sees(path, line) {
+      if (path !~ /\.java$/) return module(path) == module(file)
+      return package(path) == package(file) || index(line, package(path) ".")
+    }
+    function use(area, path,    used, count, i) {
+      if ((area " " path) in printed) return
+      printed[area " " path] = 1
+      print area, path
+      count = split(uses[path], used, " ")
+      for (i = 1; i <= count; i++) use(area, used[i])
+    }
+    /^ / && substr($0, 2) in files { file = substr($0, 2); next }
+    /^ +(\/?\*|\/\/)/ { next }
+    /^ / {
+      gsub(/[^A-Za-z0-9_.-]+/, " "); whole = $0; gsub(/[.-]/, " ")
+      for (i = split(whole " " $0, words, " "); i > 0; i--)
+        for (j = split(named[words[i]], paths, " "); j > 0; j--)
+          if (sees(paths[j], whole) && !((file, paths[j]) in seen)) { seen[file, paths[j]] = 1; uses[file] = uses[file] " " paths[j] }
+      next
+    }
+    $2 == "" { files[$1] = 1; name = $1; gsub(/.*\/|\.java$/, "", name); if (name !~ /(Test|IT)$/) named[name] = named[name] " " $1; next }
+    { area = $2 ~ /VERIFY/ ? "verify" : $2 ~ /Timed/ ? "limits" : $2; gsub(/.*\("|"\)/, "", area); areas[++n] = area; classes[n] = $1 }
+    $2 ~ /^@Area/ { print "not-verify", $1 }
+    END { for (k = 1; k <= n; k++) use(areas[k], classes[k]) }'
 }
 
 # Prints "ADDED REMOVED FILE" for each file that differs from the commit, whether or not the change is committed.
@@ -62,7 +121,7 @@ changes_since() { # changes_since COMMIT
   done
 }
 
-# Counts the changed lines of shipped code and of the area's own tests. The linters check every file.
+# Counts the changed lines of shipped code and of the area's own tests and fixtures. The linters check every file.
 count_lines() { # count_lines AREA SOURCES CHANGES
   printf '%s\n' "$2" "$3" | awk -F '\t' -v area="$1" '
     NF == 1 { owns[$0] = 1; next }
@@ -77,29 +136,20 @@ count_lines() { # count_lines AREA SOURCES CHANGES
     END { print lines + 0 }'
 }
 
-# Prints a note if nothing was fixed between the area's last failure and its pass.
-flakiness() { # flakiness AREA FAILED-COMMIT PASSED-COMMIT
-  local ignored=(":!$results")
-  [[ $1 =~ ^(verify|lint)$ ]] || ignored+=(':!*.md') # These two areas check the documentation.
-  if ! is_known "$2"; then
-    echo "; it failed before on the unknown commit $2"
-  elif git diff --quiet "$2" "$3" -- . "${ignored[@]}"; then
-    echo "; FLAKY: it failed on ${2:0:8}, and passed without a fix"
-  fi
+# One wrong line in these files can lose data, so the two areas that check the safety rules get no allowance for them.
+touches_safety() { # touches_safety AREA CHANGES
+  [[ $1 =~ ^(verify|simulation)$ ]] && cut -f 3 <<<"$2" | grep -v '\.md$' | grep -E '^(core|protocol)/|/src/main/(.*/)?fencing/' >/dev/null
 }
 
 # Prints a row of the table for each area, and succeeds if all of them count.
 status_rows() { # status_rows AREA…
-  local area commit outcome duration date seed failure lines state status=0 valid sources='' history=''
+  local area commit outcome duration date seed failure lines state status=0 sources='' history=''
   local -A changes=()
-  valid=$(read_results valid)
   if has_history; then
     history=yes sources=$(area_sources || true)
   fi
   for area; do
-    read -r commit outcome duration date seed failure < <(awk -v area="$area" '
-      $1 == area { latest = $2 " " $3 " " $4 " " substr($5, 1, 10) " " $6; if ($3 == "failed") failure = $2 }
-      END { print latest ? latest : "- - - - -", failure }' <<<"$valid")
+    read -r commit outcome duration date seed failure < <(latest_result "$area")
     lines=-
     if [ "$outcome" = - ]; then
       state="has not run"
@@ -114,11 +164,11 @@ status_rows() { # status_rows AREA…
     else
       [ -n "${changes[$commit]+set}" ] || changes[$commit]=$(changes_since "$commit")
       lines=$(count_lines "$area" "$sources" "${changes[$commit]}")
-      if [ "$lines" -le $max_changed_lines ]; then state=counts; else state=outdated; fi
-      [ -z "$failure" ] || state+=$(flakiness "$area" "$failure" "$commit")
+      if [ "$lines" -gt $max_changed_lines ] || touches_safety "$area" "${changes[$commit]}"; then state=outdated; else state=counts; fi
+      ! is_unexplained "$area" "$failure" "$commit" || state+="; FLAKY: no known fix followed its failure on $failure"
     fi
     [[ $state == counts* ]] || status=1
-    status_row "$area" "$(area_column "$area" tier)" "${commit:0:8}" "$date" "$duration" "$seed" "$lines" "$state"
+    status_row "$area" "$(area_column "$area" tier)" "${commit:0:8}" "${date:0:10}" "$duration" "$seed" "$lines" "$state"
   done
   return $status
 }
@@ -135,7 +185,7 @@ print_status() {
   status_row AREA TIER COMMIT DATE DURATION SEED CHANGED STATE
   printf '%s\n\n' "$rows"
   echo "An area counts if its latest run passed on an ancestor of HEAD, and at most $max_changed_lines lines of shipped code and of its"
-  echo "own tests have changed since."
+  echo "own tests and fixtures have changed since. Any change in core, protocol or the fence outdates verify and simulation."
   if ! has_history; then
     echo "This directory is not a git checkout, or git is not installed, so no result can be compared with the sources."
   else
@@ -145,7 +195,7 @@ print_status() {
     fi
   fi
   missing=$(awk '$2 == "gate" && $8 !~ /^counts/ { printf " %s", $1 }' <<<"$rows")
-  damaged=$(read_results damaged | paste -s -d ' ')
+  damaged=$(read_results damaged | cut -d ' ' -f 1 | sort -n | paste -s -d ' ')
   if [ -n "$damaged" ]; then
     echo "The gate is incomplete, because these lines of $results are damaged: $damaged. Restore them from git's history."
     return 1

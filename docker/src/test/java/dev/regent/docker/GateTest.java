@@ -20,8 +20,8 @@ final class GateTest {
       """
       git init --quiet --initial-branch=main checkout
       cd checkout
-      mkdir -p .ci .mvn machines docs src/test node/src/{main,test}
-      for file in regent .gitattributes .gitignore .mvn/jdk.sh machines/release src/test/{run,areas.sh,results.sh}; do
+      mkdir -p .ci .mvn machines docs src/test node/src/{main/fencing,test/java/{a,b}} {core,protocol}/src/main
+      for file in regent .gitattributes .gitignore .ci/areas .mvn/jdk.sh machines/release src/test/{run,areas.sh,results.sh}; do
         cp "$ORIGINAL/$file" $file
       done
       grep '^#' "$ORIGINAL/src/test/results" >src/test/results
@@ -30,9 +30,20 @@ final class GateTest {
       for area in backup failover random-faults; do
         echo "area_$area() { echo ran $area; eval \\"\\${BEHAVIOR-}\\"; }" >>src/test/commands.sh
       done
-      echo '@Area("backup")' >node/src/test/BackupIT.java
-      echo '@Area("failover")' >node/src/test/FailoverIT.java
+      printf '%s\\n' '@Area("backup")' 'new Drill()' >node/src/test/java/a/BackupIT.java
+      printf '%s\\n' '@Area("failover")' '// Drill' 'new Disk()' >node/src/test/java/a/FailoverIT.java
+      printf '%s\\n' 'import b.Disk;' 'read("small.yml")' >node/src/test/java/a/Drill.java
+      touch node/src/test/java/b/Disk.java node/src/test/small.yml
       touch node/src/main/Main.java docs/page.md
+      commit
+      """;
+
+  private static final String SAFETY_AREAS =
+      """
+      for area in verify simulation; do
+        echo "$area | gate | 1 | | tests" >>src/test/areas
+        echo "area_$area() { :; }" >>src/test/commands.sh
+      done
       commit
       """;
 
@@ -67,7 +78,7 @@ final class GateTest {
     String commit = shell(0, "git rev-parse --short=12 HEAD").strip();
     assertThat(results())
         .hasSize(2)
-        .allMatch(line -> line.matches("\\w+ +%s passed +0:\\d\\d \\S+Z -".formatted(commit)));
+        .allMatch(line -> line.matches("\\w+ +%s passed +0:\\d\\d \\S+Z - +-".formatted(commit)));
     assertThat(shell(0, "commit; ./regent test --all"))
         .contains("ran random-faults")
         .doesNotContain("ran backup");
@@ -108,16 +119,66 @@ final class GateTest {
     "seq 301 >>node/src/main/Main.java; commit, 1, 301  outdated, 301  outdated",
     "seq 301 >>node/src/main/Main.java, 1, 301  outdated, 301  outdated",
     "seq 301 >node/src/main/Untracked.java, 1, 301  outdated, 301  outdated",
-    "seq 301 >>node/src/test/BackupIT.java; commit, 1, 301  outdated, 0  counts",
+    "seq 301 >>node/src/test/java/a/BackupIT.java; commit, 1, 301  outdated, 0  counts",
+    "seq 301 >>node/src/test/java/a/Drill.java; commit, 1, 301  outdated, 0  counts",
+    "seq 301 >>node/src/test/java/b/Disk.java; commit, 1, 301  outdated, 0  counts",
+    "seq 301 >>node/src/test/small.yml; commit, 1, 301  outdated, 0  counts",
     "seq 301 >>docs/page.md; commit, 0, 0  counts, 0  counts"
   })
-  void changedLinesOfShippedCodeAndOfItsOwnTestsOutdateAnArea(
+  void changedLinesOfShippedCodeAndOfItsOwnTestsAndFixturesOutdateAnArea(
       String change, int status, String backup, String failover) {
     shell(0, "./regent test --gate; " + change);
 
     assertThat(status(status))
         .containsPattern("backup .* " + backup)
         .containsPattern("failover .* " + failover);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "core/src/main/Voter.java, 1, outdated",
+    "protocol/src/main/Epoch.java, 1, outdated",
+    "node/src/main/fencing/Fence.java, 1, outdated",
+    "core/README.md, 0, counts",
+    "node/src/main/Main.java, 0, counts"
+  })
+  void oneLineOfTheSafetyRulesOutdatesVerifyAndSimulation(String file, int status, String state) {
+    shell(0, SAFETY_AREAS + "./regent test --gate; echo change >>" + file);
+
+    assertThat(status(status))
+        .containsPattern("\nverify .* " + state)
+        .containsPattern("\nsimulation .* " + state)
+        .containsPattern("\nbackup .* counts");
+  }
+
+  @Test
+  void severalAreasRunInTurnAndEachKeepsOneLine() throws IOException {
+    assertThat(shell(1, "BEHAVIOR='[ $area = failover ]' ./regent test backup failover"))
+        .contains("backup failed", "failover passed");
+
+    shell(0, "./regent test failover backup");
+
+    String commit = shell(0, "git rev-parse --short=12 HEAD").strip();
+    assertThat(results())
+        .satisfiesExactly(
+            backup -> assertThat(backup).matches("backup .* passed .* " + commit),
+            failover -> assertThat(failover).matches("failover .* passed .* -"));
+    assertThat(shell(2, "./regent test backup misspelled"))
+        .contains("there is no area misspelled")
+        .doesNotContain("ran backup");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "docs/page.md, verify lint",
+    "README.md, verify lint",
+    "node/src/main/Main.java, backup failover verify simulation"
+  })
+  void aPullRequestForTheManualSkipsTheLongAreas(String file, String areas) {
+    shell(0, SAFETY_AREAS + "echo change | tee -a docs/page.md >>%s; commit".formatted(file));
+
+    assertThat(shell(0, ".ci/areas gate HEAD^ | xargs").strip()).isEqualTo(areas);
+    assertThat(shell(0, ".ci/areas gate")).contains("backup");
   }
 
   @ParameterizedTest
@@ -159,11 +220,14 @@ final class GateTest {
   void aSearchGetsANewSeedAndRecordsIt() throws IOException {
     String search = "BEHAVIOR='echo got $seed $minutes' ./regent test random-faults";
 
-    String output = shell(0, search + " --minutes 7; " + search);
+    String output = shell(1, search.replace("minutes", "minutes; false") + " --minutes 7");
+    String failedSeed = results().getFirst().split(" +")[5];
+    shell(0, search);
 
-    List<String> seeds = results().stream().map(line -> line.replaceAll(".* ", "")).toList();
-    assertThat(seeds).hasSize(2).doesNotHaveDuplicates();
-    assertThat(output).contains("got %s 7".formatted(seeds.getFirst()));
+    String[] columns = results().getFirst().split(" +");
+    assertThat(output).contains("got %s 7".formatted(failedSeed));
+    assertThat(columns[5]).isNotEqualTo(failedSeed);
+    assertThat(columns[6]).isEqualTo(columns[1] + "/" + failedSeed);
     assertThat(shell(0, search + " --seed 42")).contains("got 42 1");
     assertThat(shell(2, search + " --seed x")).contains("needs a positive number");
     assertThat(shell(2, "./regent test backup --seed 1")).contains("only for the areas");
@@ -190,19 +254,21 @@ final class GateTest {
   }
 
   @Test
-  void aMergeKeepsTheResultsOfBothBranchesAndTheDateDecides() {
+  void aMergeKeepsTheResultsOfBothBranchesUntilTheNextRun() throws IOException {
     shell(
         0,
         """
         git branch other
         ./regent test --gate; commit
         git switch --quiet other
-        echo "backup $(git rev-parse --short=12 HEAD) failed 0:01 2001-01-01T00:00:00Z -" >>src/test/results; commit
+        echo "backup $(git rev-parse --short=12 HEAD) failed 0:01 2001-01-01T00:00:00Z - -" >>src/test/results; commit
         git switch --quiet main
         git merge --quiet --no-edit other
         tail -n 1 src/test/results | grep failed""");
 
     assertThat(status(0)).containsPattern("backup .* counts; FLAKY");
+    assertThat(shell(0, "./regent test backup; ./regent test --status")).contains("FLAKY");
+    assertThat(results()).hasSize(2);
   }
 
   @Test
@@ -211,8 +277,8 @@ final class GateTest {
 
     shell(0, "printf 'backup 0123' >>src/test/results; ./regent test failover");
 
-    assertThat(status(1)).contains("are damaged: 5.");
-    assertThat(results().getLast()).startsWith("failover ");
+    assertThat(status(1)).contains("are damaged: 6.");
+    assertThat(results()).hasSize(3).endsWith("backup 0123");
   }
 
   private String status(int expected) {
