@@ -221,10 +221,10 @@ final class GateTest {
     String search = "BEHAVIOR='echo got $seed $minutes' ./regent test random-faults";
 
     String output = shell(1, search.replace("minutes", "minutes; false") + " --minutes 7");
-    String failedSeed = results().getFirst().split(" +")[5];
+    String failedSeed = results().getFirst().split(" +", -1)[5];
     shell(0, search);
 
-    String[] columns = results().getFirst().split(" +");
+    String[] columns = results().getFirst().split(" +", -1);
     assertThat(output).contains("got %s 7".formatted(failedSeed));
     assertThat(columns[5]).isNotEqualTo(failedSeed);
     assertThat(columns[6]).isEqualTo(columns[1] + "/" + failedSeed);

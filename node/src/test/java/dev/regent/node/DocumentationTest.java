@@ -28,6 +28,8 @@ class DocumentationTest {
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.+)$");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
 
+  private static final Pattern GATE_AREA = Pattern.compile("(?m)^([\\w-]+) *\\| gate ");
+
   /** Matches lines that cannot be wrapped: table rows, and single words such as links. */
   private static final Pattern UNBREAKABLE =
       Pattern.compile(" *\\|.*| *([-*] |\\d+\\. )?\\S+( \\\\)?");
@@ -79,6 +81,34 @@ class DocumentationTest {
     assertThat(rows(HEADLINE, ROOT.resolve("README.md")))
         .isNotEmpty()
         .allSatisfy(row -> assertThat(measured).containsEntry(row.group(1), rounded(row)));
+  }
+
+  @Test
+  void theArchitectureListsEveryPolicy() throws IOException {
+    try (Stream<Path> sources = Files.walk(ROOT.resolve("core/src/main/java"))) {
+      assertThat(prose(ROOT.resolve("docs/architecture.md")))
+          .contains(
+              sources
+                  .map(file -> "/" + file.getFileName())
+                  .filter(name -> name.endsWith("Policy.java"))
+                  .toList());
+    }
+  }
+
+  @Test
+  void contributingNamesEveryFolderOfTheNodeAndEveryGateArea() throws IOException {
+    Path node = ROOT.resolve("node/src/main/java/dev/regent/node");
+    try (Stream<Path> top = Files.list(node);
+        Stream<Path> addOns = Files.list(node.resolve("addon"))) {
+      Stream<String> folders =
+          Stream.concat(top, addOns)
+              .filter(folder -> Files.isDirectory(folder) && !folder.endsWith("addon"))
+              .map(folder -> node.relativize(folder).toString());
+      Stream<String> areas = rows(GATE_AREA, ROOT.resolve("src/test/areas")).map(it -> it.group(1));
+
+      assertThat(prose(ROOT.resolve("CONTRIBUTING.md")))
+          .contains(Stream.concat(folders, areas).map("`%s`"::formatted).toList());
+    }
   }
 
   private static Stream<MatchResult> rows(Pattern row, Path page) throws IOException {

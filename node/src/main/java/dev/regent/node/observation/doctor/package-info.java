@@ -1,6 +1,6 @@
 /**
- * The checks behind {@code regent doctor}. They run only on request, and no decision depends on
- * them.
+ * The checks behind {@code regent doctor}. Most run only on request; the wiring also runs a few
+ * periodically for the status. No decision depends on them.
  */
 @NullMarked
 package dev.regent.node.observation.doctor;
