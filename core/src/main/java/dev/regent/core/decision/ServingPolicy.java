@@ -22,6 +22,7 @@ import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.MemberList;
 import java.time.Duration;
 import java.util.List;
@@ -68,7 +69,9 @@ final class ServingPolicy {
     return switch (event) {
       case Event.Answered answer -> answered(phase, answer, context);
       case Event.ReplicationSeen(ReplicationView view) when !view.inRecovery() -> {
-        Primary seen = phase.withStandbys(standbys.seen(view, context.rules(), context.now()));
+        Set<MemberId> answering = context.facts().heard().answering();
+        Primary seen =
+            phase.withStandbys(standbys.seen(view, answering, context.rules(), context.now()));
         SnapshotPolicy.recordConfirmed(phase, seen, context);
         yield seen;
       }

@@ -8,16 +8,19 @@ import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Rules;
+import dev.regent.core.decision.state.StandbyProgress;
 import dev.regent.core.decision.state.Standbys;
 import dev.regent.core.decision.state.State;
 import dev.regent.protocol.status.ReplayStatus;
 import dev.regent.protocol.status.Wait;
 import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.InSyncSet;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -200,8 +203,10 @@ final class Waits {
     if (state.inSync().isEmpty()) {
       return forStandby(phase, context);
     }
+    if (phase.access().shown()) {
+      return forSlowStandby(phase, context.rules());
+    }
     return state.inSync().copies().stream()
-        .filter(copy -> !phase.access().shown())
         .min(Comparator.comparing(phase.replication().standbys()::confirmed))
         .map(
             copy ->
@@ -210,6 +215,29 @@ final class Waits {
                     copy.member(),
                     copy.member() + " to confirm its WAL before it admits clients",
                     phase.votersSince()));
+  }
+
+  /** Names a standby that delays commits, unless enough others confirm them in time. */
+  private static Optional<Delay> forSlowStandby(Phase.Primary phase, Rules rules) {
+    InSyncSet set = phase.committed().inSync();
+    Standbys standbys = phase.replication().standbys();
+    List<Delay> slow =
+        set.copies().stream()
+            .sorted(Comparator.comparing(standbys::confirmed).reversed())
+            .flatMap(
+                copy ->
+                    standbys.delaysCommitsSince(copy, rules).stream()
+                        .map(
+                            since ->
+                                Delay.of(
+                                    WaitReason.CONFIRMATION,
+                                    copy.member(),
+                                    copy.member() + " to catch up, which delays commits",
+                                    since)))
+            .toList();
+    boolean commitsWait =
+        !rules.commits().asynchronous() && set.copies().size() - slow.size() < set.acks();
+    return commitsWait ? slow.stream().findFirst() : Optional.empty();
   }
 
   /** The standby that is closest to becoming the first synchronous one. */
@@ -224,21 +252,21 @@ final class Waits {
   }
 
   private static Delay forStandby(MemberId member, Phase.Primary phase, Moment now) {
-    Optional<Standbys.StandbyProgress> progress =
+    Optional<StandbyProgress> progress =
         phase.replication().standbys().standbys().entrySet().stream()
             .filter(it -> it.getKey().member().equals(member))
             .map(Map.Entry::getValue)
             .max(
-                Comparator.comparing(Standbys.StandbyProgress::streaming)
+                Comparator.comparing(StandbyProgress::streaming)
                     .thenComparing(it -> it.seenAt().since(now)));
-    if (progress.filter(Standbys.StandbyProgress::streaming).isEmpty()) {
+    if (progress.filter(StandbyProgress::streaming).isEmpty()) {
       return Delay.of(
           WaitReason.STANDBY,
           member,
           member + " to start streaming",
-          progress.map(Standbys.StandbyProgress::seenAt).orElse(phase.votersSince()));
+          progress.map(StandbyProgress::seenAt).orElse(phase.votersSince()));
     }
-    Standbys.StandbyProgress it = progress.orElseThrow();
+    StandbyProgress it = progress.orElseThrow();
     return now.isBefore(it.outUntil())
         ? Delay.of(
                 WaitReason.STANDBY,

@@ -141,7 +141,11 @@ class CommandPolicyTest {
                             ((Phase.Primary) node.phase())
                                 .replication()
                                 .standbys()
-                                .seen(primarySees("0/6000000").view(), node.rules(), node.now()))));
+                                .seen(
+                                    primarySees("0/6000000").view(),
+                                    Set.of(),
+                                    node.rules(),
+                                    node.now()))));
     assertDeclined(node, SLAVE, false, "pg-slave is not ready: its replication connection is gone");
   }
 

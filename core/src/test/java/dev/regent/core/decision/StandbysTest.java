@@ -70,11 +70,13 @@ class StandbysTest {
   @ParameterizedTest
   @CsvSource({
     "false, 1, 40, true",
-    "true, 1, 2, false",
+    "true, 1, 50, true",
+    "true, 1, 62, false",
+    "true, 0, 2, false",
     "false, 0, 20, true",
     "false, 0, 40, false"
   })
-  void s7ALaggingStandbyStaysWhileItAdvancesAndNoCommitWaits(
+  void s7ALaggingStandbyStaysWhileItAdvancesOrNoCommitWaits(
       boolean isAwaited, int step, int seconds, boolean stays) {
     TestNode node = TestNode.primary(Fixtures.trio(MASTER, 1), clusterState(1, 4, MASTER, BOTH));
     for (int poll = 0; poll < 10 * seconds; poll++) {

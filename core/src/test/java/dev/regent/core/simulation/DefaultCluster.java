@@ -41,6 +41,7 @@ record DefaultCluster(World world, Simulation simulation) {
             .lease(lease)
             .hold(DEFAULTS.getDuration("regent.timing.hold"))
             .dropAfter(DEFAULTS.getDuration("regent.replication.drop-after"))
+            .dropSlowAfter(DEFAULTS.getDuration("regent.replication.drop-slow-after"))
             .goneAfter(DEFAULTS.getDuration("regent.replication.gone-after"))
             .witnessGone(DEFAULTS.getDuration("regent.timing.witness-gone-after"))
             .unresponsive(DEFAULTS.getDuration("regent.timing.unresponsive-after"))

@@ -105,6 +105,9 @@ public record SimulationSettings(
         settings.pace());
   }
 
+  /** The limit is short, so that a slow standby sometimes exceeds it. */
+  private static final Duration DROP_SLOW_AFTER = Duration.ofSeconds(4);
+
   /** The hold is short, so that it often expires before a fault ends. */
   private static final Duration HOLD = Duration.ofSeconds(3);
 
@@ -113,6 +116,7 @@ public record SimulationSettings(
     return new Rules.Timing(
         Duration.ofMillis(dice.nextInt(shortestLease, shortestLease + 600)),
         Duration.ofMillis(dice.nextInt(500, 1500)),
+        DROP_SLOW_AFTER,
         Duration.ofMillis(300),
         Duration.ofSeconds(10),
         Duration.ofSeconds(dice.nextInt(3, 10)),
@@ -169,6 +173,7 @@ public record SimulationSettings(
         new Rules.Timing(
             Duration.ofSeconds(1),
             Duration.ofSeconds(1),
+            DROP_SLOW_AFTER,
             Duration.ofMillis(300),
             Duration.ofSeconds(10),
             Duration.ofSeconds(5),
@@ -243,6 +248,7 @@ public record SimulationSettings(
     return new Rules.Timing(
         leasesDiffer() ? timing.lease().multipliedBy(dice.nextInt(1, 4)) : timing.lease(),
         timing.dropAfter(),
+        timing.dropSlowAfter(),
         timing.goneAfter(),
         timing.resignHold(),
         timing.handover(),

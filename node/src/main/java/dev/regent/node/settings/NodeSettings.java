@@ -64,6 +64,7 @@ public record NodeSettings(
   public record Replication(
       int confirmations,
       Duration dropAfter,
+      Duration dropSlowAfter,
       Duration goneAfter,
       long maximumLag,
       Duration timeout,
@@ -170,7 +171,10 @@ public record NodeSettings(
                 .witnessGone(next.timing.witnessGone())
                 .build())
         .withReplication(
-            ReplicationBuilder.from(replication).dropAfter(next.replication.dropAfter()).build());
+            ReplicationBuilder.from(replication)
+                .dropAfter(next.replication.dropAfter())
+                .dropSlowAfter(next.replication.dropSlowAfter())
+                .build());
   }
 
   /** Returns the hash that marks messages as belonging to this cluster. */

@@ -36,6 +36,7 @@ public record Setting(String key, Change change, Scope scope, SameOn sameOn) {
           new Setting("replication.confirmations", RELOAD, CLUSTER, DATA),
           new Setting("replication.strict", RELOAD, CLUSTER, DATA),
           new Setting("replication.drop-after", RELOAD, CLUSTER, DATA),
+          new Setting("replication.drop-slow-after", RELOAD, CLUSTER, DATA),
           new Setting("replication.max-standby-delay", RELOAD, CLUSTER, DATA),
           new Setting("replication.delay.", RELOAD, CLUSTER, DATA),
           new Setting("replication.upstream.", RELOAD, CLUSTER, DATA),

@@ -216,16 +216,32 @@ final class SettingsDraft {
   }
 
   private static Replication replication(Section section) {
+    Duration dropAfter = section.duration("drop-after");
     Replication replication =
         new Replication(
             section.integer("confirmations", 1, MAX_CONFIRMATIONS),
-            section.duration("drop-after"),
+            dropAfter,
+            dropSlowAfter(section, dropAfter),
             section.duration("gone-after"),
             section.bytes("maximum-lag"),
             section.duration("patience"),
             section.flag("strict"));
     section.rejectUnknownKeys();
     return replication;
+  }
+
+  /**
+   * Before 0.7.0, {@code drop-after} limited every wait, so it still does where it is set alone.
+   */
+  private static Duration dropSlowAfter(Section section, Duration dropAfter) {
+    Duration limit = section.duration("drop-slow-after");
+    if (section.isDefault("drop-slow-after")) {
+      return section.isDefault("drop-after") ? limit : dropAfter;
+    }
+    if (limit.compareTo(dropAfter) < 0) {
+      section.reportError("drop-slow-after", "a duration of at least drop-after is expected");
+    }
+    return limit;
   }
 
   /**

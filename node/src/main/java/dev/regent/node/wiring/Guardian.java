@@ -440,6 +440,7 @@ final class Guardian {
         TimingBuilder.builder()
             .lease(settings.timing().lease())
             .dropAfter(settings.replication().dropAfter())
+            .dropSlowAfter(settings.replication().dropSlowAfter())
             .goneAfter(settings.replication().goneAfter())
             .hold(settings.timing().hold())
             .resignHold(settings.timing().resignHold())

@@ -2,6 +2,7 @@ package dev.regent.node.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -57,6 +58,14 @@ class SettingsReaderTest {
   }
 
   @Test
+  void dropAfterAloneAlsoLimitsTheWaitForASlowStandby() {
+    assertThat(read(THREE + "regent.replication.drop-after = 1s").replication().dropSlowAfter())
+        .isEqualTo(Duration.ofSeconds(1));
+    assertThatThrownBy(() -> read(THREE + "regent.replication.drop-slow-after = 500ms"))
+        .hasMessageContaining("at least drop-after");
+  }
+
+  @Test
   void omittedSettingsHaveTheirDefaults() {
     NodeSettings settings = read(THREE);
 
@@ -72,6 +81,7 @@ class SettingsReaderTest {
                 new Replication(
                     1,
                     Duration.ofSeconds(1),
+                    Duration.ofSeconds(60),
                     Duration.ofMillis(150),
                     1_000_000,
                     Duration.ofSeconds(10),
@@ -141,7 +151,7 @@ class SettingsReaderTest {
               ]
               replication {
                 strict = true, synchronous-commit = on, confirmations = 2, drop-after = 11ms, gone-after = 12ms
-                maximum-lag = 13B, patience = 14ms, delay { a = 1h, b = 2h }, upstream { a = b }
+                drop-slow-after = 111ms, maximum-lag = 13B, patience = 14ms, delay { a = 1h, b = 2h }, upstream { a = b }
               }
               timing {
                 heartbeat-interval = 15ms, lease = 160ms, handover = 17ms, resign-hold = 18ms
@@ -167,7 +177,13 @@ class SettingsReaderTest {
     assertThat(settings.replication())
         .isEqualTo(
             new Replication(
-                2, Duration.ofMillis(11), Duration.ofMillis(12), 13, Duration.ofMillis(14), true));
+                2,
+                Duration.ofMillis(11),
+                Duration.ofMillis(111),
+                Duration.ofMillis(12),
+                13,
+                Duration.ofMillis(14),
+                true));
     assertThat(settings.timing())
         .isEqualTo(
             new Timing(

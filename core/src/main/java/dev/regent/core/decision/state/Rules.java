@@ -94,8 +94,9 @@ public final class Rules {
    * Durations that decisions depend on.
    *
    * @param lease how long clients are admitted after a heartbeat that a majority acknowledged (S10)
-   * @param dropAfter how long commits may wait for a standby before it is removed from the in-sync
-   *     set (S7)
+   * @param dropAfter how long commits may wait for a standby that makes no progress, before it is
+   *     removed from the in-sync set (S7)
+   * @param dropSlowAfter how long commits may wait for a standby that makes progress
    * @param goneAfter how long commits may wait for a standby whose connection is lost
    * @param resignHold how long after a resignation a standby is not promoted if it lacks some of
    *     the old primary's WAL (S14)
@@ -109,6 +110,7 @@ public final class Rules {
   public record Timing(
       Duration lease,
       Duration dropAfter,
+      Duration dropSlowAfter,
       Duration goneAfter,
       Duration resignHold,
       Duration handover,

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The primary's view of its standbys over time: which ones keep up, which ones are disconnected,
@@ -28,17 +29,6 @@ public record Standbys(
     implements StandbysBuilder.With {
 
   /**
-   * The longest time for which a standby that was removed from the in-sync set cannot rejoin it.
-   */
-  private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(30);
-
-  /**
-   * How long a standby cannot rejoin the in-sync set after its first removal. The time doubles with
-   * each further removal.
-   */
-  private static final Duration FIRST_BACKOFF = Duration.ofMillis(500);
-
-  /**
    * With synchronous commits, a standby may join the in-sync set if it lags by at most this factor
    * times {@code Rules.Commits.maximumLag}. A larger lag is acceptable here, because the standby
    * catches up as soon as commits wait for it.
@@ -50,111 +40,6 @@ public record Standbys(
    * streaming can rejoin.
    */
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
-
-  /**
-   * After this time without another removal from the in-sync set, a standby's earlier removals no
-   * longer increase its delay.
-   */
-  private static final Duration PENALTY_PERIOD = Duration.ofMinutes(1);
-
-  /** How long a lagging standby may make no progress while no commit waits for it. */
-  private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
-
-  /**
-   * The replication progress of one standby.
-   *
-   * @param streaming whether it has a streaming session now
-   * @param seenAt when it last had a streaming session
-   * @param target the LSN that it must confirm next, within {@code Rules.Timing.dropAfter}
-   * @param lateSince when a poll first showed that it had not confirmed the target; empty if it has
-   * @param advancedAt the last poll at which it had confirmed more WAL, or was not late
-   * @param excusedAt the last poll at which it was late, but delayed no commit or had just flushed
-   *     the target. Its deadline runs from then, so that it stays electable during a long
-   *     transaction, and until commits stop waiting for a slow replay
-   * @param drops how often it was dropped from the in-sync set recently
-   * @param outUntil the earliest time at which it may rejoin the in-sync set
-   */
-  @RecordBuilder
-  public record StandbyProgress(
-      boolean streaming,
-      Lsn confirmed,
-      Lsn flushed,
-      Lsn replayed,
-      Moment seenAt,
-      Lsn target,
-      Optional<Moment> lateSince,
-      Moment advancedAt,
-      Optional<Moment> excusedAt,
-      int drops,
-      Moment outUntil) {
-
-    static StandbyProgress unseen(Moment seenAt, Lsn target, Moment now) {
-      return new StandbyProgress(
-          false,
-          Lsn.ZERO,
-          Lsn.ZERO,
-          Lsn.ZERO,
-          seenAt,
-          target,
-          Optional.empty(),
-          now,
-          Optional.empty(),
-          0,
-          now);
-    }
-
-    public StandbyProgress seen(ReplicationView.Standby session, Lsn lsn, Moment now) {
-      boolean caughtUp = session.confirmed().compareTo(target) >= 0;
-      Moment advanced = caughtUp || session.confirmed().isAfter(confirmed) ? now : advancedAt;
-      boolean hasJustFlushed = target.isAfter(flushed) && !target.isAfter(session.flushed());
-      boolean isExcused =
-          hasJustFlushed || (!session.isAwaited() && advanced.isNewerThan(STALL_LIMIT, now));
-      return StandbyProgressBuilder.from(this)
-          .streaming(session.isStreaming())
-          .confirmed(session.confirmed())
-          .flushed(session.flushed())
-          .replayed(session.replayed())
-          .seenAt(session.isStreaming() ? now : seenAt)
-          .target(caughtUp ? lsn : target)
-          .lateSince(caughtUp ? Optional.empty() : lateSince.or(() -> Optional.of(now)))
-          .advancedAt(advanced)
-          .excusedAt(caughtUp ? Optional.empty() : isExcused ? Optional.of(now) : excusedAt)
-          .build();
-    }
-
-    /**
-     * Marks the standby as disconnected. The timeout {@code goneAfter} starts now rather than at
-     * the previous poll, because the standby may have been streaming for a while after that poll.
-     */
-    public StandbyProgress gone(Moment now) {
-      return StandbyProgressBuilder.from(this)
-          .streaming(false)
-          .seenAt(streaming ? now : seenAt)
-          .build();
-    }
-
-    public StandbyProgress restartDeadlines(Lsn next, Moment now) {
-      return StandbyProgressBuilder.from(this)
-          .seenAt(Moment.later(seenAt, now))
-          .target(next)
-          .lateSince(Optional.empty())
-          .excusedAt(Optional.empty())
-          .build();
-    }
-
-    /** When the standby was last dropped from the in-sync set, or else was first seen. */
-    public Moment outSince() {
-      return drops == 0
-          ? outUntil
-          : outUntil.plus(Durations.backoff(FIRST_BACKOFF, drops - 1, LONGEST_BACKOFF).negated());
-    }
-
-    public StandbyProgress dropped(Moment now) {
-      int times = outUntil.isOlderThan(PENALTY_PERIOD, now) ? 0 : drops;
-      Duration backoff = Durations.backoff(FIRST_BACKOFF, times, LONGEST_BACKOFF);
-      return StandbyProgressBuilder.from(this).drops(times + 1).outUntil(now.plus(backoff)).build();
-    }
-  }
 
   public Standbys {
     standbys = Map.copyOf(standbys);
@@ -174,8 +59,12 @@ public record Standbys(
     return new Standbys(expected, Map.of(), Lsn.ZERO, now);
   }
 
-  /** Adds what {@code pg_stat_replication} shows. */
-  public Standbys seen(ReplicationView view, Rules rules, Moment now) {
+  /**
+   * Adds what {@code pg_stat_replication} shows.
+   *
+   * @param answering the members that answer heartbeats
+   */
+  public Standbys seen(ReplicationView view, Set<MemberId> answering, Rules rules, Moment now) {
     Map<Copy, StandbyProgress> next = new HashMap<>();
     standbys.forEach((copy, standby) -> next.put(copy, standby.gone(now)));
     Lsn at = view.lsn();
@@ -190,7 +79,7 @@ public record Standbys(
       ReplicationView.Standby seen =
           rules.isRemote(copy.member()) ? session.confirmingReceipt() : session;
       StandbyProgress before = standbys.getOrDefault(copy, StandbyProgress.unseen(now, at, now));
-      next.put(copy, before.seen(seen, at, now));
+      next.put(copy, before.seen(seen, at, answering.contains(copy.member()), now));
       Moment since = leaving.get(copy.member());
       if (since != null && since.isNewerThan(LEAVE_TIMEOUT, now)) {
         stillLeaving.put(copy.member(), since);
@@ -262,6 +151,16 @@ public record Standbys(
         .count();
   }
 
+  /**
+   * Since when commits have been waiting for this standby; empty unless that is longer than {@code
+   * Rules.Timing.dropAfter}.
+   */
+  public Optional<Moment> delaysCommitsSince(Copy copy, Rules rules) {
+    return Optional.ofNullable(standbys.get(copy))
+        .filter(it -> it.streaming() && it.isLate(rules.timing().dropAfter(), polledAt))
+        .flatMap(StandbyProgress::delaysSince);
+  }
+
   /** Why a copy has to leave the in-sync set; empty if it may stay. */
   public Optional<String> fault(Copy copy, Rules rules) {
     StandbyProgress it = standbys.get(copy);
@@ -287,10 +186,17 @@ public record Standbys(
     if (!it.streaming() && it.seenAt().isOlderThan(timing.goneAfter(), polledAt)) {
       return Optional.of("its replication connection is gone");
     }
-    if (isOverdue(it, timing)) {
+    if (rules.commits().asynchronous()
+        ? it.isLate(timing.dropAfter(), polledAt)
+        : it.hasStalled(timing, polledAt)) {
       return Optional.of(
           "it has not confirmed %s in time, because it has not %s that WAL"
               .formatted(it.target(), it.target().isAfter(it.flushed()) ? "flushed" : "replayed"));
+    }
+    if (it.isTooSlow(timing, polledAt)) {
+      return Optional.of(
+          "it is %d bytes behind, and has kept commits waiting for more than %d ms"
+              .formatted(lsn.bytesAfter(it.confirmed()), timing.dropSlowAfter().toMillis()));
     }
     if (rules.commits().asynchronous()
         && lsn.bytesAfter(it.confirmed()) > rules.commits().maximumLag()) {
@@ -315,20 +221,13 @@ public record Standbys(
         .toList();
   }
 
-  private boolean isOverdue(StandbyProgress it, Rules.Timing timing) {
-    return it.excusedAt()
-        .or(it::lateSince)
-        .filter(since -> since.isOlderThan(timing.dropAfter(), polledAt))
-        .isPresent();
-  }
-
   /**
    * Whether a standby may join the in-sync set. A standby that was removed for not confirming an
    * LSN must confirm that LSN first, or it would be removed again at once.
    */
   private boolean isFitToJoin(Copy copy, StandbyProgress it, Rules rules, Moment now) {
     return it.streaming()
-        && !isOverdue(it, rules.timing())
+        && !it.isLate(rules.timing().dropAfter(), polledAt)
         && rules.promotable().contains(copy.member())
         && !now.isBefore(it.outUntil())
         && !leaving.containsKey(copy.member())

@@ -24,6 +24,7 @@ public final class Scenario {
       new Rules.Timing(
           Duration.ofSeconds(1),
           Duration.ofSeconds(1),
+          Duration.ofSeconds(60),
           Duration.ofMillis(300),
           Duration.ofSeconds(60),
           Duration.ofSeconds(20),
