@@ -64,7 +64,7 @@ final class AutobaseMigrationIT extends LayoutCases {
 
   @Test
   @Order(2)
-  void aRunningConfdIsAnEffectOnClients() {
+  void theCheckWarnsThatARunningConfdWouldRemoveAllServers() {
     FIRST.type("systemd-run --unit=confd sleep 600");
     String output = FIRST.tryToType(SETUP + " --dry-run 2>&1; systemctl stop confd").output();
 

@@ -173,7 +173,7 @@ final class AdoptIT {
     cluster.stop(standby);
     cluster.oneOff().onVolumeOf(standby, RESTORE);
     Program.Result adopted = cluster.oneOff().run(standby.service(), "adopt").orFail();
-    assertThat(adopted.output()).contains("Marked: ", "instead of cloning");
+    assertThat(adopted.output()).contains("marked for adoption", "instead of cloning");
     cluster.start(standby);
     cluster.awaitRedundant();
 

@@ -179,8 +179,8 @@ final class AdoptCommand extends ResultCommand {
     }
     request.mark();
     say(
-        ("Marked: the node of %s adopts the database %s. Until clients can write, "
-                + "regent adopt --undo cancels it.")
+        ("The database is marked for adoption. The node of %s adopts it %s. To cancel the"
+                + " adoption before clients can write, run regent adopt --undo.")
             .formatted(
                 settings.me().name(),
                 settings.founder().equals(settings.me())

@@ -13,7 +13,10 @@ import java.util.stream.Stream;
  * merely fully used has no pressure. No method waits for a disk. Not thread-safe.
  */
 public final class PressureGauge {
-  /** The default lease was seen to lapse with 45 runnable processes for each CPU. */
+  /**
+   * Pressure begins well below the 45 runnable processes per CPU at which the default lease
+   * expires.
+   */
   private static final int RUNNABLE_PER_CPU = 20;
 
   /** A limit applies to periods of 100 ms, so this rate means most of them. */

@@ -72,7 +72,7 @@ class ReadTallyTest {
   }
 
   @Test
-  void aReaderThatEveryServerRefusesCausesAFaultWithoutAFailedRead() {
+  void refusedConnectionsCountAsAnOutageButNotAsFailedReads() {
     assertThat(tally.unserved(1, at(50), nanos(50))).isTrue();
 
     tally.ended(at(250), nanos(250));

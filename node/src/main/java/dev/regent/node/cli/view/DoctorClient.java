@@ -28,7 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Requests every member's report, and combines the findings. */
+/**
+ * Requests every member's report, and combines the findings. An instance accumulates the results of
+ * one examination, so call {@link #examine} only once.
+ */
 final class DoctorClient {
   /**
    * The timeout of a request. A member answers within five seconds even if a check hangs, so this
@@ -105,7 +108,7 @@ final class DoctorClient {
     }
   }
 
-  /** Says whether clients could write during the last call of {@link #examine}. */
+  /** Says whether clients could write during the examination. */
   String writeAccess() {
     return new WriteAccess(views, findings).sentence();
   }
@@ -115,10 +118,7 @@ final class DoctorClient {
     return sites;
   }
 
-  /**
-   * Returns the hints (advice that indicates no problem) that the last call of {@link #examine}
-   * collected.
-   */
+  /** Returns the hints (advice that indicates no problem) of the examination. */
   List<Finding> hints() {
     return FindingText.merged(
         answers.stream().flatMap(answer -> answer.report().hints().stream()).toList());

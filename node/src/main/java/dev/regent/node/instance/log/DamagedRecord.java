@@ -30,7 +30,8 @@ public final class DamagedRecord {
   private boolean endedReceiver;
 
   /**
-   * Returns the failure that this line reports, or the damaged record if it has caused that line.
+   * Classifies a line of the log. If the server keeps rejecting the same WAL record and ending its
+   * WAL receiver, the result is that damage instead of the failure that the line itself reports.
    */
   public Optional<ProcessFailure> recordAndClassify(LogLine line) {
     if (line.isOfServer() && INVALID.matcher(line.message()).lookingAt()) {

@@ -26,7 +26,10 @@ public record ServerFiles(Host host, LocalServer cluster) {
   private static final String PLACES =
       "('config_file', 'data_directory', 'external_pid_file', 'hba_file', 'ident_file')";
 
-  /** PostgreSQL has resolved all includes here. The settings of ALTER SYSTEM stay in their file. */
+  /**
+   * Reads pg_file_settings, in which PostgreSQL has already resolved all include directives. It
+   * omits postgresql.auto.conf, because that file stays in the data directory.
+   */
   private static final String FILE_SETTINGS =
       """
       select sourcefile, name, setting from pg_file_settings

@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * An {@link UnlistedServer} whose port the member uses, and how to start it again. Its unit stays
- * enabled, but a drop-in keeps it from starting while this machine is a member.
+ * Records an {@link UnlistedServer} that setup has stopped to give its port to the member, so that
+ * an undo can start it again. Its unit stays enabled, but a drop-in keeps it from starting while
+ * this machine is a member.
  */
 public record TakenServer(Host host, Stored stored) implements FormerServer {
   private static final SetupRecord<Stored> RECORD =

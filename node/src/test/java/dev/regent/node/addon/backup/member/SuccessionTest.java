@@ -39,7 +39,7 @@ class SuccessionTest {
   }
 
   @Test
-  void theDatabaseFromBeforeAnUndoneRestoreOfAForeignBackupDoesNotTakeOver() {
+  void undoingTheRestoreOfAForeignBackupLeavesItsStanzaAlone() {
     Stanza stanza = stanza(OWNER, RESTORED);
 
     assertThat(plain(EMPTY, RESTORED).mayUpgrade(stanza)).isFalse();

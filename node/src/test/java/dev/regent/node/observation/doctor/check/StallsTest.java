@@ -56,7 +56,7 @@ class StallsTest {
   }
 
   @Test
-  void noNumberOfStallsInOneNightIsMoreThanAHint() {
+  void manyStallsInOneNightCauseOnlyAHint() {
     for (Kind kind : Kind.values()) {
       for (String time : List.of("01T22:10", "01T23:59", "02T00:01", "02T03:00")) {
         stall(kind, time, 5000);
