@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * Adapts a connected Unix-domain socket to the {@link Socket} that the JDBC driver needs, because
@@ -27,7 +28,7 @@ final class LocalSocket extends Socket {
   private static final int BUFFER = 8192;
 
   private final SocketChannel channel;
-  private final InputStream input = new Input();
+  private final InputStream input;
   private final OutputStream output = new Output();
 
   private volatile int timeoutMillis;
@@ -43,7 +44,8 @@ final class LocalSocket extends Socket {
 
   private boolean isCheckScheduled;
 
-  LocalSocket(Path file) throws IOException {
+  LocalSocket(Path file, UnaryOperator<InputStream> filter) throws IOException {
+    input = filter.apply(new Input());
     channel = SocketChannel.open(UnixDomainSocketAddress.of(file));
   }
 

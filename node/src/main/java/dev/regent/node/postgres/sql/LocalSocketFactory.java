@@ -15,6 +15,6 @@ public final class LocalSocketFactory extends DriverSocketFactory {
 
   @Override
   public Socket createSocket() throws IOException {
-    return new LocalSocket(file);
+    return new LocalSocket(file, BoundedReplies::new);
   }
 }

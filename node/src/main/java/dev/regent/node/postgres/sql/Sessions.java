@@ -35,6 +35,9 @@ import java.util.function.Supplier;
  * Opens sessions with the local server and with other members' servers. A local session connects
  * over this node's private Unix socket as a superuser, without a password. Its commits never wait
  * for standbys.
+ *
+ * <p>Every session reads through {@link BoundedReplies}. None may run a statement that can execute
+ * a client's code, such as {@code ANALYZE} or a query on a user's table.
  */
 public final class Sessions {
   public static final String APPLICATION_NAME = "regent";
@@ -191,19 +194,23 @@ public final class Sessions {
   public Session open(Duration timeout) throws SQLException {
     Properties properties = ofSuperuser(timeout);
     try {
-      Session session = asSupervisor(properties);
-      try {
-        session.ask(RESET_OTHER_SETTINGS, ResultSet::next);
-        trouble = LoginProblem.NONE;
-        return session;
-      } catch (SQLException e) {
-        session.close();
-        throw e;
-      }
+      Session session = withoutOtherSettings(asSupervisor(properties));
+      trouble = LoginProblem.NONE;
+      return session;
     } catch (SQLException e) {
       if (!isPaused()) {
         trouble = trouble.failed(e, delays);
       }
+      throw e;
+    }
+  }
+
+  private static Session withoutOtherSettings(Session session) throws SQLException {
+    try {
+      session.ask(RESET_OTHER_SETTINGS, ResultSet::next);
+      return session;
+    } catch (SQLException e) {
+      session.close();
       throw e;
     }
   }
@@ -238,7 +245,7 @@ public final class Sessions {
     Properties properties = ofSuperuser(timeout);
     properties.setProperty(DATABASE, database);
     properties.setProperty("ApplicationName", MAINTENANCE_NAME);
-    return local(supervisor, properties);
+    return withoutOtherSettings(local(supervisor, properties));
   }
 
   /** The database to which {@link #open(Duration)} connects. */
@@ -272,7 +279,8 @@ public final class Sessions {
   }
 
   private String superusersOptions() {
-    return overrides(settings.dataDirectory()) + SEARCH_PATH;
+    // An invalid setting of a database causes a warning of any length at each login.
+    return overrides(settings.dataDirectory()) + SEARCH_PATH + " -c client_min_messages=error";
   }
 
   /**
@@ -512,7 +520,14 @@ public final class Sessions {
         upstream.host().contains(":")
             ? "[" + InetAddress.getByName(upstream.host()).getHostAddress() + "]"
             : upstream.host();
-    return new Session(connection(host, upstream.port(), properties), () -> {});
+    Connection connection = connection(host, upstream.port(), properties);
+    try {
+      BoundedSocket.install(connection);
+    } catch (SQLException | IOException e) {
+      connection.close();
+      throw e;
+    }
+    return new Session(connection, () -> {});
   }
 
   /**

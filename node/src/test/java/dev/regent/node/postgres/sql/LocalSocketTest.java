@@ -32,7 +32,7 @@ class LocalSocketTest {
     Path file = folder.resolve("socket");
     server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(file));
-    socket = new LocalSocket(file);
+    socket = new LocalSocket(file, in -> in);
     peer = server.accept();
   }
 
@@ -82,7 +82,7 @@ class LocalSocketTest {
 
   private SocketChannel connectOnceMore() throws IOException {
     socket.close();
-    socket = new LocalSocket(folder.resolve("socket"));
+    socket = new LocalSocket(folder.resolve("socket"), in -> in);
     return server.accept();
   }
 
