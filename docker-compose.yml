@@ -48,10 +48,9 @@ x-data: &data
   # Shared memory for PostgreSQL's parallel workers. This is a limit; memory is used only while queries need it.
   shm_size: "${REGENT_SHARED_MEMORY:-1g}"
 
-x-log-level: &log-level "${REGENT_LOG_LEVEL:-INFO}"
 x-environment: &environment
-  REGENT_LOG_LEVEL: *log-level
   # These variables are passed through if they are set. Otherwise application.conf applies.
+  REGENT_LOG_LEVEL:
   REGENT_SYNCHRONOUS_COMMIT:
   REGENT_WITNESS_GONE_AFTER:
   REGENT_JAVA_OPTIONS:

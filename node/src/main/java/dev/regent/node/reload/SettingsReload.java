@@ -88,7 +88,7 @@ public final class SettingsReload {
    *
    * @param settings the settings at startup
    * @param checkAddOns throws a {@link SettingsException} if an add-on rejects a configuration
-   * @param setTiming receives the settings of each successful reload
+   * @param onReload receives the settings of each successful reload
    */
   public record Target(
       NodeSettings settings,
@@ -96,7 +96,7 @@ public final class SettingsReload {
       Optional<Postgres> postgres,
       Optional<RemoteWriteSwitch> remoteWrite,
       Consumer<Config> checkAddOns,
-      Consumer<NodeSettings> setTiming,
+      Consumer<NodeSettings> onReload,
       ActorRef<Event> coordinator) {}
 
   private final Target member;
@@ -247,7 +247,7 @@ public final class SettingsReload {
             .forEach(each -> pending.put(SettingKeys.POSTGRES + each.name(), each));
         applyCommitLevel(next.postgres().synchronousCommit());
       }
-      member.setTiming().accept(next);
+      member.onReload().accept(next);
       Map<String, String> shared = postgres.isPresent() ? file.shared(true) : Map.of();
       List<SettingChange> changes = compare(file, pending);
       for (String key : sources.overridden(files).keySet()) {

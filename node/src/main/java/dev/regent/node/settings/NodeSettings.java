@@ -1,5 +1,6 @@
 package dev.regent.node.settings;
 
+import dev.regent.node.runtime.LogLevel;
 import dev.regent.protocol.values.ClusterHash;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.Member.Role;
@@ -33,7 +34,8 @@ public record NodeSettings(
     Tls tls,
     Hooks hooks,
     Failover failover,
-    Repair repair)
+    Repair repair,
+    LogLevel logLevel)
     implements NodeSettingsBuilder.With {
 
   public NodeSettings {

@@ -1,12 +1,13 @@
 package dev.regent.node.settings;
 
+import dev.regent.node.runtime.LogLevel;
 import dev.regent.node.settings.syntax.ParameterValues;
 import java.util.Locale;
 import java.util.Optional;
 
 /**
- * PostgreSQL settings that Regent overrides even if an operator sets them. Setting one is not an
- * error, because the operator's value can safely be ignored.
+ * Settings that Regent or its environment overrides even if an operator sets them. Setting one is
+ * not an error, because the operator's value can safely be ignored.
  */
 public final class OverriddenSettings {
   private static final String PREFIX = "postgres.settings.";
@@ -21,6 +22,10 @@ public final class OverriddenSettings {
   public static Optional<String> by(String name, String value, Tls tls) {
     String written = value.strip().toLowerCase(Locale.ROOT);
     return switch (name.replace(PREFIX, "").toLowerCase(Locale.ROOT)) {
+      case "log-level" ->
+          LogLevel.ofEnvironment()
+              .filter(level -> !level.equalsIgnoreCase(written))
+              .map(level -> "%s=%s".formatted(LogLevel.VARIABLE, level));
       case "lc_messages" ->
           written.matches("c|c\\.utf-?8|posix")
               ? Optional.empty()

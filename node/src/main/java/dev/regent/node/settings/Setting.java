@@ -30,6 +30,7 @@ public record Setting(String key, Change change, Scope scope, SameOn sameOn) {
           new Setting("members", RESTART, MEMBERSHIP, NONE),
           new Setting("member", RESTART, MACHINE, NONE),
           new Setting("listen", RESTART, MACHINE, NONE),
+          new Setting("log-level", RELOAD, MACHINE, NONE),
           new Setting("failover", RELOAD, CLUSTER, DATA),
           new Setting("repair", RELOAD, CLUSTER, DATA),
           new Setting("replication.synchronous-commit", RELOAD, CLUSTER, DATA),
@@ -84,7 +85,7 @@ public record Setting(String key, Change change, Scope scope, SameOn sameOn) {
           new Setting("management.token-file", RESTART, MACHINE, NONE),
           new Setting("tls.enabled", RESTART, ACCESS, NONE),
           new Setting("tls.folder", RESTART, MACHINE, NONE),
-          new Setting("hooks.", RESTART, PROGRAM, NONE));
+          new Setting("hooks.", RELOAD, PROGRAM, NONE));
 
   /** What puts a new value into effect. */
   public enum Change {

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.regent.core.decision.state.Durations;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.node.disk.DataLocation;
+import dev.regent.node.runtime.LogLevel;
 import dev.regent.node.settings.NodeSettings.Fence;
 import dev.regent.node.settings.NodeSettings.Hooks;
 import dev.regent.node.settings.NodeSettings.Management;
@@ -87,6 +88,7 @@ final class SettingsDraft {
         "listen", ConfiguredMembers.HOST, ADDRESS);
     NodeSettings.Failover failover = regent.choice("failover", NodeSettings.Failover.values());
     NodeSettings.Repair repair = regent.choice("repair", NodeSettings.Repair.values());
+    LogLevel logLevel = regent.choice("log-level", LogLevel.values());
     replication = regent.section("replication");
     String synchronousCommit = replication.choice("synchronous-commit", SYNCHRONOUS_COMMITS);
     Map<String, Duration> delays = delays(replication);
@@ -135,7 +137,8 @@ final class SettingsDraft {
             tls,
             hooks,
             failover,
-            repair);
+            repair,
+            logLevel);
   }
 
   NodeSettings settings() {

@@ -55,7 +55,9 @@ final class DecisionObservers implements Coordinator.Observer {
   private final Executor thread;
   private final AsyncObserver others;
 
-  DecisionObservers(NodeSettings settings, Rules rules, ProcessServices services) {
+  DecisionObservers(NodeContext node, Rules rules) {
+    NodeSettings settings = node.settings();
+    ProcessServices services = node.services();
     this.thread = services.observerThread();
     Executor late = task -> EventLoop.later(ROUTINE_DELAY, () -> thread.execute(task));
     // A shared arbiter delays the observers, to leave the CPU to the elections of other clusters.
@@ -70,7 +72,7 @@ final class DecisionObservers implements Coordinator.Observer {
     this.history = new History(settings.me().name(), settings.witnessDirectory());
     this.changes = new ChangeRecorder(rules);
     this.waits = new WaitLog(rules);
-    Hooks.follow(history, settings.hooks());
+    Hooks.follow(history, node::currentHooks);
   }
 
   CurrentState state() {

@@ -163,7 +163,7 @@ record DoctorWiring(
             node.services().configuration(),
             () -> data.flatMap(it -> it.postgres().diagnostics().settingsProblem())));
     checks.add(appliedSettings);
-    checks.add(new HostNames(members, settings.hooks()));
+    checks.add(new HostNames(members, node::currentHooks));
     checks.add(
         new PortReachability(
             member, members, port -> data.map(it -> it.fence().portTo(port)).orElse(port)));

@@ -228,6 +228,7 @@ final class Guardian {
             next -> {
               setTiming(next, coordinator, heartbeat);
               tellModes(next, events);
+              node.observeWith(next);
             },
             events);
     ActorRef<SettingsReload.Command> settingsReload =

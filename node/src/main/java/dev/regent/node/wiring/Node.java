@@ -235,6 +235,7 @@ public final class Node {
           "no usable certificates in %s: %s"
               .formatted(settings.tls().folder(), Failures.describeRootCause(e)));
     }
+    node.observeWith(settings);
     if (hasDatabase) {
       KnownSecrets.addFiles(settings.postgres().secrets());
       checkDataDirectory(settings);
@@ -248,8 +249,7 @@ public final class Node {
     } catch (CompletionException e) {
       throw StartException.of(settings, Failures.describe(e));
     }
-    DecisionObservers observers =
-        new DecisionObservers(settings, Guardian.rules(settings), services);
+    DecisionObservers observers = new DecisionObservers(node, Guardian.rules(settings));
     CompletableFuture<Handles> started = new CompletableFuture<>();
     CompletableFuture<Effect.Exit> exit = new CompletableFuture<>();
     MemberAddOns addOns = MemberAddOns.of(node, data, observers, started);

@@ -20,11 +20,13 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
  *
  * @param settings the settings at startup
  * @param timing the current timing, including changes by {@code regent reload}
+ * @param hooks the current hooks
  */
 record NodeContext(
     NodeSettings settings,
     SettingsInForce inForce,
     AtomicReference<NodeSettings.Timing> timing,
+    AtomicReference<NodeSettings.Hooks> hooks,
     CurrentMembers currentMembers,
     ActorSystems systems,
     Optional<CredentialsFolder> credentials,
@@ -34,6 +36,20 @@ record NodeContext(
   /** Returns the settings at startup with the current timing. */
   NodeSettings settingsWithCurrentTiming() {
     return settings.withTiming(Objects.requireNonNull(timing.get()));
+  }
+
+  NodeSettings.Hooks currentHooks() {
+    return Objects.requireNonNull(hooks.get());
+  }
+
+  /**
+   * Puts the hooks and the log level into effect. A shared process has one level for all members.
+   */
+  void observeWith(NodeSettings next) {
+    hooks.set(next.hooks());
+    if (!services.isShared()) {
+      next.logLevel().apply();
+    }
   }
 
   /** Reads the certificates. Blocks. Throws if they cannot be used. */
@@ -51,6 +67,7 @@ record NodeContext(
         settings,
         new SettingsInForce(written),
         new AtomicReference<>(settings.timing()),
+        new AtomicReference<>(settings.hooks()),
         currentMembers,
         services.systems(settings.me(), tls),
         credentials,

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
+import dev.regent.node.runtime.LogLevel;
 import dev.regent.node.settings.NodeSettings.Fence;
 import dev.regent.node.settings.NodeSettings.Hooks;
 import dev.regent.node.settings.NodeSettings.Management;
@@ -133,7 +134,8 @@ class SettingsReaderTest {
                     Path.of("/var/lib/regent/witness/spare-certificates")),
                 new Hooks(Duration.ofSeconds(10), Map.of()),
                 NodeSettings.Failover.AUTOMATIC,
-                NodeSettings.Repair.AUTOMATIC));
+                NodeSettings.Repair.AUTOMATIC,
+                LogLevel.INFO));
   }
 
   @Test

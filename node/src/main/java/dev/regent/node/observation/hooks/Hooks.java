@@ -7,8 +7,9 @@ import dev.regent.node.observation.history.SerialExecutor;
 import dev.regent.node.settings.NodeSettings;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,26 +22,17 @@ public final class Hooks {
   private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
   private static final int MAX_QUEUED = 100;
 
-  private final Map<String, Hook> hooks;
-  private final Duration deadline;
+  private final Supplier<NodeSettings.Hooks> settings;
+
+  /** The executors outlive a reload, so that the events of one kind stay in order. */
+  private final Map<String, Executor> runners = new ConcurrentHashMap<>();
+
   private final History history;
 
-  private Hooks(NodeSettings.Hooks settings, History history) {
-    this.hooks =
-        settings.hooks().entrySet().stream()
-            .collect(
-                Collectors.toMap(
-                    Map.Entry::getKey, one -> new Hook(one.getValue(), runner(one.getKey()))));
-    this.deadline = settings.deadline();
+  private Hooks(Supplier<NodeSettings.Hooks> settings, History history) {
+    this.settings = settings;
     this.history = history;
   }
-
-  /**
-   * A configured hook.
-   *
-   * @param target a shell command or a URL
-   */
-  private record Hook(String target, Executor runner) {}
 
   private static Executor runner(String kind) {
     return new SerialExecutor(
@@ -52,23 +44,23 @@ public final class Hooks {
                 MAX_QUEUED));
   }
 
-  /** Runs the configured hooks for every event that is added to the history from now on. */
-  public static void follow(History history, NodeSettings.Hooks settings) {
-    if (!settings.hooks().isEmpty()) {
-      Hooks hooks = new Hooks(settings, history);
-      history.followNew(hooks::take);
-    }
+  /** Runs the hook that is in force for each event that is added to the history from now on. */
+  public static void follow(History history, Supplier<NodeSettings.Hooks> settings) {
+    history.followNew(new Hooks(settings, history)::take);
   }
 
   private boolean take(Entry entry) {
-    Hook hook = hooks.get(entry.kind());
+    NodeSettings.Hooks inForce = settings.get();
+    String hook = inForce.hooks().get(entry.kind());
     if (hook != null) {
-      hook.runner().execute(() -> run(hook.target(), entry));
+      runners
+          .computeIfAbsent(entry.kind(), Hooks::runner)
+          .execute(() -> run(hook, entry, inForce.deadline()));
     }
     return true;
   }
 
-  private void run(String hook, Entry entry) {
+  private void run(String hook, Entry entry, Duration deadline) {
     String failure =
         hook.matches("https?://.*")
             ? HttpHook.post(hook, entry.json(), deadline)

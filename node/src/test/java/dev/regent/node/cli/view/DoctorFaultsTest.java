@@ -196,7 +196,7 @@ class DoctorFaultsTest {
   @Test
   void theHostNameOfAHookIsUnknown() throws Exception {
     Hooks hooks = new Hooks(Duration.ofSeconds(1), Map.of("failover", "https://pager.invalid/"));
-    check(S, new HostNames(Statuses.currentMembers(Statuses.settings(7626)), hooks));
+    check(S, new HostNames(Statuses.currentMembers(Statuses.settings(7626)), () -> hooks));
     expect("HOST_NOT_RESOLVED s", "/etc/hosts");
   }
 

@@ -1,5 +1,6 @@
 package dev.regent.node.observation.hooks;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -16,12 +17,15 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -125,8 +129,9 @@ class HooksTest {
   void aSlowHookDoesNotDelayHooksOfOtherKinds() throws Exception {
     Hooks.follow(
         history,
-        new NodeSettings.Hooks(
-            Duration.ofSeconds(60), Map.of("failover", "sleep 50", "access", "exit 4")));
+        () ->
+            new NodeSettings.Hooks(
+                Duration.ofSeconds(60), Map.of("failover", "sleep 50", "access", "exit 4")));
     history.add(FAILOVER);
     history.add(new Change(Change.Kind.ACCESS, "clients are let in", Map.of()));
 
@@ -135,8 +140,28 @@ class HooksTest {
     assertThat(next().json()).contains("the hook for access failed: exit status 4");
   }
 
+  @Test
+  void eventsStayInOrderWhenTheirHookIsReplaced() throws Exception {
+    Path release = folder.resolve("release");
+    AtomicReference<Map<String, String>> hooks = new AtomicReference<>(Map.of());
+    Hooks.follow(
+        history, () -> new NodeSettings.Hooks(Duration.ofSeconds(60), requireNonNull(hooks.get())));
+
+    for (String hook :
+        List.of("until [ -e %s ]; do sleep 0.05; done; exit 3".formatted(release), "exit 4")) {
+      hooks.set(Map.of("failover", hook));
+      history.add(FAILOVER);
+      assertThat(history.awaitSaved(Duration.ofSeconds(30))).isTrue();
+      assertThat(next().kind()).isEqualTo("failover");
+    }
+    Files.createFile(release);
+
+    assertThat(next().json()).contains("exit status 3");
+    assertThat(next().json()).contains("exit status 4");
+  }
+
   private void follow(String kind, String hook, Duration deadline) {
-    Hooks.follow(history, new NodeSettings.Hooks(deadline, Map.of(kind, hook)));
+    Hooks.follow(history, () -> new NodeSettings.Hooks(deadline, Map.of(kind, hook)));
   }
 
   private Entry next() throws InterruptedException {

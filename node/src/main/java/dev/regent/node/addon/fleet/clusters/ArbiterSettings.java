@@ -16,6 +16,7 @@ import java.util.Optional;
 /** Reads the part of a cluster's configuration that its arbiter needs. */
 final class ArbiterSettings {
   private static final String MEMBER_KEY = "regent.member";
+  private static final String LOG_LEVEL = "regent.log-level";
   private static final String CLUSTER = "regent.cluster";
 
   /** Prefixes of the cluster-wide settings that an arbiter uses. */
@@ -55,7 +56,9 @@ final class ArbiterSettings {
                 SettingsReader.loadOther(
                     file,
                     directories.withValue(MEMBER_KEY, ConfigValueFactory.fromAnyRef(arbiter))))
-        .orElse(config);
+        .orElse(config)
+        // All clusters share the logger of the process.
+        .withValue(LOG_LEVEL, ConfigFactory.defaultReference().getValue(LOG_LEVEL));
   }
 
   /**

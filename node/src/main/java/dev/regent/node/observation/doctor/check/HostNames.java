@@ -12,17 +12,18 @@ import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Checks that this member can resolve the host names of the other members and of its hooks. */
-public record HostNames(CurrentMembers members, Hooks hooks) implements Check {
+public record HostNames(CurrentMembers members, Supplier<Hooks> hooks) implements Check {
   @Override
   public List<Finding> findings() {
     Stream<Finding> ofMembers =
         members.others().stream()
             .flatMap(other -> ofMember(other.name().name(), other.host()).stream());
     Stream<Finding> ofHooks =
-        hooks.hooks().values().stream()
+        hooks.get().hooks().values().stream()
             .filter(hook -> hook.matches("https?://.*"))
             .flatMap(hook -> host(hook).stream())
             .filter(host -> !resolves(host))

@@ -3,6 +3,7 @@ package dev.regent.node.addon.fleet.clusters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.node.runtime.LogLevel;
 import dev.regent.node.settings.SettingsException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -132,6 +133,12 @@ class ClusterFilesTest {
         "arbiter witness arbiters",
         "../escaped",
         "no");
+  }
+
+  @Test
+  void aClustersFileDoesNotSetTheLogLevelOfTheProcess() throws IOException {
+    assertThat(with("acme", 8000, "log-level = debug").settings().logLevel())
+        .isEqualTo(LogLevel.INFO);
   }
 
   /** A bundle may come from a customer, so it is untrusted. */

@@ -23,7 +23,8 @@ class HostNamesTest {
                 "start",
                 "true"));
 
-    assertThat(new HostNames(Statuses.currentMembers(Statuses.settings(7626)), hooks).findings())
+    assertThat(
+            new HostNames(Statuses.currentMembers(Statuses.settings(7626)), () -> hooks).findings())
         .extracting(Finding::problem)
         .containsExactly("the host name pager.invalid cannot be resolved");
   }
