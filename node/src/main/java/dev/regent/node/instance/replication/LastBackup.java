@@ -25,7 +25,8 @@ public record LastBackup(
 
   /**
    * Selects the time of the newest backup history file on this timeline. Files of older timelines
-   * are ignored, because a rewind copies them and resets their modification time.
+   * are ignored, because a rewind copies them and resets their modification time. Times in the
+   * future are ignored, because they would hide every later backup.
    */
   private static final String NEWER =
       """
@@ -34,7 +35,9 @@ public record LastBackup(
             then left(pg_walfile_name(pg_current_wal_lsn()), 8) end as timeline) as present
         where case when name like timeline || '%%.backup' then
             pg_read_file('pg_wal/' || name, 0, 10000, true) !~ 'LABEL: regent_clone_' end
-        having max(extract(epoch from modification)::bigint) > coalesce(%s, 0)"""
+          and modification < now() + interval '5 min'
+        having max(extract(epoch from modification)::bigint)
+          > case when %1$s < extract(epoch from now() + interval '5 min') then %1$s else 0 end"""
           .formatted(KNOWN);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);

@@ -3,6 +3,7 @@ package dev.regent.node.observation.status;
 import static dev.regent.protocol.status.ProblemCode.ARCHIVING_BEHIND;
 import static dev.regent.protocol.status.ProblemCode.ARCHIVING_FAILED;
 import static dev.regent.protocol.status.ProblemCode.BACKUP_FAILED;
+import static dev.regent.protocol.status.ProblemCode.BACKUP_IN_FUTURE;
 import static dev.regent.protocol.status.ProblemCode.BACKUP_OVERDUE;
 import static dev.regent.protocol.status.ProblemCode.BACKUP_REPOSITORY_FOREIGN;
 import static dev.regent.protocol.status.ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE;
@@ -188,7 +189,10 @@ record Causality(ClusterStatus status) {
               Set.of(BACKUP_REPOSITORY_UNAVAILABLE, BACKUP_REPOSITORY_FOREIGN),
               Scope.ANY,
               Set.of(ARCHIVING_FAILED, ARCHIVING_BEHIND, BACKUP_FAILED, BACKUP_OVERDUE)),
-          new Row(Set.of(BACKUP_FAILED, ARCHIVING_FAILED), Scope.ANY, Set.of(BACKUP_OVERDUE)));
+          new Row(
+              Set.of(BACKUP_FAILED, BACKUP_IN_FUTURE, ARCHIVING_FAILED),
+              Scope.ANY,
+              Set.of(BACKUP_OVERDUE)));
 
   /** Whether the problem is part of a failure of the members, which is more urgent than others. */
   static boolean endangersFailover(Finding finding) {

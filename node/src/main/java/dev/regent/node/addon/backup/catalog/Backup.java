@@ -64,6 +64,11 @@ public record Backup(
         tablespaceCreated);
   }
 
+  /** Whether a time in the repository is further ahead than the members' clocks normally differ. */
+  public static boolean isInFuture(Instant time, Instant now) {
+    return time.isAfter(now.plus(Duration.ofMinutes(5)));
+  }
+
   public boolean isFull() {
     return type.equals("full");
   }

@@ -7,7 +7,6 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -71,11 +70,14 @@ public record Stanza(
         .anyMatch(it -> systems.tailMap(it.archiveId(), false).containsValue(it.system()));
   }
 
-  /** Returns the most recent restore test of any backup. */
+  /**
+   * Returns the restore test of the newest tested backup. The order of the backups decides, because
+   * the time of a test may be from a wrong clock.
+   */
   public Optional<Backup.Verification> lastVerification() {
     return backups.stream()
         .flatMap(backup -> backup.verification().stream())
-        .max(Comparator.comparing(Backup.Verification::time));
+        .reduce((earlier, later) -> later);
   }
 
   /**
@@ -91,7 +93,7 @@ public record Stanza(
     return backups.stream()
         .flatMap(backup -> backup.verification().stream())
         .filter(verification -> verification.failure().isEmpty())
-        .max(Comparator.comparing(Backup.Verification::time));
+        .reduce((earlier, later) -> later);
   }
 
   /** Builds a stanza from the output of {@code pgbackrest info}, one backup at a time. */

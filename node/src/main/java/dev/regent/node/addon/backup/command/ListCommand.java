@@ -90,6 +90,9 @@ final class ListCommand extends RepositoryCommand {
         Bytes.format(backup.bytes()),
         Bytes.format(backup.storedBytes()),
         verified
+            + (Backup.isInFuture(backup.stop(), Instant.now())
+                ? ", has a time in the future (regent explain BACKUP_IN_FUTURE)"
+                : "")
             + (backup.hasPageErrors() ? ", has pages with wrong checksums" : "")
             + (catalog.canRestore(backup.stop()) ? "" : ", lacks the WAL up to its end"));
   }

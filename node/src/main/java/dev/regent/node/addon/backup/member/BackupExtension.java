@@ -41,6 +41,7 @@ import dev.regent.protocol.values.MemberId;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -161,6 +162,15 @@ public final class BackupExtension implements MemberExtension {
   public List<Check> checks() {
     return List.of(
         new IgnoredOptions(() -> repository),
+        () ->
+            watch
+                .view()
+                .flatMap(
+                    it ->
+                        BackupFindings.ofReplacedFutureBackup(
+                            it.catalog().backups(), Instant.now()))
+                .stream()
+                .toList(),
         new EditedConfiguration(settings.folder()),
         new BackupPort(member, this::servers, () -> settings.port()));
   }

@@ -43,19 +43,30 @@ final class BackupFindings {
     }
     Stanza stanza = view.get().catalog().stanza();
     return Stream.of(
-            needForNewBackup(view.get(), status).or(() -> ofArchiving(watch, now)),
+            needForNewBackup(view.get(), status, now).or(() -> ofArchiving(watch, now)),
             ofDamage(stanza).or(() -> ofOverdueTest(stanza, schedule, now)))
         .flatMap(Optional::stream)
         .toList();
   }
 
   /** Returns the problem if only a new full backup can make the present restorable. */
-  static Optional<Finding> needForNewBackup(View view, MemberStatus status) {
+  static Optional<Finding> needForNewBackup(View view, MemberStatus status, Instant now) {
     Catalog catalog = view.catalog();
     if (catalog.backups().isEmpty()) {
       return Optional.empty();
     }
     Backup newest = catalog.backups().getLast();
+    // The primary judges this, because a backup gets its times from the primary's clock.
+    if (Backup.isInFuture(newest.stop(), now)) {
+      return Optional.of(
+          Finding.warning(
+                  ProblemCode.BACKUP_IN_FUTURE,
+                  "the newest backup, %s, has a time in the future: %s"
+                      .formatted(newest.label(), Formats.time(newest.stop())),
+                  "correct this member's clock if it is wrong, then take a new backup on a data member, unless a scheduled backup is already running")
+              .withCommand("regent backup")
+              .withDetails(Map.of(BACKUP, newest.label())));
+    }
     String reason;
     if (!catalog.stanza().current().equals(Optional.of(newest.system()))) {
       reason = "it is from before an upgrade, a restore or the rollback of either";
@@ -76,11 +87,29 @@ final class BackupFindings {
             .withDetails(Map.of(BACKUP, newest.label())));
   }
 
+  /** Returns a hint about a backup with a future time, once a newer backup has replaced it. */
+  static Optional<Finding> ofReplacedFutureBackup(List<Backup> backups, Instant now) {
+    return backups.stream()
+        .filter(it -> Backup.isInFuture(it.stop(), now))
+        .filter(it -> !Backup.isInFuture(backups.getLast().stop(), now))
+        .findFirst()
+        .map(
+            it ->
+                Finding.hint(
+                    ProblemCode.BACKUP_IN_FUTURE,
+                    "backup %s has a time in the future, because a clock was wrong: %s"
+                        .formatted(it.label(), Formats.time(it.stop())),
+                    "keep the clocks synchronized; a newer backup has replaced this one, which will expire as usual"));
+  }
+
   /** Returns the label of the backup for which the primary reports {@link #needForNewBackup}. */
   static Optional<String> backupToReplace(ClusterStatus cluster) {
     return cluster.servingPrimary().stream()
         .flatMap(row -> row.findings().stream())
-        .filter(it -> it.code() == ProblemCode.BACKUP_NOT_RESTORABLE)
+        .filter(
+            it ->
+                it.code() == ProblemCode.BACKUP_NOT_RESTORABLE
+                    || it.code() == ProblemCode.BACKUP_IN_FUTURE)
         .flatMap(it -> Stream.ofNullable(it.details().get(BACKUP)))
         .findFirst();
   }

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -60,8 +59,8 @@ record BackupReport(RepositoryWatch watch, BackupProblems problems) {
     boolean isPreparing = watch.isPreparingStanza();
     boolean isNew =
         systemId(status)
-            .map(id -> ArchivedSystem.createdAt(id).plus(grace))
-            .filter(Instant.now()::isBefore)
+            .map(id -> Duration.between(ArchivedSystem.createdAt(id), Instant.now()).abs())
+            .filter(age -> age.compareTo(grace) < 0)
             .isPresent();
     boolean awaitsFirst =
         last.isEmpty() && isScheduled && (isNew || isPreparing) && problems.all().isEmpty();
@@ -86,7 +85,7 @@ record BackupReport(RepositoryWatch watch, BackupProblems problems) {
         .flatMap(view -> view.catalog().backups().stream())
         .filter(backup -> systemId(status).equals(Optional.of(backup.system().id())))
         .map(Backup::stop)
-        .max(Comparator.naturalOrder());
+        .reduce((earlier, later) -> later);
   }
 
   private static Optional<String> systemId(MemberStatus status) {

@@ -36,7 +36,7 @@ record Schedule(BackupSettings.Schedule settings) {
   /**
    * Returns the backup that is due.
    *
-   * @param needsNewBase whether the newest backup cannot be replayed to the end of the archive
+   * @param needsNewBase whether the primary reports that the newest backup must be replaced
    */
   Optional<DueBackup> backup(Stanza stanza, boolean needsNewBase, Instant now) {
     Optional<ArchivedSystem> system = stanza.current();
@@ -52,8 +52,7 @@ record Schedule(BackupSettings.Schedule settings) {
     Backup newest = backups.getLast();
     if (needsNewBase) {
       return Optional.of(
-          new DueBackup(
-              "full", false, "the WAL after the newest backup cannot be replayed up to now"));
+          new DueBackup("full", false, "the newest backup cannot restore the present"));
     }
     if (!newest.stop().isBefore(lastSlot(interval, now))) {
       return Optional.empty();
@@ -64,7 +63,11 @@ record Schedule(BackupSettings.Schedule settings) {
     // After a failed restore test, the older full backups no longer count as a base.
     Optional<Instant> failedAt = stanza.unresolvedFailure().map(Backup.Verification::time);
     Instant baseSince = failedAt.filter(fullSince::isBefore).orElse(fullSince);
-    boolean hasBase = backups.stream().anyMatch(it -> it.isFull() && it.start().isAfter(baseSince));
+    boolean hasBase =
+        backups.reversed().stream()
+            .filter(Backup::isFull)
+            .limit(1)
+            .anyMatch(it -> it.start().isAfter(baseSince) && !Backup.isInFuture(it.start(), now));
     return Optional.of(
         new DueBackup(hasBase ? "diff" : "full", failedAt.isEmpty(), "it is scheduled"));
   }
@@ -82,6 +85,7 @@ record Schedule(BackupSettings.Schedule settings) {
     return stanza
         .lastVerification()
         .filter(last -> systemIsTested && last.time().isAfter(since))
+        .filter(last -> !Backup.isInFuture(last.time(), now))
         .map(last -> last.failure().isPresent() && newest.verification().isEmpty())
         .orElse(true);
   }

@@ -73,6 +73,9 @@ final class ScheduledWork {
 
   private Optional<Instant> dueSince = Optional.empty();
 
+  /** The monotonic time of {@link #dueSince}. */
+  private long dueSinceNanos;
+
   ScheduledWork(MemberContext member, RepositoryWatch watch, BackupProblems problems) {
     this.member = member;
     this.watch = watch;
@@ -99,7 +102,10 @@ final class ScheduledWork {
       problems.clear(Activity.EXPIRY);
     }
     if (dueBackup(repository, view.get()).isPresent()) {
-      dueSince = dueSince.or(() -> Optional.of(Instant.now()));
+      if (dueSince.isEmpty()) {
+        dueSince = Optional.of(Instant.now());
+        dueSinceNanos = System.nanoTime();
+      }
       if (backups.mayTry() && waiting.mayTry()) {
         backUpIfChosen(repository);
       }
@@ -138,13 +144,15 @@ final class ScheduledWork {
         newBases.postpone();
       }
       waiting.reset();
+      // If this member's clock is ahead of the primary's, the next backup is due at once.
+      backups.postpone();
       if (due.get().expires()) {
         expireAfter(repository, backup);
       }
       var unused = current(repository);
     } catch (IOException e) {
       backups.postpone();
-      problem(e, dueSince.orElseThrow(), Instant.now(), repository.settings().schedule())
+      problem(e, dueSince.orElseThrow(), dueFor(), repository.settings().schedule())
           .ifPresentOrElse(
               finding -> {
                 LOG.warn("{}", finding.problem());
@@ -178,7 +186,7 @@ final class ScheduledWork {
   }
 
   private Duration dueFor() {
-    return Duration.between(dueSince.orElseThrow(), Instant.now());
+    return Duration.ofNanos(System.nanoTime() - dueSinceNanos);
   }
 
   /**
@@ -186,8 +194,7 @@ final class ScheduledWork {
    * backup or for the restart that turns on {@code archive_mode}.
    */
   static Optional<Finding> problem(
-      IOException failure, Instant dueSince, Instant now, BackupSettings.Schedule schedule) {
-    Duration dueFor = Duration.between(dueSince, now);
+      IOException failure, Instant dueSince, Duration dueFor, BackupSettings.Schedule schedule) {
     if (Kind.LOCKED.matches(failure)) {
       return schedule
           .allowedDelay()
@@ -276,7 +283,7 @@ final class ScheduledWork {
     MemberStatus status = member.status();
     List<Backup> all = view.catalog().backups();
     return status.role().equals("primary")
-        ? BackupFindings.needForNewBackup(view, status).isPresent()
+        ? BackupFindings.needForNewBackup(view, status, Instant.now()).isPresent()
         : !all.isEmpty() && toReplace.equals(Optional.of(all.getLast().label()));
   }
 

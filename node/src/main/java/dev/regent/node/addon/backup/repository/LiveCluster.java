@@ -156,13 +156,15 @@ public final class LiveCluster {
     try {
       copy(arguments, "UTC", progress);
     } catch (BackupException e) {
-      Optional<String> zone = LabelZone.after(e, Instant.now());
+      Optional<Duration> offset = LabelZone.offsetAfter(e);
       // After a promotion, pg_control names the old timeline until the next checkpoint. The failed
       // attempt has performed that checkpoint.
-      if (zone.isEmpty() && !Kind.TIMELINE_MISMATCH.matches(e)) {
+      if (offset.isEmpty() && !Kind.TIMELINE_MISMATCH.matches(e)) {
         throw e;
       }
-      copy(arguments, zone.orElse("UTC"), progress);
+      try (Scratch scratch = new Scratch(repository.settings().folder())) {
+        copy(arguments, LabelZone.write(offset.orElse(Duration.ZERO), scratch.path), progress);
+      }
     }
     Backup backup = repository.stanza().backups().getLast();
     // A time counts as restorable only if the archive has a WAL record with that time or a later

@@ -48,7 +48,10 @@ public record PrimaryTask(String id, String kind, boolean expires, String argume
   private static final Duration DEADLINE = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** How long the requests may time out, because the backup may overload the primary. */
+  /**
+   * How long a task is awaited while every request to the primary times out. A backup can overload
+   * the primary, so a single timeout does not end the wait.
+   */
   private static final Duration SILENCE = Duration.ofMinutes(2);
 
   /**

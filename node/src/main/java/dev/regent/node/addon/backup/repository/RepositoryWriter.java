@@ -13,6 +13,7 @@ import dev.regent.protocol.text.PlainText;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
  */
 public record RepositoryWriter(Repository repository, Supplier<Optional<ClusterStatus>> cluster) {
   private static final int MAX_ANNOTATION = 500;
+  private static final String RETENTION = "repo1-retention-full";
 
   /** pgBackRest expires no WAL until there are this many full backups. */
   private static final String KEEP_ALL_WAL = "--repo1-retention-archive=9999999";
@@ -43,16 +45,29 @@ public record RepositoryWriter(Repository repository, Supplier<Optional<ClusterS
       return;
     }
     Catalog catalog = repository.catalog(repository.stanza());
-    Duration retention = Duration.ofDays(repository.settings().retentionDays());
+    BackupSettings settings = repository.settings();
+    Instant now = Instant.now();
+    boolean isByTime = settings.option(RETENTION + "-type").orElse("time").equals("time");
+    long configured =
+        settings
+            .option(RETENTION)
+            .filter(it -> isByTime && it.matches("\\d{1,7}"))
+            .map(Integer::parseInt)
+            .orElse(settings.retentionDays());
+    long days =
+        new RecoveryWindow(catalog.backups(), settings.schedule().interval()).days(configured, now);
     if (catalog.stanza().unresolvedFailure().isPresent()) {
       progress.accept(
           "No older backup was deleted, because the last restore test failed. Run regent backup"
               + " verify to test the new backup.");
-    } else if (!catalog.needsExpiringBackup(Instant.now().minus(retention))) {
-      List<String> arguments =
-          catalog.stanza().hasBackupAcrossArchives()
-              ? List.of("expire", KEEP_ALL_WAL)
-              : List.of("expire");
+    } else if (!catalog.needsExpiringBackup(now.minus(Duration.ofDays(days)))) {
+      List<String> arguments = new ArrayList<>(List.of("expire"));
+      if (isByTime) {
+        arguments.add("--%s=%d".formatted(RETENTION, days));
+      }
+      if (catalog.stanza().hasBackupAcrossArchives()) {
+        arguments.add(KEEP_ALL_WAL);
+      }
       try {
         repository.pgBackRest().copy(arguments, percent -> {}, () -> {});
       } catch (BackupException e) {

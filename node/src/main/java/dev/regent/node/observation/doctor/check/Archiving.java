@@ -36,6 +36,7 @@ public record Archiving(
    */
   private static final int MAX_WAITING_SEGMENTS = 32;
 
+  private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
   private static final int MAX_READ_BYTES = 65_536;
   private static final int MAX_OUTPUT_LENGTH = 1000;
 
@@ -115,6 +116,14 @@ public record Archiving(
   private static Optional<Finding> backup(Archive archive, Duration overdue) {
     Optional<Instant> last = archive.backup();
     Duration limit = archive.overdue().orElse(overdue);
+    if (last.filter(Instant.now().plus(CLOCK_TOLERANCE)::isBefore).isPresent()) {
+      return Optional.of(
+          Finding.warning(
+              ProblemCode.BACKUP_OVERDUE,
+              "the age of the last backup is unknown, because its time is in the future: "
+                  + last.get(),
+              "correct this member's clock if it is wrong, then run regent backup or take a base backup with your own tool"));
+    }
     return archive.awaitsBackup()
             || last.filter(ended -> ended.plus(limit).isAfter(Instant.now())).isPresent()
         ? Optional.empty()

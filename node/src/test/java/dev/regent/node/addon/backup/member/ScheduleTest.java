@@ -165,9 +165,34 @@ class ScheduleTest {
         .isPresent();
   }
 
+  @Test
+  void aFullBackupWithAFutureTimeIsNoBaseAndItsTestDoesNotPostponeTheNext() {
+    Stanza stanza =
+        stanza(SYSTEM, backup("full", "31T01:05", "ok"), backup("diff", "01T01:05", ""));
+
+    assertThat(due(stanza, "02T01:00")).isEqualTo("full, expires");
+    assertThat(DAILY.isVerificationDue(stanza, at("01T02:00"))).isTrue();
+    assertThat(
+            BackupFindings.ofReplacedFutureBackup(stanza.backups(), at("01T02:00"))
+                .map(Finding::code))
+        .contains(ProblemCode.BACKUP_IN_FUTURE);
+  }
+
+  @Test
+  void aTestWithAFutureTimeDoesNotHideTheResultOfALaterOne() {
+    assertThat(
+            stanza(SYSTEM, backup("full", "31T01:05", "ok"), backup("full", "01T01:05", "damaged"))
+                .unresolvedFailure())
+        .isPresent();
+    assertThat(
+            stanza(SYSTEM, backup("full", "31T01:05", "damaged"), backup("full", "01T01:05", "ok"))
+                .unresolvedFailure())
+        .isEmpty();
+  }
+
   private static Optional<Finding> problem(IOException failure, Duration dueFor) {
     Instant due = at("01T01:00");
-    return ScheduledWork.problem(failure, due, due.plus(dueFor), DAILY.settings());
+    return ScheduledWork.problem(failure, due, dueFor, DAILY.settings());
   }
 
   private static List<String> takers(ClusterStatus status, boolean hasTls, int dueSeconds) {

@@ -15,7 +15,10 @@ import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalTime;
+import java.time.Year;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,6 +136,25 @@ class BackupFaultsIT {
           .copy(List.of("backup"), percent -> {}, () -> {});
 
       assertThat(one.backUp()).isEqualTo(one.repository.stanza().backups().get(1));
+    }
+  }
+
+  @Test
+  void aLabelFromAClockThatWasYearsAheadBlocksNoKindOfBackup() throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+      one.repository
+          .pgBackRest()
+          .with("TZ", LabelZone.write(Duration.ofDays(3650), one.repository.settings().folder()))
+          .copy(List.of("backup"), percent -> {}, () -> {});
+      assertThat(one.repository.stanza().backups().getFirst().label())
+          .isGreaterThan(Integer.toString(Year.now(ZoneOffset.UTC).getValue() + 9));
+
+      for (String type : List.of("diff", "full", "incr")) {
+        Instant before = Instant.now();
+        Backup backup = LiveCluster.onPrimary(one.repository).backUp(type, line -> {});
+        assertThat(backup.type()).isEqualTo(type);
+        assertThat(backup.stop()).isBetween(before, Instant.now());
+      }
     }
   }
 

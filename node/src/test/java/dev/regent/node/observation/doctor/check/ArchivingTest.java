@@ -37,6 +37,14 @@ class ArchivingTest {
   }
 
   @Test
+  void aBackupWithAFutureTimeDoesNotCountAsRecent() {
+    assertThat(problems(Wal.archived(false, 3, Instant.now().plus(Duration.ofDays(30)), true)))
+        .singleElement()
+        .asString()
+        .contains("in the future");
+  }
+
+  @Test
   void withoutABackupTheArchiveIsOfNoUse() {
     assertThat(problems(Wal.archived(false, 3, Instant.EPOCH, true)))
         .containsExactly("archiving is enabled, but there is no backup");
