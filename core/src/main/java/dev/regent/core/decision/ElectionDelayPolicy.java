@@ -9,10 +9,8 @@ import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.Rules;
-import dev.regent.core.decision.state.ServerFault;
 import dev.regent.core.decision.state.VoteRound;
 import dev.regent.core.decision.state.WitnessKnowledge;
-import dev.regent.core.values.Health;
 import dev.regent.protocol.status.WaitReason;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
@@ -32,8 +30,6 @@ public final class ElectionDelayPolicy {
   private ElectionDelayPolicy() {}
 
   private static final Duration LONGEST_YIELD = Duration.ofSeconds(15);
-  private static final Duration FIRST_POLL_TIMEOUT = Duration.ofMillis(500);
-  private static final Duration FAILING_LOGINS_YIELD = Duration.ofMinutes(1);
 
   /** Notes whether the last event has revealed that another member is requesting votes. */
   static void learn(Facts before, DecisionContext context) {
@@ -70,7 +66,6 @@ public final class ElectionDelayPolicy {
     all.addAll(CandidatePriorityPolicy.delays(phase, state, context));
     SnapshotPolicy.delay(phase, state, context).ifPresent(all::add);
     forFirstPoll(phase, state, context).ifPresent(all::add);
-    forFailingLogins(phase, state, context).ifPresent(all::add);
     if (facts.failover().awaitsCommand()) {
       String subject = "regent failover, because failover is manual";
       all.add(
@@ -94,7 +89,8 @@ public final class ElectionDelayPolicy {
 
   /**
    * A restarted primary keeps its in-sync set only if it knows that it has no subscription (S4),
-   * which the first poll after the start shows.
+   * which the first poll after the start shows. If that poll gets no answer, the probes need time
+   * to tell failing logins (S20) from a locked catalog, which only a promotion releases.
    */
   private static Optional<Delay> forFirstPoll(
       Standby phase, ClusterState state, DecisionContext context) {
@@ -105,26 +101,7 @@ public final class ElectionDelayPolicy {
     }
     return Optional.of(
         Delay.of(WaitReason.POSTGRES_START, context.me(), "PostgreSQL to answer", phase.since())
-            .endingAt(phase.since().plus(FIRST_POLL_TIMEOUT)));
-  }
-
-  /**
-   * A restarted primary that rejects all logins lets an in-sync standby go first. It would begin
-   * its epoch alone (S4), and no standby could then join it or replace it.
-   */
-  private static Optional<Delay> forFailingLogins(
-      Standby phase, ClusterState state, DecisionContext context) {
-    ServerFault fault = context.facts().health().fault();
-    if (!fault.affects(Health.Extent.SERVER)
-        || !state.primary().equals(context.me())
-        || state.inSync().isEmpty()) {
-      return Optional.empty();
-    }
-    MemberId standby = state.inSync().members().getFirst();
-    String subject = standby + " to take over, because its own logins fail";
-    return Optional.of(
-        Delay.of(WaitReason.OTHER_CANDIDATE, standby, subject, phase.since())
-            .lasting(FAILING_LOGINS_YIELD));
+            .lasting(context.rules().timing().unresponsive().dividedBy(2)));
   }
 
   /**

@@ -155,7 +155,8 @@ final class ForcedPromotionPolicy {
     on.removeAll(off);
     boolean unfit =
         SnapshotPolicy.problem(context.rules(), context.facts()).isPresent()
-            || context.facts().health().fault().hasLostRows();
+            || context.facts().health().fault().hasLostRows()
+            || FailingLoginsPolicy.preventsElection(last, context);
     long holders = last.inSync().members().stream().filter(on::contains).count();
     // Such a standby is not a candidate, but it still detaches for another in-sync standby.
     boolean withoutCandidate = unfit && holders == 1 && context.facts().isNamedIn(last);

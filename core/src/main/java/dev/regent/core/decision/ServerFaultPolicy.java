@@ -141,6 +141,12 @@ final class ServerFaultPolicy {
       return Step.RESTARTING;
     }
     Optional<Step> obstacle = comparison(inSync, fault);
+    if (obstacle.equals(Optional.of(Step.COMPARING))
+        && FailingLoginsPolicy.servesNoClient(phase, context)
+        && fault.mayRestartFixLogins()
+        && isOverdue(context)) {
+      return Step.RESTARTING;
+    }
     if (obstacle.isPresent()) {
       return obstacle.get();
     }

@@ -6,7 +6,6 @@ import dev.regent.core.decision.primary.InSyncPolicy;
 import dev.regent.core.decision.primary.MembershipPolicy;
 import dev.regent.core.decision.primary.VoterPolicy;
 import dev.regent.core.decision.state.ClusterStateUpdate;
-import dev.regent.core.decision.state.DatabaseHealth;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
@@ -165,15 +164,12 @@ final class ServingPolicy {
         && replication.again().filter(then -> !context.now().isBefore(then)).isPresent()) {
       return setSyncStandbys(phase, replication.pending().get(), context);
     }
-    DatabaseHealth health = context.facts().health();
     boolean busy =
         phase.isChanging()
             || replication.pending().isPresent()
             // Nothing is known about the standbys while PostgreSQL does not answer.
-            || health.since().isPresent()
-            || health
-                .fault()
-                .holdsInSyncSet(context.rules().timing().unresponsive(), context.now());
+            || context.facts().health().since().isPresent()
+            || FailingLoginsPolicy.keepsInSyncSet(phase, context);
     if (busy) {
       return phase;
     }

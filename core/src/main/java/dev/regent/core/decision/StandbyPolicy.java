@@ -66,6 +66,9 @@ public final class StandbyPolicy {
     if (!isSuspected(state, phase, context)) {
       return follow(phase, state, context);
     }
+    if (FailingLoginsPolicy.needsRestart(phase, state, context)) {
+      return stopPostgres(phase, context);
+    }
     return mayBeCandidate(phase, state, context)
         ? becomeCandidate(phase, state, context)
         : awaitSuccessor(phase, state, context);
@@ -101,8 +104,10 @@ public final class StandbyPolicy {
     boolean recorded =
         context.facts().isNamedIn(clusterState) || OldPrimary.hasSentAllWal(clusterState, context);
     boolean free = !clusterState.paused() || phase.isCandidacyRequested(context.now());
-    boolean isComplete = !context.facts().health().fault().hasLostRows(); // S20
-    return ready && isComplete && (PrimaryCopy.isHere(clusterState, context) || (recorded && free));
+    boolean canServe = // S20
+        !context.facts().health().fault().hasLostRows()
+            && !FailingLoginsPolicy.preventsElection(clusterState, context);
+    return ready && canServe && (PrimaryCopy.isHere(clusterState, context) || (recorded && free));
   }
 
   /** Requests votes as soon as no delay is left. */

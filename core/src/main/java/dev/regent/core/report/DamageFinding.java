@@ -1,12 +1,17 @@
 package dev.regent.core.report;
 
+import dev.regent.core.decision.FailingLoginsPolicy;
+import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Rules;
 import dev.regent.core.decision.state.ServerFault;
 import dev.regent.core.decision.state.ServerFault.Verdict;
+import dev.regent.core.values.Health;
 import dev.regent.core.values.PostgresMessage;
 import dev.regent.protocol.status.ClusterStatus.Tone;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.MemberId;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +22,10 @@ import java.util.stream.Stream;
 final class DamageFinding {
   private DamageFinding() {}
 
-  static Finding of(ServerFault fault, Rules rules, Optional<MemberId> primary, boolean isPrimary) {
+  static Finding of(Phase phase, DecisionContext context) {
+    ServerFault fault = context.facts().health().fault();
+    Rules rules = context.rules();
+    boolean isPrimary = phase instanceof Phase.Serving;
     List<MemberId> others = rules.data().stream().filter(it -> !it.equals(rules.me())).toList();
     String meaning =
         Stream.concat(
@@ -27,7 +35,7 @@ final class DamageFinding {
     String remedy =
         PostgresMessage.SHARED_MEMORY_DELETED.isIn(fault.reason())
             ? "a program has deleted PostgreSQL's files in /dev/shm: set RemoveIPC=no in /etc/systemd/logind.conf, and exclude them from cleanup jobs"
-            : remedy(fault, rules.me(), others, primary, isPrimary);
+            : remedy(fault, others, phase, context);
     return Finding.of(
         ProblemCode.POSTGRES_DAMAGED,
         Tone.WARNING,
@@ -69,11 +77,16 @@ final class DamageFinding {
   }
 
   private static String remedy(
-      ServerFault fault,
-      MemberId me,
-      List<MemberId> others,
-      Optional<MemberId> primary,
-      boolean isPrimary) {
+      ServerFault fault, List<MemberId> others, Phase phase, DecisionContext context) {
+    MemberId me = context.me();
+    Optional<ClusterState> known = context.facts().clusterState();
+    boolean hasPrimary = phase instanceof Phase.Serving || known.filter(context::hears).isPresent();
+    if (!hasPrimary
+        && known.filter(it -> FailingLoginsPolicy.preventsElection(it, context)).isPresent()) {
+      return ("start the other data members, because %s is not elected while its logins fail. If"
+              + " they are lost, run regent explain %s")
+          .formatted(me, ProblemCode.POSTGRES_DAMAGED);
+    }
     if (!fault.isOfData()) {
       return "correct this on %s, then run regent restart".formatted(me);
     }
@@ -85,15 +98,8 @@ final class DamageFinding {
             .collect(Collectors.joining(" and ", "check the disk of ", ""));
     List<MemberId> intact =
         others.stream().filter(it -> fault.verdictOf(it) == Verdict.INTACT).toList();
-    if (!intact.isEmpty()) {
-      String switchover =
-          "regent switchover" + (intact.equals(others) ? "" : " --to " + intact.getFirst());
-      // A clone copies the primary, so an intact member must have that role first.
-      boolean needsSwitchover =
-          primary.filter(others::contains).filter(it -> !intact.contains(it)).isPresent();
-      String reinit = (needsSwitchover ? switchover + ", and then " : "") + "regent reinit " + me;
-      return "%s. To repair this member yourself, run %s"
-          .formatted(disks, isPrimary ? switchover : reinit);
+    if (!intact.isEmpty() && hasPrimary) {
+      return disks + ". " + manualRepair(intact, others, phase, context);
     }
     if (fault.hasLostRows()) {
       return ("%s, and start the other data members. If none has an intact copy, stop them and run"
@@ -104,5 +110,57 @@ final class DamageFinding {
         ? disks
             + ". No member has an intact copy, except perhaps in data that it has set aside: rebuild a damaged index with REINDEX, or run regent restore"
         : disks + ", and run regent explain " + ProblemCode.POSTGRES_DAMAGED;
+  }
+
+  /** Names only commands that the cluster accepts in its present state. */
+  private static String manualRepair(
+      List<MemberId> intact, List<MemberId> others, Phase phase, DecisionContext context) {
+    MemberId me = context.me();
+    ClusterState known = context.facts().clusterState().orElseThrow();
+    String run =
+        "To repair this member yourself, run " + (known.paused() ? "regent resume, and then " : "");
+    List<MemberId> inSync = intact.stream().filter(known.inSync().members()::contains).toList();
+    List<MemberId> ready = inSync.stream().filter(it -> isStreaming(it, phase)).toList();
+    boolean needsSwitchover = !intact.contains(known.primary());
+    if (needsSwitchover && ready.isEmpty()) {
+      return withoutSuccessor((inSync.isEmpty() ? intact : inSync).getFirst(), known, context);
+    }
+    String switchover =
+        "regent switchover"
+            + (ready.equals(others) || !needsSwitchover ? "" : " --to " + ready.getFirst());
+    if (phase instanceof Phase.Serving) {
+      return run + switchover;
+    }
+    // A clone copies the primary, so an intact member must have that role first.
+    if (needsSwitchover) {
+      return run + switchover + ", and then regent reinit " + me;
+    }
+    if (!known.inSync().members().equals(List.of(me))) {
+      return run + "regent reinit " + me;
+    }
+    return run
+        + (context.rules().commits().strict()
+            ? "regent config set replication.strict false, and then "
+            : "")
+        + "regent reinit %s --force".formatted(me);
+  }
+
+  /** Only the primary sees the standbys' connections. */
+  private static boolean isStreaming(MemberId member, Phase phase) {
+    return !(phase instanceof Phase.Primary primary)
+        || primary.replication().standbys().streaming(member).isPresent();
+  }
+
+  private static String withoutSuccessor(
+      MemberId intact, ClusterState known, DecisionContext context) {
+    if (!known.primary().equals(context.me())
+        || !context.facts().health().fault().affects(Health.Extent.SERVER)) {
+      return "A switchover is possible as soon as %s is in sync".formatted(intact);
+    }
+    return known.inSync().members().contains(intact)
+        ? "To let %s be elected, stop Regent on %s".formatted(intact, context.me())
+        : ("%s is not in sync, and cannot stream while logins fail. Restore the damaged file; or"
+                + " stop Regent on %s, and then run regent promote --accept-data-loss %1$s")
+            .formatted(intact, context.me());
   }
 }

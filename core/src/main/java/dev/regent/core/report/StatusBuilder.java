@@ -5,6 +5,7 @@ import dev.regent.core.decision.SiteRestartPolicy;
 import dev.regent.core.decision.SnapshotPolicy;
 import dev.regent.core.decision.primary.PrimaryCopy;
 import dev.regent.core.decision.state.ClientAccess;
+import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Facts;
 import dev.regent.core.decision.state.Moment;
 import dev.regent.core.decision.state.Phase;
@@ -101,10 +102,9 @@ public final class StatusBuilder {
             .map(
                 it ->
                     DamageFinding.of(
-                        facts.health().fault(),
-                        rules.of(facts.clusterState()),
-                        facts.clusterState().map(ClusterState::primary),
-                        state.phase() instanceof Phase.Serving));
+                        state.phase(),
+                        new DecisionContext(
+                            rules.of(facts.clusterState()).with(facts.commits()), facts, now)));
     return status.withFindings(
         Stream.concat(finding(rules, state, now).stream(), fault.stream()).toList());
   }

@@ -1,6 +1,7 @@
 package dev.regent.core.report;
 
 import dev.regent.core.decision.ElectionDelayPolicy;
+import dev.regent.core.decision.FailingLoginsPolicy;
 import dev.regent.core.decision.StandbyPolicy;
 import dev.regent.core.decision.state.DecisionContext;
 import dev.regent.core.decision.state.Delay;
@@ -144,6 +145,12 @@ final class Waits {
           .max(
               Comparator.comparing((Delay it) -> it.until().isEmpty())
                   .thenComparing(it -> it.until().orElse(now).since(now)));
+    }
+    if (FailingLoginsPolicy.preventsElection(state, context) && !state.paused()) {
+      MemberId other =
+          state.primary().equals(me) ? state.inSync().members().getFirst() : state.primary();
+      String subject = other + " to take over, because its own logins fail";
+      return Optional.of(Delay.of(WaitReason.ELIGIBLE_MEMBER, other, subject, since));
     }
     return Optional.of(
         state.paused()

@@ -83,7 +83,7 @@ class DemotionPolicyTest {
   void s14AResignedPrimaryLeavesItsEpochAndBecomesACandidateInAHigherOne() {
     TestNode node = primary(PAIR).on(EXITED).on(STOPPED).on(TestNode.resigned(PAIR, CRASH));
     node.answered(MASTER, new Answer.ResignationRecorded(epoch(1)));
-    node.on(new Event.Started(at(2, "0/6000000")));
+    node.on(new Event.Started(at(2, "0/6000000")), Fixtures.replayed(at(2, "0/6000000"), true));
     node.passes(LEASE);
     assertThat(node.effects(Effect.SendHeartbeats.class)).isEmpty();
     node.passes(Fixtures.TICK);

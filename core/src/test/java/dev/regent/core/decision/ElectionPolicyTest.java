@@ -387,7 +387,7 @@ class ElectionPolicyTest {
     node.knows(Fixtures.standbySees(node.state().facts().data().position(), false));
     assertThat(node.on(new Event.Ticked()).phase()).isInstanceOf(Standby.class);
 
-    node.later(Duration.ofMillis(500)).electedIn(2, ARBITER, PAIR);
+    node.later(Fixtures.UNRESPONSIVE.dividedBy(2)).electedIn(2, ARBITER, PAIR);
     assertThat(node.phase(Promoting.class).clusterState().inSync()).isEqualTo(NOBODY);
   }
 

@@ -482,7 +482,7 @@ class HandoverPolicyTest {
     node.on(TestNode.resigned(PAIR, toSlave())).answered(MASTER, done());
     node.passes(Duration.ofSeconds(20).plus(Fixtures.TICK));
     assertThat(node.effects()).contains(new Effect.Start());
-    node.on(new Event.Started(END)).passes(Duration.ofSeconds(4));
+    node.on(new Event.Started(END), Fixtures.replayed(END, true)).passes(Duration.ofSeconds(4));
     assertThat(node.phase()).isInstanceOf(Phase.Candidate.class);
   }
 

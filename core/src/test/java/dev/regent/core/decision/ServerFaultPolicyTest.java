@@ -120,15 +120,52 @@ class ServerFaultPolicyTest {
   }
 
   @Test
-  void aRestartedPrimaryThatRejectsLoginsLetsItsStandbyGoFirst() {
-    TestNode node = TestNode.restarted(Fixtures.pair(MASTER), REDUNDANT).knows(NO_LOGINS);
-    assertThat(node.passes(Duration.ofSeconds(50), NO_LOGINS).phase())
+  void s20ARestartedPrimaryThatRejectsLoginsWaitsForItsStandby() {
+    TestNode node =
+        TestNode.restarted(Fixtures.pair(MASTER), REDUNDANT)
+            .knows(NO_LOGINS, new Event.Started(at(2, "0/6000000")));
+    assertThat(node.on(NO_LOGINS).later(Duration.ofDays(1)).on(NO_LOGINS).phase())
         .isInstanceOf(Phase.Standby.class);
-    assertThat(node.later(Duration.ofSeconds(11)).on(NO_LOGINS).phase())
+    assertThat(status(node).waitingFor().orElseThrow().text())
+        .isEqualTo("pg-master waits for pg-slave to take over, because its own logins fail");
+    assertThat(finding(node).remedy()).startsWith("start the other data members");
+    assertThat(node.on(new Event.Probed(new Health.Well())).phase())
         .isInstanceOf(Phase.Candidate.class);
 
     TestNode alone = TestNode.restarted(Fixtures.pair(MASTER), ALONE).on(NO_LOGINS);
     assertThat(alone.phase()).isInstanceOf(Phase.Candidate.class);
+  }
+
+  @Test
+  void s20APrimaryThatRejectsLoginsKeepsAnAbsentStandbyInSyncAndRestartsOnce() {
+    Event withoutStandby = Fixtures.primarySees("0/6000000");
+    TestNode node = primary(REDUNDANT).on(NO_LOGINS).passes(TIMEOUT, withoutStandby, NO_LOGINS);
+    assertThat(node.passes(Fixtures.TICK, NO_LOGINS).phase(Phase.Demoting.class).alone()).isFalse();
+
+    TestNode paused = primary(REDUNDANT.withPaused(true)).on(NO_LOGINS);
+    paused.passes(TIMEOUT.multipliedBy(5), withoutStandby, NO_LOGINS);
+    assertThat(paused.phase(Phase.Primary.class).update()).isEmpty();
+  }
+
+  @Test
+  void s20AStandbyThatRejectsLoginsRestartsInsteadOfRequestingVotes() {
+    TestNode node = standby().on(NO_LOGINS, new Event.GossipObserved(Set.of(MASTER)));
+    node.later(HALF.plusSeconds(1)).on(NO_LOGINS);
+    assertThat(node.effects()).contains(new Effect.Stop());
+    assertThat(node.phase()).isInstanceOf(Phase.Standby.class);
+  }
+
+  @Test
+  void theStatusAdvisesNoSwitchoverToAStandbyThatIsNotInSync() {
+    TestNode node = primary(ALONE).on(NO_LOGINS).answered(SLAVE, reported(standby()));
+    assertThat(finding(node).meaning()).startsWith("pg-slave has an intact copy");
+    assertThat(finding(node).remedy())
+        .doesNotContain("switchover")
+        .endsWith(
+            "stop Regent on pg-master, and then run regent promote --accept-data-loss pg-slave");
+
+    node = primary(ALONE).on(fault(Extent.FILE)).answered(SLAVE, reported(standby()));
+    assertThat(finding(node).remedy()).endsWith("as soon as pg-slave is in sync");
   }
 
   @Test
@@ -235,7 +272,9 @@ class ServerFaultPolicyTest {
   @Test
   void s20TheAdviceNeverClonesADamagedPrimary() {
     TestNode node =
-        TestNode.standby(Fixtures.trio(SLAVE, 1), REDUNDANT)
+        TestNode.standby(
+                Fixtures.trio(SLAVE, 1),
+                REDUNDANT.withInSync(Fixtures.set(1, SLAVES, Fixtures.THIRDS)))
             .passes(HALF, HEARTBEAT, STREAM, fault(Extent.FILE));
     node.answered(MASTER, reported(primary(REDUNDANT).on(fault(Extent.FILE))));
     node.answered(Fixtures.THIRD, reported(standby()));

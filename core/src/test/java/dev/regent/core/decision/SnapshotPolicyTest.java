@@ -58,7 +58,7 @@ class SnapshotPolicyTest {
             .on(
                 TestNode.witnessed(state),
                 new Event.DirectoryFound(Fixtures.directory(Fixtures.copyOf(me))));
-    return node.on(new Event.Started(end));
+    return node.on(new Event.Started(end)).knows(Fixtures.replayed(end, true));
   }
 
   private static Event reports(MemberId member, Optional<Position> end) {
@@ -200,7 +200,8 @@ class SnapshotPolicyTest {
                 new Event.DirectoryFound(Fixtures.directory(Fixtures.MASTERS)),
                 new Event.ReplicationSeen(
                     new ReplicationView(true, 2, OLD.lsn(), List.of(), false, Lsn.ZERO, OLD.lsn())),
-                new Event.Started(NEW));
+                new Event.Started(NEW),
+                Fixtures.replayed(NEW, true));
     assertThat(becomesCandidate(node, Duration.ofMillis(1100))).isTrue();
   }
 

@@ -154,6 +154,7 @@ class StartPolicyTest {
     TestNode slave = started(SLAVE).on(TestNode.witnessed(PAIR)).holds(Fixtures.directory(SLAVES));
     for (TestNode node : new TestNode[] {master, slave}) {
       node.on(new Event.Ticked()).on(new Event.Started(Fixtures.at(2, "0/6000000")));
+      node.on(Fixtures.replayed(Fixtures.at(2, "0/6000000"), true));
       node.passes(LEASE.plus(Fixtures.TICK));
     }
     assertThat(master.phase()).isInstanceOf(Candidate.class);

@@ -270,4 +270,17 @@ final class AlteredEvents {
         ? new Event.Probed(new Health.Faulty(fault.reason(), Health.Extent.DATABASE, true))
         : event;
   }
+
+  static Event loginsFailOnlyOnceItServes(Rules rules, State state, Event event) {
+    return event instanceof Event.Probed(Health.Faulty fault)
+            && fault.extent() == Health.Extent.SERVER
+            && state.phase() instanceof Phase.InRecovery
+            && state
+                .facts()
+                .clusterState()
+                .filter(it -> it.primary().equals(rules.me()))
+                .isPresent()
+        ? new Event.Probed(new Health.Well())
+        : event;
+  }
 }

@@ -156,6 +156,8 @@ enum Clause {
       core(lying(AlteredEvents::noExaminationIsRequested)), Scenario.FILES_DAMAGED),
   S20_A_MEMBER_THAT_HAS_LOST_ROWS_IS_NOT_PROMOTED(
       core(lying(AlteredEvents::noRowsAreLost)), Scenario.ROWS_LOST),
+  S20_A_MEMBER_WHOSE_LOGINS_FAIL_LEAVES_OTHERS_ELECTABLE(
+      core(lying(AlteredEvents::loginsFailOnlyOnceItServes)), Scenario.LOGINS_FAIL),
 
   S17_A_RESTARTED_SITE_WAITS(
       core(lying(AlteredEvents::everybodyHeardAPrimary)), Scenario.SITE_LOST_WITH_COMMITS);

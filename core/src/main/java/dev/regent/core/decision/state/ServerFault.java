@@ -133,18 +133,6 @@ public record ServerFault(
   }
 
   /**
-   * Whether a primary must keep its in-sync set, because a standby that cannot log in may soon have
-   * to replace it.
-   *
-   * @param timeout the time after which such a primary is replaced
-   */
-  public boolean holdsInSyncSet(Duration timeout, Moment now) {
-    return affects(Health.Extent.SERVER)
-        && since.isPresent()
-        && !isOlderThan(timeout.multipliedBy(2), now);
-  }
-
-  /**
    * Whether a handover continues although its preparation, which needs new sessions and
    * checkpoints, has failed. With asynchronous commits, a fault that lets clients log in is not
    * worth the risk of a failed shutdown.

@@ -294,7 +294,7 @@ final class Directories {
 
   private boolean reaches(Server source) {
     return !server.isAlive()
-        && source.answers()
+        && source.acceptsLogins()
         && node.environment().links().isWhole(node.member().me(), source.me())
         && node.member().kernel().mayReach(source.me());
   }

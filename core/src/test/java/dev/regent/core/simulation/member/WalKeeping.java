@@ -53,7 +53,7 @@ final class WalKeeping {
     for (MemberId member : members) {
       Server source = node.environment().server(member);
       Point own = server.directory().written();
-      if (source.answers() && node.environment().links().isWhole(server.me(), member)) {
+      if (source.acceptsLogins() && node.environment().links().isWhole(server.me(), member)) {
         Point other = source.directory().flushed();
         if (other.index() > own.index()
             && other.holds(own.timeline(), own.index())

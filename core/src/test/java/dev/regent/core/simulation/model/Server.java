@@ -323,6 +323,15 @@ public final class Server {
     return accepting && !stopping && life.runs(scheduler.now());
   }
 
+  /** Whether a new session or stream can begin. */
+  public boolean acceptsLogins() {
+    return answers() && !rejectsLogins();
+  }
+
+  private boolean rejectsLogins() {
+    return directory != null && directory.files().rejectsLogins();
+  }
+
   /** Whether clients can write here. */
   public boolean serves() {
     return isPrimary() && answers() && kernel().isAccessOpen(scheduler.now());
@@ -664,8 +673,10 @@ public final class Server {
                 senders.stream().map(each -> each.view(isRemoteApply())).toList(),
                 isReceiving(),
                 reception == null ? Lsn.ZERO : reception.sourceEnd(),
-                reception == null || !recovery ? Lsn.ZERO : Point.lsn(reception.replayed()))
-            .withWithoutWorkers(!subscribes && !locked));
+                reception == null || !recovery || rejectsLogins()
+                    ? Lsn.ZERO
+                    : Point.lsn(reception.replayed()))
+            .withWithoutWorkers(!subscribes && !locked && !rejectsLogins()));
   }
 
   /** Adds WAL that was copied from another member, and replays it. */

@@ -20,6 +20,7 @@ public final class TableFiles {
   private final SortedSet<Integer> noticed = new TreeSet<>();
 
   private boolean hasLostRows;
+  private boolean rejectsLogins;
 
   public void damage(int file) {
     damaged.add(file);
@@ -50,6 +51,15 @@ public final class TableFiles {
     return hasLostRows;
   }
 
+  /** Damages the catalog of roles. Open sessions and streams continue. */
+  public void damageRoles() {
+    rejectsLogins = true;
+  }
+
+  public boolean rejectsLogins() {
+    return rejectsLogins;
+  }
+
   public void acceptLoss() {
     hasLostRows = false;
   }
@@ -64,12 +74,16 @@ public final class TableFiles {
     rewrite();
     damaged.addAll(source.damaged);
     hasLostRows = source.hasLostRows;
+    rejectsLogins = source.rejectsLogins;
   }
 
   /** Returns what the node's probe reports. */
   public Optional<Health> fault() {
     if (hasLostRows) {
       return Optional.of(new Health.Faulty("rows are lost", Health.Extent.ROWS, true));
+    }
+    if (rejectsLogins) {
+      return Optional.of(new Health.Faulty("logins fail", Health.Extent.SERVER, true));
     }
     return noticed.isEmpty()
         ? Optional.empty()
@@ -84,6 +98,9 @@ public final class TableFiles {
   /** Answers another member's request to examine the place of its fault. */
   public Suspect.Examined examine(Suspect suspect) {
     return new Suspect.Examined(
-        suspect, suspect.file().isEmpty() ? !hasLostRows : read(Integer.parseInt(suspect.file())));
+        suspect,
+        suspect.file().isEmpty()
+            ? !hasLostRows && !rejectsLogins
+            : read(Integer.parseInt(suspect.file())));
   }
 }

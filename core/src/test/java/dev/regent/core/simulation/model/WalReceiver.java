@@ -98,7 +98,7 @@ final class WalReceiver {
     boolean reached =
         place.links().isWhole(me(), source.me())
             && kernel().mayReach(source.me())
-            && source.answers();
+            && source.acceptsLogins();
     if (reached && source.accepts(this)) {
       receiver = source.stream(this, directory.written().index());
       confirm();

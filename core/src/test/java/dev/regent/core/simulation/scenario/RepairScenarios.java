@@ -56,4 +56,28 @@ final class RepairScenarios {
     }
     victim.files().orElseThrow().loseRows();
   }
+
+  /**
+   * One member rejects all logins, while the other one keeps running or is down for a long time.
+   */
+  static void loginsFail(ScenarioCluster cluster, Roles roles) {
+    if (cluster.members().stream()
+        .anyMatch(it -> it.files().filter(TableFiles::rejectsLogins).isPresent())) {
+      return;
+    }
+    boolean hitsPrimary = cluster.scheduler().chance(0.7);
+    Member victim = hitsPrimary ? roles.primary() : roles.standby();
+    Member other = hitsPrimary ? roles.standby() : roles.primary();
+    long absence = cluster.millis(0, 20_000);
+    victim.files().orElseThrow().damageRoles();
+    switch (cluster.scheduler().random().nextInt(3)) {
+      case 0 -> {
+        cluster.down(victim, cluster.millis(100, 2000));
+        cluster.down(other, absence);
+      }
+      // A probe has found the fault by then.
+      case 1 -> cluster.after(cluster.millis(1000, 3000), () -> cluster.down(other, absence));
+      default -> {}
+    }
+  }
 }

@@ -44,6 +44,8 @@ public enum Scenario {
   FILES_DAMAGED_AMONG_MANY(ScenarioSettings.large(), RepairScenarios::filesDamaged),
   SOURCE_DAMAGED(ScenarioSettings.small(), RepairScenarios::sourceDamaged),
   ROWS_LOST(ScenarioSettings.small(), RepairScenarios::rowsLost),
+  LOGINS_FAIL(ScenarioSettings.small(), RepairScenarios::loginsFail),
+  LOGINS_FAIL_AMONG_MANY(ScenarioSettings.large(), RepairScenarios::loginsFail),
   SURPLUS_RECYCLED(
       ScenarioSettings.small().at(Level.LOCAL, Level.ON), RejoinScenarios::surplusRecycled),
   LEVEL_RAISED(ScenarioSettings.small().at(Level.LOCAL), RejoinScenarios::levelRaised),
