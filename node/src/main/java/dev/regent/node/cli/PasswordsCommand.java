@@ -10,9 +10,13 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.protocol.values.Member.Role;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 
 /** Sets the passwords on the running primary to those in the secrets directory. */
 @Command(
@@ -30,6 +34,13 @@ final class PasswordsCommand extends ResultCommand {
   /** Long enough for the primary to stop waiting for a standby that has failed. */
   private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(30);
 
+  @Parameters(
+      paramLabel = "ROLE",
+      description =
+          "Set only the passwords of these roles, and replace a password that was set with SQL."
+              + " By default, postgres and app keep such a password until you change their file.")
+  private List<String> roles = new ArrayList<>();
+
   @Option(
       names = "--allow-withdrawn",
       description =
@@ -43,13 +54,20 @@ final class PasswordsCommand extends ResultCommand {
 
   @Override
   public Integer call() {
+    if (!Passwords.ROLES.containsAll(roles)) {
+      throw new ParameterException(
+          spec.commandLine(), "ROLE must be one of " + String.join(", ", Passwords.ROLES));
+    }
     NodeSettings settings = settings();
     if (settings.me().role() != Role.DATA) {
       return notDone("%s is an arbiter and has no database".formatted(settings.me().name()));
     }
     try {
       Passwords passwords = new Passwords(settings.postgres());
-      Passwords.Outcome outcome = passwords.apply(allowWithdrawn);
+      Passwords.Outcome outcome =
+          roles.isEmpty()
+              ? passwords.apply(allowWithdrawn)
+              : passwords.apply(roles, allowWithdrawn);
       say(sentence(outcome));
       passwords.awaitStandbys(CONFIRMATION_TIMEOUT);
       printJson(outcome);
@@ -59,14 +77,24 @@ final class PasswordsCommand extends ResultCommand {
     }
   }
 
-  private static String sentence(Passwords.Outcome outcome) {
-    String done =
-        outcome.changed().isEmpty()
-            ? "Nothing to change: all passwords already match the secrets directory."
-            : "Passwords changed: " + String.join(", ", outcome.changed());
-    return outcome.missing().isEmpty()
-        ? done
-        : "%s%nSkipped roles that no longer exist: %s"
-            .formatted(done, String.join(", ", outcome.missing()));
+  private String sentence(Passwords.Outcome outcome) {
+    List<String> lines = new ArrayList<>();
+    if (!outcome.changed().isEmpty()) {
+      lines.add("Passwords changed: " + String.join(", ", outcome.changed()));
+    } else if (roles.isEmpty() && outcome.kept().isEmpty()) {
+      lines.add("Nothing to change: all passwords already match the secrets directory.");
+    } else {
+      lines.add("Nothing to change.");
+    }
+    for (String role : outcome.kept()) {
+      lines.add(
+          ("The role %1$s keeps its password, which was set with SQL. To replace it with the one in"
+                  + " the secrets directory, run regent passwords %1$s")
+              .formatted(role));
+    }
+    if (!outcome.missing().isEmpty()) {
+      lines.add("Skipped roles that no longer exist: " + String.join(", ", outcome.missing()));
+    }
+    return String.join(System.lineSeparator(), lines);
   }
 }

@@ -10,6 +10,7 @@ import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.JobHealth;
 import dev.regent.node.jobs.LongJob;
 import dev.regent.node.postgres.config.FormerConfiguration;
+import dev.regent.node.postgres.roles.AppliedPasswords;
 import dev.regent.node.postgres.roles.SupervisorRole;
 import dev.regent.node.postgres.sorting.TextIndexes;
 import dev.regent.node.postgres.sql.Sessions;
@@ -66,6 +67,7 @@ final class MaintenanceJobs {
             sql.maintenance(),
             sessions,
             sql.ownTransactions());
+    AppliedPasswords passwords = new AppliedPasswords(files.secrets(), sessions);
     AbandonedSlots abandonedSlots = new AbandonedSlots(sessions, sql.maintenance());
     LastBackup lastBackup = new LastBackup(sql.maintenance(), sessions, sql.ownTransactions());
     PoolerRole poolerRole = new PoolerRole(files.secrets(), sessions, sql.ownTransactions());
@@ -83,6 +85,12 @@ final class MaintenanceJobs {
                 // The role is repaired early, because later jobs open new sessions with it.
                 Step.of("checking the role regent", supervisor::keep, session),
                 Step.of("checking the replication roles", memberRoles::keep, session),
+                Step.of(
+                    "recording the password files",
+                    () ->
+                        passwords.update(
+                            sql.maintenance().rows(AppliedPasswords.STORED), sql.ownTransactions()),
+                    session),
                 Step.of(
                     "updating replication slots",
                     () -> slots.physical().keep(replication.upstream()),

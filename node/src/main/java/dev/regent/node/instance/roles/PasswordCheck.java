@@ -2,6 +2,7 @@ package dev.regent.node.instance.roles;
 
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.config.Secrets;
+import dev.regent.node.postgres.roles.AppliedPasswords;
 import dev.regent.node.postgres.roles.RolesAndDatabases;
 import dev.regent.node.postgres.roles.ScramVerifier;
 import dev.regent.node.postgres.roles.WithdrawnPasswords;
@@ -88,14 +89,16 @@ public record PasswordCheck(Secrets secrets, Sessions sessions) {
 
   /**
    * The roles {@code postgres} and {@code app} count only once Regent has changed their password,
-   * because operators may manage them with {@code ALTER ROLE} instead.
+   * and only if their file is not the one that was applied last, because operators may manage them
+   * with {@code ALTER ROLE} instead.
    */
   private boolean differs(String role, String stored) throws SQLException {
     try {
       return ScramVerifier.isVerifier(stored)
           && !ScramVerifier.fits(stored, secrets.password(RolesAndDatabases.secretOf(role)))
           && (HostAuthentication.MEMBERS.contains(role)
-              || !new WithdrawnPasswords(sessions).of(role).isEmpty());
+              || (!new WithdrawnPasswords(sessions).of(role).isEmpty()
+                  && !new AppliedPasswords(secrets, sessions).isFileUnchanged(role)));
     } catch (IOException e) {
       return false; // A missing file cannot put a wrong password into the database.
     }

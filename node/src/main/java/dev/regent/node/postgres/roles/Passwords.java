@@ -5,6 +5,7 @@ import dev.regent.node.postgres.config.Secrets;
 import dev.regent.node.postgres.programs.InstalledVersions;
 import dev.regent.node.postgres.programs.ServerSocketFolder;
 import dev.regent.node.postgres.programs.SingleUser;
+import dev.regent.node.postgres.sql.OwnTransactions;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.sql.WalWrite;
@@ -34,6 +35,7 @@ public final class Passwords {
   private final RolesAndDatabases rolesAndDatabases;
   private final Sessions sessions;
   private final WithdrawnPasswords withdrawn;
+  private final AppliedPasswords applied;
 
   public Passwords(PostgresSettings settings) {
     secrets = new Secrets(settings.secrets(), settings.dataDirectory());
@@ -49,6 +51,7 @@ public final class Passwords {
             () -> Databases.in(settings.dataDirectory()),
             secrets);
     withdrawn = new WithdrawnPasswords(sessions);
+    applied = new AppliedPasswords(secrets, sessions);
   }
 
   /**
@@ -56,11 +59,13 @@ public final class Passwords {
    *
    * @param changed the roles whose password was changed
    * @param missing the roles that do not exist
+   * @param kept the roles that keep a password that was set with SQL
    */
-  public record Outcome(List<String> changed, List<String> missing) {}
+  public record Outcome(List<String> changed, List<String> missing, List<String> kept) {}
 
   /**
-   * Changes the passwords that differ. Existing sessions are not affected. Blocks.
+   * Changes the passwords that differ, except those that were set with SQL after the last change of
+   * their file. Existing sessions are not affected. Blocks.
    *
    * @param allowsWithdrawn whether a withdrawn password may be put back
    * @throws PostgresException if the database is a standby, a file has a password that was
@@ -68,16 +73,23 @@ public final class Passwords {
    * @throws IOException if one of the files cannot be used; nothing was changed then
    */
   public Outcome apply(boolean allowsWithdrawn) throws IOException {
-    return apply(ROLES, allowsWithdrawn);
+    return apply(ROLES, true, allowsWithdrawn);
   }
 
-  /** Like {@link #apply(boolean)}, for some of {@link #ROLES}. */
+  /**
+   * Like {@link #apply(boolean)} for some of {@link #ROLES}, but also replaces what SQL has set.
+   */
   public Outcome apply(List<String> roles, boolean allowsWithdrawn) throws IOException {
+    return apply(roles, false, allowsWithdrawn);
+  }
+
+  private Outcome apply(List<String> roles, boolean keepsOwn, boolean allowsWithdrawn)
+      throws IOException {
     for (String role : roles) {
       secrets.requireExact(RolesAndDatabases.secretOf(role));
     }
     try {
-      return change(roles, allowsWithdrawn);
+      return change(roles, keepsOwn, allowsWithdrawn);
     } catch (SQLException e) {
       String advice =
           String.valueOf(e.getSQLState()).matches(CONNECTION_LOST)
@@ -120,12 +132,14 @@ public final class Passwords {
     return matching;
   }
 
-  private Outcome change(List<String> roles, boolean allowsWithdrawn)
+  private Outcome change(List<String> asked, boolean keepsOwn, boolean allowsWithdrawn)
       throws IOException, SQLException {
     try (Session session = sessions.open(TIMEOUT)) {
       if (session.inRecovery()) {
         throw new PostgresException("this member is a standby: run this command on the primary");
       }
+      List<String> kept = keepsOwn ? setWithSql(session) : List.of();
+      List<String> roles = asked.stream().filter(role -> !kept.contains(role)).toList();
       if (!allowsWithdrawn) {
         rejectWithdrawn(session, roles);
       }
@@ -143,8 +157,22 @@ public final class Passwords {
           withdrawn.forget(role, secrets.password(RolesAndDatabases.secretOf(role)));
         }
       }
-      return new Outcome(changed, missing);
+      if (!changed.isEmpty()) {
+        applied.update(session.rows(AppliedPasswords.STORED), new OwnTransactions());
+      }
+      return new Outcome(changed, missing, kept);
     }
+  }
+
+  private List<String> setWithSql(Session session) throws IOException, SQLException {
+    List<String> roles = new ArrayList<>();
+    for (String role : AppliedPasswords.ROLES) {
+      Optional<String> stored = stored(session, role);
+      if (stored.isPresent() && applied.isFileUnchanged(role) && !fits(stored.get(), role)) {
+        roles.add(role);
+      }
+    }
+    return roles;
   }
 
   private void rejectWithdrawn(Session session, List<String> roles)
@@ -175,7 +203,7 @@ public final class Passwords {
   private void setPassword(Session session, String role, String previous)
       throws IOException, SQLException {
     try {
-      withdrawn.replace(role, previous, rolesAndDatabases.role(role, true));
+      withdrawn.replace(role, previous, rolesAndDatabases.password(role));
     } catch (SQLException e) {
       if (!fits(stored(session, role).orElse(""), role)) {
         throw e;

@@ -67,7 +67,7 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
     lines.add(newDatabase(APP));
     lines.add(RewindRights.CREATE_DATABASE);
     server.run(directory, POSTGRES, lines);
-    server.run(directory, MEMBERS_DATABASE, RewindRights.grants(majorVersion));
+    prepareMembersDatabase(directory, majorVersion);
   }
 
   /**
@@ -134,7 +134,16 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
     }
     lines.add(TextIndexes.REQUEST);
     server.run(directory, POSTGRES, lines);
-    server.run(directory, MEMBERS_DATABASE, RewindRights.grants(majorVersion));
+    prepareMembersDatabase(directory, majorVersion);
+  }
+
+  private void prepareMembersDatabase(Path directory, int majorVersion)
+      throws IOException, InterruptedException {
+    List<String> lines = new ArrayList<>(RewindRights.grants(majorVersion));
+    for (String name : AppliedPasswords.ROLES) {
+      lines.addAll(AppliedPasswords.recording(name, secrets.password(secretOf(name))));
+    }
+    server.run(directory, MEMBERS_DATABASE, lines);
   }
 
   /**
@@ -146,8 +155,10 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
     List<String> existing = server.ask(directory, TEMPLATE, ROLES);
     List<String> lines = new ArrayList<>();
     for (String name : names) {
-      if (existing.contains(name) || !name.equals(APP)) {
+      if (!name.equals(APP)) {
         lines.add(role(name, existing.contains(name)));
+      } else if (existing.contains(name)) {
+        lines.add(password(name));
       }
     }
     server.run(directory, TEMPLATE, lines);
@@ -161,6 +172,17 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
    */
   public String role(String name, boolean exists) throws IOException {
     return exists ? knownRole(name) : newRole(name);
+  }
+
+  /**
+   * Returns the statement that changes an existing role's password. Only the members' own roles
+   * also get their attributes, so that a role that the operator has locked stays locked.
+   */
+  String password(String name) throws IOException {
+    return AppliedPasswords.ROLES.contains(name)
+        ? "alter role %s password '%s'"
+            .formatted(name, ScramVerifier.of(secrets.password(secretOf(name))))
+        : knownRole(name);
   }
 
   /** Like {@link #role}, for a member's role, but the statement does not set a password. */

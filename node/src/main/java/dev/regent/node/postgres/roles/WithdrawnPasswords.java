@@ -25,19 +25,27 @@ public record WithdrawnPasswords(Sessions sessions) {
       "select exists(select from pg_database where datname = '%s' and datallowconn)"
           .formatted(MEMBERS_DATABASE);
 
-  /** Returns the verifiers of a role's withdrawn passwords, the latest first. */
+  /** Serializes the node's own changes and those of {@code regent passwords}. */
+  static final String LOCK = "select pg_advisory_xact_lock(0)";
+
+  /** Returns the verifiers of a role's withdrawn passwords. */
   public List<String> of(String role) throws SQLException {
+    return verifiers(TABLE, role);
+  }
+
+  /** Reads a table of the members' database that may not exist yet. */
+  List<String> verifiers(String table, String role) throws SQLException {
     Optional<Session> opened = open();
     if (opened.isEmpty()) {
       return List.of();
     }
     try (Session session = opened.get()) {
-      if (!session.isTrue("select to_regclass('%s') is not null".formatted(TABLE))) {
+      if (!session.isTrue("select to_regclass('%s') is not null".formatted(table))) {
         return List.of();
       }
       return session
           .ask(
-              "select verifier from %s where role = ? order by withdrawn desc".formatted(TABLE),
+              "select verifier from %s where role = ?".formatted(table),
               Session.Reader::texts,
               role)
           .stream()
@@ -73,28 +81,34 @@ public record WithdrawnPasswords(Sessions sessions) {
   public void replace(String role, String verifier, String statement) throws SQLException {
     Optional<Session> opened = ScramVerifier.isVerifier(verifier) ? open() : Optional.empty();
     try (Session session = opened.isPresent() ? opened.get() : sessions.open(TIMEOUT)) {
-      session.run(opened.isPresent() ? recording(role, verifier, statement) : statement);
+      session.run(
+          opened.isPresent()
+              ? String.join(
+                  ";",
+                  "begin",
+                  LOCK,
+                  String.join(";", recording(role, verifier)),
+                  statement,
+                  "commit")
+              : statement);
     }
   }
 
-  /** The lock serializes the node's own password change and that of {@code regent passwords}. */
-  private static String recording(String role, String verifier, String statement) {
-    return """
-        begin;
-        select pg_advisory_xact_lock(0);
-        create table if not exists %1$s (role text, verifier text, withdrawn timestamptz);
-        insert into %1$s values ('%2$s', '%3$s', now());
-        %4$s;
-        commit"""
-        .formatted(TABLE, role, verifier, statement);
+  /** Returns the statements that withdraw a password. They need the {@link #LOCK}. */
+  static List<String> recording(String role, String verifier) {
+    return List.of(
+        "create table if not exists %s (role text, verifier text, withdrawn timestamptz)"
+            .formatted(TABLE),
+        "insert into %s values ('%s', '%s', now())".formatted(TABLE, role, verifier));
+  }
+
+  boolean hasDatabase() throws SQLException {
+    try (Session session = sessions.open(TIMEOUT)) {
+      return session.isTrue(HAS_DATABASE);
+    }
   }
 
   private Optional<Session> open() throws SQLException {
-    try (Session session = sessions.open(TIMEOUT)) {
-      if (!session.isTrue(HAS_DATABASE)) {
-        return Optional.empty();
-      }
-    }
-    return Optional.of(sessions.open(MEMBERS_DATABASE, TIMEOUT));
+    return hasDatabase() ? Optional.of(sessions.open(MEMBERS_DATABASE, TIMEOUT)) : Optional.empty();
   }
 }
