@@ -3,7 +3,6 @@ package dev.regent.node.instance.roles;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.config.Secrets;
 import dev.regent.node.postgres.roles.AppliedPasswords;
-import dev.regent.node.postgres.roles.RolesAndDatabases;
 import dev.regent.node.postgres.roles.ScramVerifier;
 import dev.regent.node.postgres.roles.WithdrawnPasswords;
 import dev.regent.node.postgres.sql.Sessions;
@@ -61,7 +60,7 @@ public record PasswordCheck(Secrets secrets, Sessions sessions) {
         Finding.warning(
             ProblemCode.PASSWORDS_DIFFER,
             "these files in the secrets directory do not have the database's passwords: "
-                + roles.stream().map(RolesAndDatabases::secretOf).collect(Collectors.joining(", ")),
+                + roles.stream().map(Secrets::fileOf).collect(Collectors.joining(", ")),
             "copy the current files from another data member. If this member has the new"
                 + " passwords, put them on every data member and run regent passwords on the"
                 + " primary. If all data members have these passwords, run regent passwords"
@@ -95,7 +94,7 @@ public record PasswordCheck(Secrets secrets, Sessions sessions) {
   private boolean differs(String role, String stored) throws SQLException {
     try {
       return ScramVerifier.isVerifier(stored)
-          && !ScramVerifier.fits(stored, secrets.password(RolesAndDatabases.secretOf(role)))
+          && !ScramVerifier.fits(stored, secrets.password(Secrets.fileOf(role)))
           && (HostAuthentication.MEMBERS.contains(role)
               || (!new WithdrawnPasswords(sessions).of(role).isEmpty()
                   && !new AppliedPasswords(secrets, sessions).isFileUnchanged(role)));

@@ -118,4 +118,9 @@ public final class Secrets {
   private Path file(String role) {
     return folder.resolve(role);
   }
+
+  /** The name of the file in the secrets directory that has a role's password. */
+  public static String fileOf(String role) {
+    return role.equals("postgres") ? "superuser" : role;
+  }
 }

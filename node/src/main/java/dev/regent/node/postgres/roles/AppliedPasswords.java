@@ -47,7 +47,7 @@ public final class AppliedPasswords {
 
   /** Whether the role's file still has the password that was applied last. */
   public boolean isFileUnchanged(String role) throws SQLException, IOException {
-    String password = secrets.password(RolesAndDatabases.secretOf(role));
+    String password = secrets.password(Secrets.fileOf(role));
     return of(role).filter(verifier -> ScramVerifier.fits(verifier, password)).isPresent();
   }
 
@@ -66,7 +66,7 @@ public final class AppliedPasswords {
       String role = row.getFirst();
       String password;
       try {
-        password = secrets.password(RolesAndDatabases.secretOf(role));
+        password = secrets.password(Secrets.fileOf(role));
       } catch (IOException e) {
         continue; // A member needs these files only for a password change.
       }

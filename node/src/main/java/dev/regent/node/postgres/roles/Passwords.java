@@ -86,7 +86,7 @@ public final class Passwords {
   private Outcome apply(List<String> roles, boolean keepsOwn, boolean allowsWithdrawn)
       throws IOException {
     for (String role : roles) {
-      secrets.requireExact(RolesAndDatabases.secretOf(role));
+      secrets.requireExact(Secrets.fileOf(role));
     }
     try {
       return change(roles, keepsOwn, allowsWithdrawn);
@@ -154,7 +154,7 @@ public final class Passwords {
           changed.add(role);
         }
         if (allowsWithdrawn) {
-          withdrawn.forget(role, secrets.password(RolesAndDatabases.secretOf(role)));
+          withdrawn.forget(role, secrets.password(Secrets.fileOf(role)));
         }
       }
       if (!changed.isEmpty()) {
@@ -179,7 +179,7 @@ public final class Passwords {
       throws IOException, SQLException {
     List<String> files = new ArrayList<>();
     for (String role : roles) {
-      String file = RolesAndDatabases.secretOf(role);
+      String file = Secrets.fileOf(role);
       Optional<String> stored = stored(session, role);
       if (stored.isPresent()
           && !fits(stored.get(), role)
@@ -217,6 +217,6 @@ public final class Passwords {
   }
 
   private boolean fits(String stored, String role) throws IOException {
-    return ScramVerifier.fits(stored, secrets.password(RolesAndDatabases.secretOf(role)));
+    return ScramVerifier.fits(stored, secrets.password(Secrets.fileOf(role)));
   }
 }

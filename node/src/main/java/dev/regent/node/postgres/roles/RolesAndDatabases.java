@@ -141,7 +141,7 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
       throws IOException, InterruptedException {
     List<String> lines = new ArrayList<>(RewindRights.grants(majorVersion));
     for (String name : AppliedPasswords.ROLES) {
-      lines.addAll(AppliedPasswords.recording(name, secrets.password(secretOf(name))));
+      lines.addAll(AppliedPasswords.recording(name, secrets.password(Secrets.fileOf(name))));
     }
     server.run(directory, MEMBERS_DATABASE, lines);
   }
@@ -181,7 +181,7 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
   String password(String name) throws IOException {
     return AppliedPasswords.ROLES.contains(name)
         ? "alter role %s password '%s'"
-            .formatted(name, ScramVerifier.of(secrets.password(secretOf(name))))
+            .formatted(name, ScramVerifier.of(secrets.password(Secrets.fileOf(name))))
         : knownRole(name);
   }
 
@@ -204,14 +204,9 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
     return "alter role %s %s%s".formatted(name, attributes(name), freed);
   }
 
-  /** The name of the file in the secrets directory that has a role's password. */
-  public static String secretOf(String role) {
-    return role.equals(POSTGRES) ? "superuser" : role;
-  }
-
   private String attributes(String name) throws IOException {
     return "%slogin password '%s'"
-        .formatted(right(name), ScramVerifier.of(secrets.password(secretOf(name))));
+        .formatted(right(name), ScramVerifier.of(secrets.password(Secrets.fileOf(name))));
   }
 
   private static String right(String name) {

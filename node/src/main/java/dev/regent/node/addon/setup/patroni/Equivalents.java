@@ -3,7 +3,7 @@ package dev.regent.node.addon.setup.patroni;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.node.addon.setup.bundle.ListedMember;
 import dev.regent.node.addon.setup.patroni.PatroniCluster.Node;
-import dev.regent.node.postgres.roles.RolesAndDatabases;
+import dev.regent.node.postgres.config.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -81,7 +81,7 @@ public record Equivalents(PatroniCluster cluster) {
       String role = login.path("username").asText();
       String password = login.path("password").asText("");
       if (ROLES.contains(role) && !password.isEmpty()) {
-        secrets.put(RolesAndDatabases.secretOf(role), password + "\n");
+        secrets.put(Secrets.fileOf(role), password + "\n");
       }
     }
     return secrets;
