@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -22,16 +21,13 @@ import java.util.stream.Stream;
  */
 public final class Catalog {
   private final Stanza stanza;
-  private final Map<ArchivedSystem, SystemWal> systems = new HashMap<>();
+  private final WalArchive archive;
 
-  /** One period for each timeline of each database system, sorted by the time of the promotion. */
+  /** One period for each timeline of each database system, in the order of the promotions. */
   private final List<Period> periods = new ArrayList<>();
 
   /** Ordered by period, and within a period by backup. */
-  private final List<Window> windows = new ArrayList<>();
-
-  /** When the first tablespace was created that a backup lacks, if there is one. */
-  private final Map<Backup, Instant> newTablespaces = new HashMap<>();
+  private final List<Window> windows;
 
   /** Computed once, because each status needs them on the event loop. */
   private final List<Range> ranges;
@@ -43,71 +39,19 @@ public final class Catalog {
     }
   }
 
-  /**
-   * The range of times within one period that can be restored from one backup. The range is empty
-   * if {@code until} is before {@code from}.
-   *
-   * @param reach the position up to which the backup can be replayed
-   */
-  private record Window(Period period, Backup backup, Lsn reach, Instant from, Instant until) {
-    boolean contains(Instant time) {
-      return new Range(from, until).contains(time);
-    }
-  }
-
   public Catalog(Stanza stanza, Map<ArchivedSystem, WalFiles> files, WalArchive archive)
       throws IOException, InterruptedException {
     this.stanza = stanza;
-    Map<ArchivedSystem, Instant> earliest = new HashMap<>();
-    for (Backup backup : stanza.backups().reversed()) {
-      backup
-          .tablespaceCreated()
-          .ifPresent(
-              time -> earliest.merge(backup.system(), time, (a, b) -> a.isBefore(b) ? a : b));
-      newTablespaces.compute(backup, (key, none) -> earliest.get(backup.system()));
-    }
+    this.archive = archive;
+    Map<ArchivedSystem, SystemWal> systems = new HashMap<>();
     for (Map.Entry<ArchivedSystem, WalFiles> each : files.entrySet()) {
       SystemWal wal = new SystemWal(each.getKey(), each.getValue(), archive, stanza.segmentSize());
       systems.put(each.getKey(), wal);
       periods.addAll(wal.periods(stanza.backups()));
     }
-    periods.sort(Comparator.comparing(Period::start));
-    for (int i = 0; i < periods.size(); i++) {
-      Instant next = i + 1 < periods.size() ? periods.get(i + 1).start() : Instant.MAX;
-      for (Backup backup : stanza.backups()) {
-        addWindow(periods.get(i), backup, next);
-      }
-    }
+    periods.sort(Period.ORDER);
+    windows = new Windows(archive, stanza.backups(), systems, periods).all();
     ranges = List.copyOf(ranges(windows.stream()));
-  }
-
-  private void addWindow(Period period, Backup backup, Instant nextPeriod)
-      throws IOException, InterruptedException {
-    SystemWal wal = wal(period);
-    Optional<Lsn> reach = wal.reach(backup, period);
-    if (reach.isEmpty()) {
-      return;
-    }
-    Instant until =
-        reach.get().equals(period.end()) && period.completeUntil().isPresent()
-            ? period.completeUntil().get()
-            : wal.lastTime(period.path(), backup, reach.get()).orElse(backup.start());
-    windows.add(
-        new Window(
-            period,
-            backup,
-            reach.get(),
-            Collections.max(List.of(period.start(), backup.stop())),
-            Collections.min(List.of(until, nextPeriod, beforeNewTablespace(backup)))));
-  }
-
-  /**
-   * Returns the last time to which a backup can be replayed without a {@code CREATE TABLESPACE}. A
-   * commit gets its timestamp shortly before its place in the WAL, so a second is subtracted.
-   */
-  private Instant beforeNewTablespace(Backup backup) {
-    Instant created = newTablespaces.get(backup);
-    return created == null ? Instant.MAX : created.minusSeconds(1);
   }
 
   public Stanza stanza() {
@@ -143,6 +87,11 @@ public final class Catalog {
 
   public boolean canRestore(Instant time) {
     return windows.stream().anyMatch(window -> window.contains(time));
+  }
+
+  /** Whether the archive has the WAL that a backup needs to become consistent. */
+  public boolean canRestore(Backup backup) {
+    return windows.stream().anyMatch(window -> window.backup().equals(backup));
   }
 
   /**
@@ -199,7 +148,7 @@ public final class Catalog {
   public boolean reachesEnd() {
     return !windows.isEmpty()
         && windows.getLast().period().equals(periods.getLast())
-        && beforeNewTablespace(windows.getLast().backup()).equals(Instant.MAX)
+        && windows.getLast().beforeNewTablespace().equals(Instant.MAX)
         && windows.getLast().reach().equals(periods.getLast().end());
   }
 
@@ -209,44 +158,62 @@ public final class Catalog {
    * @throws BackupException if the time cannot be restored
    */
   public RestorePlan plan(Instant time) throws IOException, InterruptedException {
-    for (Window window : windows.reversed()) {
-      if (window.contains(time)) {
-        return plan(window, time);
+    for (int i = windows.size() - 1; i >= 0; i--) {
+      if (windows.get(i).contains(time)) {
+        return new TimeTarget(archive, time, Instant.now())
+            .plan(windows.get(i), windows.subList(i, windows.size()));
       }
     }
     throw new BackupException(
-        "%s cannot be restored: %s".formatted(Formats.time(time), obstacle(time)));
+        "%s cannot be restored: %s".formatted(Formats.time(time), obstacle(time)) + clockNote());
   }
 
   /**
-   * Plans a restore to the latest possible time.
+   * Plans a restore to the end of the WAL, whatever times its commits have.
    *
    * @throws BackupException if no backup can be restored
    */
   public RestorePlan planLatest() throws IOException, InterruptedException {
-    if (windows.isEmpty()) {
+    requireRestorable(windows);
+    Window last = windows.getLast();
+    if (last.beforeNewTablespace().equals(Instant.MAX)) {
+      // Within the last second of the backup, its rounded end is the time that can be restored.
+      Instant stop = last.backup().stop();
+      Instant end =
+          SystemWal.lastTime(archive, last.wal(), any -> true)
+              .filter(it -> it.isAfter(stop) || it.isBefore(last.backup().start()))
+              .orElse(stop);
+      return last.plan(archive, last.reach(), Optional.of(end));
+    }
+    Instant time = Collections.max(List.of(last.from(), last.until()));
+    return new TimeTarget(archive, time, Instant.now()).plan(last, List.of());
+  }
+
+  /**
+   * Returns the history in which positions, transaction IDs and restore points are looked up.
+   *
+   * @throws BackupException if no backup belongs to that history
+   */
+  public CurrentHistory currentHistory() throws BackupException {
+    List<Window> own =
+        windows.stream().filter(it -> it.period().equals(periods.getLast())).toList();
+    if (own.isEmpty() && !windows.isEmpty()) {
+      throw new BackupException(
+          "the database has no backup since its last upgrade, restore or forced promotion: use"
+              + " regent restore --time for earlier data, and take a backup with regent backup");
+    }
+    requireRestorable(own);
+    return new CurrentHistory(archive, Instant.now(), own);
+  }
+
+  private void requireRestorable(List<Window> candidates) throws BackupException {
+    if (candidates.isEmpty()) {
       throw new BackupException(
           backups().isEmpty()
               ? "the repository has no backup: take one with regent backup"
               : "no backup can be restored, because WAL is missing from the archive: take a new"
                   + " backup with regent backup");
     }
-    Window last = windows.getLast();
-    return plan(last, Collections.max(List.of(last.from(), last.until())));
-  }
-
-  private RestorePlan plan(Window window, Instant time) throws IOException, InterruptedException {
-    Period period = window.period();
-    Backup backup = window.backup();
-    TargetSearch search = wal(period).search(period.path(), backup, window.reach(), time);
-    return new RestorePlan(
-        backup,
-        time,
-        period.timeline(),
-        period.path(),
-        search.lastEnd().filter(end -> !backup.stopLsn().isAfter(end)),
-        search.lastCommit(),
-        stanza.segmentSize());
   }
 
   private String obstacle(Instant time) {
@@ -266,7 +233,18 @@ public final class Catalog {
         .formatted(Formats.time(before.get().until()), Formats.time(after.get().from()));
   }
 
-  private SystemWal wal(Period period) {
-    return Objects.requireNonNull(systems.get(period.system()));
+  /** A backup's end is rounded up, so it can be slightly after the last timestamp in the WAL. */
+  private String clockNote() {
+    boolean wasSetBack =
+        windows.stream()
+            .anyMatch(
+                it ->
+                    it.period().equals(periods.getLast())
+                        && it.beforeNewTablespace().equals(Instant.MAX)
+                        && Backup.isInFuture(it.backup().start(), it.until()));
+    return wasSetBack
+        ? ". A clock was wrong, because a backup has a later time than the WAL that follows it: use"
+            + " --latest, or --lsn with a position from regent backup find"
+        : "";
   }
 }

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +28,9 @@ public final class SegmentReader {
   /** How many bytes of a record are kept. They cover its headers and its timestamp. */
   private static final int KEPT = 64;
 
-  /** A record that commits, prepares or rolls back a prepared transaction. */
-  record TransactionEnd(Lsn position, Instant time, boolean isCommit) {}
-
   private final FileChannel file;
   private final WalSegment segment;
+  private final Consumer<Stamp> stamps;
   private final WalPage page;
   private final ByteBuffer bytes;
   private final ByteBuffer record = ByteBuffer.allocate(KEPT).order(ByteOrder.nativeOrder());
@@ -39,10 +38,11 @@ public final class SegmentReader {
   private long pageOffset;
   private @Nullable Instant lastCommit;
   private @Nullable Instant lastTime;
-  private @Nullable Lsn lastEnd;
-  private boolean passesTarget;
+  private @Nullable Stamp lastEnd;
 
-  private SegmentReader(FileChannel file, WalSegment segment) throws IOException {
+  private SegmentReader(FileChannel file, WalSegment segment, Consumer<Stamp> stamps)
+      throws IOException {
+    this.stamps = stamps;
     this.file = file;
     this.segment = segment;
     page =
@@ -55,18 +55,15 @@ public final class SegmentReader {
     pageOffset = -bytes.capacity();
   }
 
-  /**
-   * Summarizes the records that start before the given position, and that precede the first
-   * transaction end after the target time.
-   */
-  public static SegmentSummary read(Path path, WalSegment segment, Lsn before, Instant target)
-      throws IOException {
+  /** Summarizes the records that start before the given position, and passes on each timestamp. */
+  public static SegmentSummary read(
+      Path path, WalSegment segment, Lsn before, Consumer<Stamp> stamps) throws IOException {
     try (FileChannel file = FileChannel.open(path)) {
-      return new SegmentReader(file, segment).read(before, target);
+      return new SegmentReader(file, segment, stamps).read(before);
     }
   }
 
-  private SegmentSummary read(Lsn before, Instant target) throws IOException {
+  private SegmentSummary read(Lsn before) throws IOException {
     // Skip the rest of the previous segment's last record.
     boolean more = nextPage() && consume(page.remaining()) != Read.CONTINUES;
     String head = kept();
@@ -81,14 +78,13 @@ public final class SegmentReader {
       if (result == Read.CONTINUES) {
         tail = Optional.of(new SegmentSummary.Tail(position, kept()));
       }
-      more = result == Read.TORN || (result == Read.COMPLETE && examine(position, target));
+      more = result == Read.TORN || (result == Read.COMPLETE && examine(position));
     }
     return new SegmentSummary(
         promotions,
         Optional.ofNullable(lastCommit),
         Optional.ofNullable(lastTime),
         Optional.ofNullable(lastEnd),
-        passesTarget,
         head,
         tail);
   }
@@ -98,7 +94,7 @@ public final class SegmentReader {
   }
 
   /** Returns the record that spans two consecutive segments, if it is a transaction end. */
-  static Optional<TransactionEnd> endBetween(SegmentSummary earlier, SegmentSummary later) {
+  static Optional<Stamp> endBetween(SegmentSummary earlier, SegmentSummary later) {
     if (earlier.tail().isEmpty() || later.head().isEmpty()) {
       return Optional.empty();
     }
@@ -112,30 +108,32 @@ public final class SegmentReader {
         kept.order(ByteOrder.nativeOrder()), kept.slice(WalRecord.HEADER, KEPT - WalRecord.HEADER));
   }
 
-  private static Optional<TransactionEnd> transactionEnd(WalRecord record, Lsn position) {
-    return record.isCommit() || record.isRollbackPrepared()
-        ? Optional.of(
-            new TransactionEnd(position, record.time(), record.isCommit() && !record.isPrepare()))
-        : Optional.empty();
+  private static Optional<Stamp> transactionEnd(WalRecord record, Lsn position) {
+    if (!record.isCommit() && !record.isRollbackPrepared()) {
+      return Optional.empty();
+    }
+    boolean commits = record.isCommit() && !record.isPrepare();
+    return Optional.of(
+        new Stamp(position, record.time(), commits ? Stamp.Kind.COMMIT : Stamp.Kind.PREPARED));
   }
 
   /** Notes the current record. Returns false if no further record is to be read. */
-  private boolean examine(Lsn position, Instant target) {
+  private boolean examine(Lsn position) {
     WalRecord current = parse(record);
-    TransactionEnd end = transactionEnd(current, position).orElse(null);
-    if (end != null && end.time().isAfter(target)) {
-      passesTarget = true;
-    } else if (end != null) {
-      lastEnd = position;
-      lastTime = later(lastTime, end.time());
-      lastCommit = end.isCommit() ? later(lastCommit, end.time()) : lastCommit;
+    Stamp end = transactionEnd(current, position).orElse(null);
+    if (end != null) {
+      lastEnd = end;
+      lastTime = end.time();
+      lastCommit = end.kind() == Stamp.Kind.COMMIT ? end.time() : lastCommit;
+      stamps.accept(end);
     } else if (current.endsMoveOfDatabase()) {
-      lastEnd = lastEnd == null ? null : position;
+      lastEnd = lastEnd == null ? null : new Stamp(position, lastEnd.time(), lastEnd.kind());
     } else if (current.isRestorePoint() || current.promotion().isPresent()) {
-      lastTime = later(lastTime, current.time());
+      lastTime = current.time();
       current.promotion().ifPresent(timeline -> promotions.put(timeline, current.time()));
+      stamps.accept(new Stamp(position, current.time(), Stamp.Kind.OTHER));
     }
-    return !passesTarget && !current.isSwitch();
+    return !current.isSwitch();
   }
 
   private enum Read {
@@ -169,9 +167,5 @@ public final class SegmentReader {
   private boolean nextPage() throws IOException {
     pageOffset += bytes.capacity();
     return pageOffset < segment.size() && page.read(file, segment.start().value() + pageOffset);
-  }
-
-  private static Instant later(@Nullable Instant one, Instant other) {
-    return one == null || other.isAfter(one) ? other : one;
   }
 }

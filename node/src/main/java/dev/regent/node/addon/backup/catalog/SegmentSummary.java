@@ -6,14 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The timestamps in the records of one WAL segment, up to a target time. A transaction end is a
- * commit, a {@code PREPARE TRANSACTION} or a {@code ROLLBACK PREPARED}.
+ * The last timestamps in the records of one WAL segment. A transaction end is a commit, a {@code
+ * PREPARE TRANSACTION} or a {@code ROLLBACK PREPARED}.
  *
  * @param promotions the time of each promotion, by the timeline that it started
- * @param lastCommit the latest time of a commit
- * @param lastTime the latest time of a transaction end, a promotion or a restore point
- * @param lastEnd the position of the last record that completes a transaction end
- * @param passesTarget whether the summary stops at a transaction end after the target time
+ * @param lastCommit the time of the last commit
+ * @param lastTime the time of the last transaction end, promotion or restore point
+ * @param lastEnd the last transaction end, with the position of the record that completes it
  * @param head the first bytes in this segment of a record that began in the previous segment, in
  *     hexadecimal; empty if there is no such record
  * @param tail the record that continues in the next segment
@@ -22,8 +21,7 @@ public record SegmentSummary(
     Map<Integer, Instant> promotions,
     Optional<Instant> lastCommit,
     Optional<Instant> lastTime,
-    Optional<Lsn> lastEnd,
-    boolean passesTarget,
+    Optional<Stamp> lastEnd,
     String head,
     Optional<Tail> tail) {
 

@@ -5,12 +5,14 @@ import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The timelines in one database system's archive: when each began, and how far its WAL reaches. */
 final class SystemWal {
@@ -22,7 +24,6 @@ final class SystemWal {
 
   private final ArchivedSystem system;
   private final WalFiles files;
-  private final WalArchive archive;
   private final int segmentSize;
 
   /** The history of each timeline that has segments. */
@@ -41,6 +42,7 @@ final class SystemWal {
    *     or a restore, because the archive may then lack the timeline's last commits. Also empty
    *     after the rollback of an upgrade or a restore, because another system served clients in
    *     between
+   * @param archiveId increases whenever another database system takes over the stanza
    */
   record Period(
       ArchivedSystem system,
@@ -48,13 +50,26 @@ final class SystemWal {
       Instant start,
       TimelineHistory path,
       Lsn end,
-      Optional<Instant> completeUntil) {}
+      Optional<Instant> completeUntil,
+      int archiveId) {
+
+    /**
+     * The order in which periods began. It does not use their times, because a clock can be wrong.
+     */
+    static final Comparator<Period> ORDER =
+        Comparator.comparing(Period::archiveId)
+            .thenComparing(it -> it.system().id())
+            .thenComparing(Period::timeline);
+
+    Lsn firstPosition() {
+      return path.starts().getOrDefault(timeline, Lsn.ZERO);
+    }
+  }
 
   SystemWal(ArchivedSystem system, WalFiles files, WalArchive archive, int segmentSize)
       throws IOException, InterruptedException {
     this.system = system;
     this.files = files;
-    this.archive = archive;
     this.segmentSize = segmentSize;
     for (int timeline : files.timelines()) {
       String text = files.hasHistory(timeline) ? archive.history(system, timeline) : "";
@@ -64,7 +79,8 @@ final class SystemWal {
       if (files.has(timeline, first)) {
         // A timeline's first segment also contains the promotion records of earlier timelines that
         // started and ended within that segment.
-        summary(history, first, new Lsn(Long.MAX_VALUE), Instant.MAX)
+        archive
+            .summary(system, new WalSegment(timeline, first, segmentSize), new Lsn(Long.MAX_VALUE))
             .promotions()
             .forEach(promotions::putIfAbsent);
       }
@@ -118,16 +134,17 @@ final class SystemWal {
                 start,
                 path,
                 end,
-                electionPoint.isAfter(end) ? Optional.empty() : completeUntil));
+                electionPoint.isAfter(end) ? Optional.empty() : completeUntil,
+                files.archiveOf(timeline)));
   }
 
   /**
-   * Returns the LSN up to which a backup can be replayed along the period's timeline history. That
-   * is the end of the period, or the start of the first missing segment. Returns empty if the
+   * Returns the WAL that can be replayed after a backup along the period's timeline history. Its
+   * end is the end of the period, or the start of the first missing segment. Returns empty if the
    * backup is not part of that history, or if WAL is missing that the backup needs to become
    * consistent.
    */
-  Optional<Lsn> reach(Backup backup, Period period) {
+  Optional<WalRange> reach(Backup backup, Period period) {
     TimelineHistory path = period.path();
     if (!backup.system().equals(system)
         || backup.timeline() > period.timeline()
@@ -148,48 +165,30 @@ final class SystemWal {
       segment = next;
     }
     Lsn reach = new Lsn(Math.min(segment * segmentSize, period.end().value()));
-    return backup.stopLsn().isAfter(reach) ? Optional.empty() : Optional.of(reach);
+    return backup.stopLsn().isAfter(reach)
+        ? Optional.empty()
+        : Optional.of(new WalRange(system, path, backup.stopLsn(), reach, segmentSize));
   }
 
-  /** Returns the last timestamp in the WAL between the end of a backup and the given position. */
-  Optional<Instant> lastTime(TimelineHistory path, Backup backup, Lsn before)
+  /** Returns the last credible timestamp that ends a segment of the range. */
+  static Optional<Instant> lastTime(
+      WalArchive archive, WalRange range, Predicate<Instant> isCredible)
       throws IOException, InterruptedException {
     SegmentSummary later = null;
-    for (long segment = lastSegment(before); segment >= lastSegment(backup); segment--) {
-      SegmentSummary summary = summary(path, segment, before, Instant.MAX);
+    for (long number = range.last(); number >= range.endingAt(range.from()).last(); number--) {
+      SegmentSummary summary =
+          archive.summary(range.system(), range.segment(number), range.until());
       Optional<Instant> time =
           Optional.ofNullable(later)
               .flatMap(next -> SegmentReader.endBetween(summary, next))
-              .map(SegmentReader.TransactionEnd::time)
-              .or(summary::lastTime);
+              .map(Stamp::time)
+              .or(summary::lastTime)
+              .filter(isCredible);
       if (time.isPresent()) {
         return time;
       }
       later = summary;
     }
     return Optional.empty();
-  }
-
-  /** Prepares a search of the WAL between the end of a backup and the given position. */
-  TargetSearch search(TimelineHistory path, Backup backup, Lsn before, Instant target) {
-    return new TargetSearch(
-        number -> summary(path, number, before, target),
-        lastSegment(backup),
-        lastSegment(before),
-        target);
-  }
-
-  private long lastSegment(Backup backup) {
-    return Math.max(backup.startLsn().value() / segmentSize, lastSegment(backup.stopLsn()));
-  }
-
-  private long lastSegment(Lsn before) {
-    return (before.value() - 1) / segmentSize;
-  }
-
-  private SegmentSummary summary(TimelineHistory path, long number, Lsn before, Instant target)
-      throws IOException, InterruptedException {
-    int timeline = path.timelineOfSegment(number, segmentSize);
-    return archive.summary(system, new WalSegment(timeline, number, segmentSize), before, target);
   }
 }

@@ -1,63 +1,141 @@
 package dev.regent.node.addon.backup.catalog;
 
-import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Finds the last transaction that ended at or before a target time, by a binary search over the WAL
- * segments. PostgreSQL's own time target replays everything up to the next commit, but some
- * commands, such as {@code DROP DATABASE}, take effect before their commit record.
- *
- * @param first the number of the first segment to search
- * @param last the number of the last segment to search
+ * Finds where the WAL passes a target time, without assuming that the clock only moved forward. A
+ * binary search finds a candidate. The segments around it are then read, and later ones at growing
+ * distances. Wherever the time decreases between two segments, another binary search finds the
+ * place at which the clock was set back.
  */
-record TargetSearch(Segments segments, long first, long last, Instant target) {
+final class TargetSearch {
+  /** How many segments after the candidate are read without a gap. */
+  static final int FOLLOWING = 32;
 
-  /** Summarizes a segment up to the target time. */
-  interface Segments {
-    SegmentSummary read(long number) throws IOException, InterruptedException;
+  private static final int PRECEDING = 8;
+
+  private final WalArchive archive;
+  private final WalRange range;
+  private final Instant target;
+  private final Predicate<Instant> isInFuture;
+  private final NavigableMap<Long, Sample> samples = new TreeMap<>();
+
+  /** A segment that has been read, with its {@linkplain Crossing#significant timestamps}. */
+  private record Sample(SegmentSummary summary, List<Stamp> stamps) {}
+
+  TargetSearch(WalArchive archive, WalRange range, Instant target, Predicate<Instant> isInFuture) {
+    this.archive = archive;
+    this.range = range;
+    this.target = target;
+    this.isInFuture = isInFuture;
   }
 
-  /** The transaction ends whose records are completed in one segment, up to the target time. */
-  private record Ends(Optional<Lsn> lastEnd, Optional<Instant> lastCommit, boolean passesTarget) {}
-
-  /** Returns the position of the last record that recovery must replay. */
-  Optional<Lsn> lastEnd() throws IOException, InterruptedException {
-    return findLast(Ends::lastEnd, first, last);
-  }
-
-  Optional<Instant> lastCommit() throws IOException, InterruptedException {
-    return findLast(Ends::lastCommit, first, last);
-  }
-
-  private <T> Optional<T> findLast(Function<Ends, Optional<T>> kind, long low, long high)
-      throws IOException, InterruptedException {
-    if (low > high) {
-      return Optional.empty();
+  Crossing run() throws IOException, InterruptedException {
+    if (!range.isEmpty()) {
+      read(range.first());
+      read(range.last());
+      for (int known = 0; known < samples.size(); ) {
+        for (OptionalLong next = nextToRead(); next.isPresent(); next = nextToRead()) {
+          read(next.getAsLong());
+        }
+        known = samples.size();
+        readAround(
+            crossing()
+                .firstExcluded()
+                .map(it -> it.position().value() / range.segmentSize())
+                .orElse(range.last()));
+      }
     }
-    long middle = (low + high + 1) / 2;
-    Ends ends = ends(middle);
-    Optional<T> found = ends.passesTarget() ? Optional.empty() : findLast(kind, middle + 1, high);
-    found = found.or(() -> kind.apply(ends));
-    return found.isPresent() ? found : findLast(kind, low, middle - 1);
+    return crossing();
   }
 
-  private Ends ends(long number) throws IOException, InterruptedException {
-    SegmentSummary own = segments.read(number);
-    if (number == first) {
-      return new Ends(own.lastEnd(), own.lastCommit(), own.passesTarget());
+  private void readAround(long candidate) throws IOException, InterruptedException {
+    for (long distance = -PRECEDING;
+        candidate + distance <= range.last();
+        distance += distance < FOLLOWING ? 1 : distance / 2) {
+      read(Math.max(range.first(), candidate + distance));
     }
-    SegmentSummary earlier = segments.read(number - 1);
-    Optional<SegmentReader.TransactionEnd> spanning = SegmentReader.endBetween(earlier, own);
-    if (earlier.passesTarget() || spanning.filter(it -> it.time().isAfter(target)).isPresent()) {
-      return new Ends(Optional.empty(), Optional.empty(), true);
+  }
+
+  /**
+   * Returns the middle of the last unread stretch in which the clock passes the target or jumps.
+   */
+  private OptionalLong nextToRead() {
+    for (long high : samples.descendingKeySet()) {
+      Long low = samples.lowerKey(high);
+      if (low == null || low + 1 == high) {
+        continue;
+      }
+      Optional<Stamp> before =
+          samples.headMap(low, true).descendingKeySet().stream()
+              .flatMap(it -> ends(it).reversed().stream())
+              .findFirst();
+      Optional<Stamp> after =
+          samples.tailMap(high, true).keySet().stream()
+              .flatMap(it -> ends(it).stream())
+              .findFirst();
+      boolean passes =
+          before.filter(this::isLater).isEmpty() && after.stream().allMatch(this::isLater);
+      boolean jumps =
+          before.isPresent()
+              && after.filter(it -> Crossing.isSetBack(before.get(), it)).isPresent();
+      if (passes || jumps) {
+        return OptionalLong.of((low + high) / 2);
+      }
     }
-    return new Ends(
-        own.lastEnd().or(() -> spanning.map(it -> it.position())),
-        own.lastCommit().or(() -> spanning.filter(it -> it.isCommit()).map(it -> it.time())),
-        own.passesTarget());
+    return OptionalLong.empty();
+  }
+
+  private boolean isLater(Stamp stamp) {
+    return stamp.time().isAfter(target);
+  }
+
+  private List<Stamp> ends(long number) {
+    return stamps(number).filter(Stamp::endsTransaction).toList();
+  }
+
+  /** Returns the timestamps of the records that are completed in a segment that has been read. */
+  private Stream<Stamp> stamps(long number) {
+    Sample own = samples.floorEntry(number).getValue();
+    Optional<Stamp> spanning =
+        Optional.ofNullable(samples.get(number - 1))
+            .flatMap(earlier -> SegmentReader.endBetween(earlier.summary(), own.summary()));
+    return Stream.concat(spanning.filter(this::isInRange).stream(), own.stamps().stream());
+  }
+
+  private boolean isInRange(Stamp stamp) {
+    return !range.from().isAfter(stamp.position());
+  }
+
+  private Crossing crossing() {
+    Crossing all = new Crossing(target, isInFuture);
+    samples.keySet().stream().flatMap(this::stamps).forEach(all::add);
+    return all;
+  }
+
+  private void read(long number) throws IOException, InterruptedException {
+    if (samples.containsKey(number)) {
+      return;
+    }
+    Crossing own = new Crossing(target, isInFuture);
+    SegmentSummary summary =
+        archive.read(
+            range.system(),
+            range.segment(number),
+            range.until(),
+            stamp -> {
+              if (isInRange(stamp)) {
+                own.add(stamp);
+              }
+            });
+    samples.put(number, new Sample(summary, own.significant()));
   }
 }

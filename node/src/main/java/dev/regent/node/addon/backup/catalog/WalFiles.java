@@ -41,6 +41,12 @@ public final class WalFiles {
     return before != null && after != null && !before.getValue().equals(after.getValue());
   }
 
+  /** Returns the ID of the archive in which a timeline began, or else that of a nearby timeline. */
+  int archiveOf(int timeline) {
+    Map.Entry<Integer, Integer> own = archives.floorEntry(timeline);
+    return own != null ? own.getValue() : archives.values().stream().findFirst().orElse(0);
+  }
+
   public void addSegment(int timeline, long number) {
     if (has(timeline, number)) {
       return;

@@ -94,7 +94,7 @@ final class ListCommand extends RepositoryCommand {
                 ? ", has a time in the future (regent explain BACKUP_IN_FUTURE)"
                 : "")
             + (backup.hasPageErrors() ? ", has pages with wrong checksums" : "")
-            + (catalog.canRestore(backup.stop()) ? "" : ", lacks the WAL up to its end"));
+            + (catalog.canRestore(backup) ? "" : ", lacks the WAL up to its end"));
   }
 
   /** The output of {@code --json}. */

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.backup.command;
 
 import com.typesafe.config.Config;
+import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.Formats;
@@ -87,10 +88,16 @@ abstract class RepositoryCommand extends ResultCommand {
   RestorePlan plan(Repository repository, Optional<Instant> time)
       throws IOException, InterruptedException {
     Catalog catalog = repository.catalog();
+    // If the clock was set back, WAL that is not archived yet may have earlier times than the
+    // archive.
+    Instant now = Instant.now();
     boolean isLater =
         time.isEmpty()
-            || (!time.get().isAfter(Instant.now())
-                && catalog.ranges().stream().allMatch(it -> time.get().isAfter(it.until())));
+            || (!time.get().isAfter(now)
+                && catalog.ranges().stream()
+                    .allMatch(
+                        it ->
+                            it.until().isAfter(now) || !Backup.isInFuture(it.until(), time.get())));
     if (isLater
         && !catalog.backups().isEmpty()
         && !repository.settings().isReadOnly()

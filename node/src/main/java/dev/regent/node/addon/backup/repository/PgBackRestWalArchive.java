@@ -3,6 +3,7 @@ package dev.regent.node.addon.backup.repository;
 import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.SegmentReader;
 import dev.regent.node.addon.backup.catalog.SegmentSummary;
+import dev.regent.node.addon.backup.catalog.Stamp;
 import dev.regent.node.addon.backup.catalog.WalArchive;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.wal.Timelines;
@@ -11,10 +12,10 @@ import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** Reads WAL with {@code pgbackrest archive-get}. Results are cached, because WAL never changes. */
 final class PgBackRestWalArchive implements WalArchive {
@@ -46,20 +47,26 @@ final class PgBackRestWalArchive implements WalArchive {
   }
 
   @Override
-  public SegmentSummary summary(
-      ArchivedSystem system, WalSegment segment, Lsn before, Instant target)
+  public SegmentSummary read(
+      ArchivedSystem system, WalSegment segment, Lsn before, Consumer<Stamp> stamps)
       throws IOException, InterruptedException {
-    long end = Math.min(before.value(), segment.end().value());
-    List<Object> key = List.of(system, segment, end, target);
-    SegmentSummary summary = summaries.get(key);
-    if (summary == null) {
-      try (Scratch scratch = new Scratch(folder)) {
-        Path file = fetch(system, segment.name(), scratch);
-        summary = SegmentReader.read(file, segment, before, target);
-      }
-      remember(summaries, key, summary);
+    try (Scratch scratch = new Scratch(folder)) {
+      SegmentSummary summary =
+          SegmentReader.read(fetch(system, segment.name(), scratch), segment, before, stamps);
+      remember(summaries, key(system, segment, before), summary);
+      return summary;
     }
-    return summary;
+  }
+
+  @Override
+  public SegmentSummary summary(ArchivedSystem system, WalSegment segment, Lsn before)
+      throws IOException, InterruptedException {
+    SegmentSummary summary = summaries.get(key(system, segment, before));
+    return summary != null ? summary : read(system, segment, before, stamp -> {});
+  }
+
+  private static List<Object> key(ArchivedSystem system, WalSegment segment, Lsn before) {
+    return List.of(system, segment, Math.min(before.value(), segment.end().value()));
   }
 
   private static <T> void remember(Map<List<Object>, T> cache, List<Object> key, T value) {

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Chooses backups and timelines in a model of an archive. Times are in seconds. */
@@ -27,6 +28,9 @@ class CatalogTest {
   private static final int SIZE = 100;
   private static final ArchivedSystem OLD = new ArchivedSystem("1", 17);
   private static final ArchivedSystem NEW = new ArchivedSystem("2", 18);
+
+  /** A time that no clock has reached yet. */
+  private static final long FUTURE = Instant.parse("2200-01-01T00:00:00Z").getEpochSecond();
 
   private final Map<ArchivedSystem, WalFiles> files = new HashMap<>();
   private final Map<List<Object>, Timeline> timelines = new HashMap<>();
@@ -235,6 +239,130 @@ class CatalogTest {
   }
 
   @Test
+  void commitsAndABackupWithTimesInTheFutureHideNoLaterCommit() throws Exception {
+    Timeline only = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).commit(160, FUTURE);
+    only.backup(210, FUTURE + 5).commit(220, FUTURE + 9).commit(230, 90).commit(240, 100);
+    only.archive(0, 2);
+
+    assertThat(catalog().ranges()).containsExactly(range(11, 100));
+    assertThat(plan(95).lastRecord()).contains(new Lsn(230));
+    assertThat(catalog().planLatest().lastRecord()).contains(new Lsn(240));
+    assertThat(catalog().planLatest().time()).isEqualTo(Instant.ofEpochSecond(100));
+    assertThat(catalog().canRestore(backups.getLast())).isTrue();
+    assertThatThrownBy(() -> plan(50)).hasMessageContainingAll("in the future", "--lsn 0/A0");
+  }
+
+  @Test
+  void anArchiveThatEndsInTheFutureProvesNoTimeAfterItsLastCommit() {
+    Timeline first = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).archive(0, 1);
+    first.promote(3, 210, FUTURE).archive(2, 2);
+
+    assertThatThrownBy(() -> plan(30)).hasMessageContaining("the archive ends with the time");
+  }
+
+  @Test
+  void aPromotionWithATimeInTheFutureHidesNoLaterTimeline() throws Exception {
+    Timeline first = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 20).archive(0, 1);
+    Timeline second = first.promote(3, 210, FUTURE).commit(220, 40).commit(230, 50).archive(2, 2);
+    second.promote(4, 310, 60).commit(320, 70).archive(3, 3);
+
+    assertThat(catalog().ranges()).containsExactly(range(11, 70));
+    assertThat(plan(15).lastRecord()).isEmpty();
+    assertThat(plan(45).lastRecord()).contains(new Lsn(220));
+    assertThat(catalog().planLatest().lastRecord()).contains(new Lsn(320));
+    assertThat(catalog().reachesEnd()).isTrue();
+  }
+
+  @Test
+  void aClockThatIsStillBehindLeavesTheLatestStateAndPositionsRestorable() throws Exception {
+    new Timeline(OLD, 2, 0).backup(110, 1000).commit(150, 1020).commit(160, 5).archive(0, 1);
+
+    assertThat(catalog().planLatest().lastRecord()).contains(new Lsn(160));
+    assertThat(catalog().currentHistory().plan(new Lsn(160)).lastRecord()).contains(new Lsn(150));
+    assertThatThrownBy(() -> plan(1010)).hasMessageContainingAll("A clock was wrong", "--lsn");
+  }
+
+  @Test
+  void aTimeThatTheClockPassedTwiceIsRejectedWithBothPositions() throws Exception {
+    Timeline only = new Timeline(OLD, 2, 0).backup(110, 10).archive(0, 10_001);
+    for (long segment = 2; segment <= 10_000; segment++) {
+      only.commit(segment * SIZE, 10 + segment - (segment < 6000 ? 0 : 500));
+    }
+
+    assertThatThrownBy(() -> plan(5520))
+        .hasMessageContainingAll("--lsn " + new Lsn(551_100), "--lsn " + new Lsn(601_001));
+    assertThat(plan(5000).lastRecord()).contains(new Lsn(499_000));
+  }
+
+  @Test
+  void noClockMakesARestoreOmitACommitUpToItsTime() throws Exception {
+    int restored = 0;
+    for (int seed = 0; seed < 300; seed++) {
+      backups.clear();
+      files.clear();
+      Random random = new Random(seed);
+      Timeline current = new Timeline(OLD, 2, 0).backup(110, 10);
+      TreeMap<Long, Long> commits = new TreeMap<>();
+      long error = 0;
+      long first = 0;
+      for (long lsn = 120, second = 5000;
+          lsn < 3000;
+          lsn += 1 + random.nextInt(150), second += 10) {
+        if (random.nextInt(8) == 0) {
+          error = List.of(0L, 0L, 0L, 50L, -50L, 3000L, -3000L, FUTURE).get(random.nextInt(8));
+        }
+        if (random.nextInt(15) == 0) {
+          current.archive(first, lsn / SIZE - 1);
+          current = current.promote(current.number + 1, lsn, second + error);
+          first = lsn / SIZE;
+        } else if (random.nextInt(15) == 0) {
+          current.backup(lsn, second + error);
+        } else {
+          current.commit(lsn, second + error);
+          commits.put(lsn, second + error);
+        }
+      }
+      current.archive(first, 30);
+
+      RestorePlan latest = catalog().planLatest();
+      assertThat(end(latest)).as("seed %d", seed).isGreaterThanOrEqualTo(commits.lastKey());
+      for (long second = 5001; second < 5400; second += 20) {
+        try {
+          long time = second;
+          assertThat(commits.tailMap(end(plan(time)), false).values())
+              .as("seed %d, time %d", seed, time)
+              .allMatch(omitted -> omitted > time);
+          restored++;
+        } catch (BackupException e) {
+          assertThat(e).hasMessageContaining("cannot be restored");
+        }
+      }
+    }
+    assertThat(restored).isGreaterThan(1000);
+  }
+
+  private static long end(RestorePlan plan) {
+    return plan.lastRecord().orElse(plan.backup().stopLsn()).value();
+  }
+
+  @Test
+  void aPositionIsRestoredOnTheCurrentHistoryFromABackupThatEndsBeforeIt() throws Exception {
+    Timeline lost = new Timeline(OLD, 2, 0).backup(110, 10).commit(210, 20).commit(240, 30);
+    lost.archive(0, 2);
+    lost.promote(55, 220, 60).commit(230, 70).backup(310, 80).commit(320, 90).archive(2, 3);
+    CurrentHistory history = catalog().currentHistory();
+
+    assertThat(history.plan(new Lsn(230)).lastRecord()).contains(new Lsn(210));
+    assertThat(history.plan(new Lsn(300)).lastRecord()).contains(new Lsn(230));
+    assertThat(history.plan(new Lsn(300)).time()).isEqualTo(Instant.ofEpochSecond(70));
+    assertThat(history.plan(new Lsn(309)).backup()).isEqualTo(backups.getFirst());
+    assertThat(history.plan(new Lsn(320)).backup()).isEqualTo(backups.getLast());
+    assertThat(history.plan(new Lsn(320)).lastRecord()).isEmpty();
+    assertThatThrownBy(() -> history.plan(new Lsn(109))).hasMessageContaining("0/6E to 0/190");
+    assertThatThrownBy(() -> history.plan(new Lsn(401))).hasMessageContaining("0/6E to 0/190");
+  }
+
+  @Test
   void aHistoryOmitsTimelinesThatItsRecoveryDidNotReach() {
     TimelineHistory history = TimelineHistory.parse(9, "1\t0/10\tx\n2\t0/500\tx\n3\t0/400\tx\n");
 
@@ -334,8 +462,8 @@ class CatalogTest {
     }
 
     @Override
-    public SegmentSummary summary(
-        ArchivedSystem system, WalSegment segment, Lsn before, Instant target) {
+    public SegmentSummary read(
+        ArchivedSystem system, WalSegment segment, Lsn before, Consumer<Stamp> stamps) {
       reads++;
       assertThat(
               Objects.requireNonNull(files.get(system)).has(segment.timeline(), segment.number()))
@@ -345,24 +473,26 @@ class CatalogTest {
       Map<Integer, Instant> promotions = new HashMap<>();
       Optional<Instant> commit = Optional.empty();
       Optional<Instant> time = Optional.empty();
-      Optional<Lsn> position = Optional.empty();
+      Optional<Stamp> end = Optional.empty();
       for (Map.Entry<Long, Entry> each :
           Objects.requireNonNull(timelines.get(List.of(system, segment.timeline())))
               .records
               .subMap(start, Math.min(start + SIZE, before.value()))
               .entrySet()) {
-        if (each.getValue().promotion() == 0 && each.getValue().time().isAfter(target)) {
-          return new SegmentSummary(promotions, commit, time, position, true, "", Optional.empty());
-        }
         time = Optional.of(each.getValue().time());
-        if (each.getValue().promotion() == 0) {
+        boolean commits = each.getValue().promotion() == 0;
+        Stamp stamp =
+            new Stamp(
+                new Lsn(each.getKey()), time.get(), commits ? Stamp.Kind.COMMIT : Stamp.Kind.OTHER);
+        stamps.accept(stamp);
+        if (commits) {
           commit = time;
-          position = Optional.of(new Lsn(each.getKey()));
+          end = Optional.of(stamp);
         } else {
           promotions.put(each.getValue().promotion(), time.get());
         }
       }
-      return new SegmentSummary(promotions, commit, time, position, false, "", Optional.empty());
+      return new SegmentSummary(promotions, commit, time, end, "", Optional.empty());
     }
   }
 }

@@ -7,7 +7,6 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.fuzz.Parser;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 
 /** The parsers of archived WAL, for {@code FuzzTest}. */
@@ -23,7 +22,8 @@ public final class RepositoryParsers {
             file,
             () -> {
               SegmentSummary summary =
-                  SegmentReader.read(file, segment, new Lsn(Long.MAX_VALUE), Instant.MAX);
+                  SegmentReader.read(
+                      file, segment, new Lsn(Long.MAX_VALUE), stamp -> Formats.time(stamp.time()));
               SegmentReader.endBetween(summary, summary).ifPresent(end -> Formats.time(end.time()));
               return summary.lastCommit().map(Formats::time).isPresent();
             })

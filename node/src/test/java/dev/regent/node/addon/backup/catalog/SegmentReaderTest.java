@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,15 +37,39 @@ class SegmentReaderTest {
 
     assertThat(read(0, first).lastCommit()).isEmpty();
     assertThat(SegmentReader.endBetween(read(0, first), read(1, second)))
-        .contains(new SegmentReader.TransactionEnd(new Lsn(SIZE - bytesInFirst), TIME, true));
+        .contains(new Stamp(new Lsn(SIZE - bytesInFirst), TIME, Stamp.Kind.COMMIT));
     assertThat(SegmentReader.endBetween(read(0, first), read(1, page(1, 0)))).isEmpty();
 
     List<SegmentSummary> both = List.of(read(0, first), read(1, second));
-    assertThat(new TargetSearch(number -> both.get((int) number), 0, 1, TIME).lastEnd())
+    WalArchive archive =
+        new WalArchive() {
+          @Override
+          public String history(ArchivedSystem system, int timeline) {
+            return "";
+          }
+
+          @Override
+          public SegmentSummary read(
+              ArchivedSystem system, WalSegment segment, Lsn before, Consumer<Stamp> stamps) {
+            return both.get((int) segment.number());
+          }
+        };
+    WalRange range =
+        new WalRange(
+            new ArchivedSystem("1", 17),
+            TimelineHistory.parse(1, ""),
+            Lsn.ZERO,
+            new Lsn(2 * SIZE),
+            SIZE);
+    assertThat(new TargetSearch(archive, range, TIME, any -> false).run().lastIncluded())
+        .map(Stamp::position)
         .contains(new Lsn(SIZE - bytesInFirst));
     assertThat(
-            new TargetSearch(number -> both.get((int) number), 0, 1, TIME.minusMillis(1)).lastEnd())
-        .isEmpty();
+            new TargetSearch(archive, range, TIME.minusMillis(1), any -> false)
+                .run()
+                .firstExcluded())
+        .map(Stamp::position)
+        .contains(new Lsn(SIZE - bytesInFirst));
   }
 
   @Test
@@ -57,8 +82,10 @@ class SegmentReaderTest {
     Path file = Files.write(folder.resolve("segment"), bytes);
 
     assertThat(
-            SegmentReader.read(file, new WalSegment(1, 0, 2 * SIZE), new Lsn(Long.MAX_VALUE), TIME)
+            SegmentReader.read(
+                    file, new WalSegment(1, 0, 2 * SIZE), new Lsn(Long.MAX_VALUE), stamp -> {})
                 .lastEnd())
+        .map(Stamp::position)
         .contains(new Lsn(SIZE + 24));
   }
 
@@ -78,6 +105,6 @@ class SegmentReaderTest {
     page.get(0, bytes);
     Path file = Files.write(folder.resolve("segment"), bytes);
     return SegmentReader.read(
-        file, new WalSegment(1, number, SIZE), new Lsn(Long.MAX_VALUE), Instant.MAX);
+        file, new WalSegment(1, number, SIZE), new Lsn(Long.MAX_VALUE), stamp -> {});
   }
 }

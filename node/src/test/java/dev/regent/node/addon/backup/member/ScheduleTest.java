@@ -8,6 +8,7 @@ import dev.regent.node.addon.backup.catalog.Backup.Verification;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.catalog.SegmentSummary;
+import dev.regent.node.addon.backup.catalog.Stamp;
 import dev.regent.node.addon.backup.catalog.Stanza;
 import dev.regent.node.addon.backup.catalog.WalArchive;
 import dev.regent.node.addon.backup.repository.BackupSettings;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -92,8 +94,8 @@ class ScheduleTest {
           }
 
           @Override
-          public SegmentSummary summary(
-              ArchivedSystem system, WalSegment segment, Lsn before, Instant target) {
+          public SegmentSummary read(
+              ArchivedSystem system, WalSegment segment, Lsn before, Consumer<Stamp> stamps) {
             throw new AssertionError();
           }
         };

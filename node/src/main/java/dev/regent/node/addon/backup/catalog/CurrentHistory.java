@@ -1,0 +1,110 @@
+package dev.regent.node.addon.backup.catalog;
+
+import dev.regent.protocol.values.Lsn;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The WAL that led to the newest timeline in the archive. Positions and transaction IDs are unique
+ * only within it, because they repeat on abandoned timelines and in other database systems.
+ */
+public final class CurrentHistory {
+  private final WalArchive archive;
+  private final Instant now;
+
+  /** The windows of the last period, oldest backup first. */
+  private final List<Window> windows;
+
+  private final List<WalRange> ranges = new ArrayList<>();
+
+  CurrentHistory(WalArchive archive, Instant now, List<Window> windows) {
+    this.archive = archive;
+    this.now = now;
+    this.windows = windows;
+    for (WalRange next :
+        windows.stream().map(Window::wal).sorted(Comparator.comparing(WalRange::from)).toList()) {
+      if (ranges.isEmpty() || next.from().isAfter(ranges.getLast().until())) {
+        ranges.add(next);
+      }
+    }
+  }
+
+  /** Returns the WAL to which a backup can be replayed, oldest first. It has at least one range. */
+  public List<WalRange> ranges() {
+    return List.copyOf(ranges);
+  }
+
+  /** Returns when the oldest backup ended. */
+  public Instant start() {
+    return windows.getFirst().backup().stop();
+  }
+
+  /** Returns the last timestamp in the WAL. */
+  public Optional<Instant> end() throws IOException, InterruptedException {
+    return SystemWal.lastTime(archive, ranges.getLast(), any -> true);
+  }
+
+  /** Returns the position after the last transaction end that precedes a time. */
+  public Lsn startOf(Instant time) throws IOException, InterruptedException {
+    for (WalRange range : ranges) {
+      Crossing crossing = new TargetSearch(archive, range, time, any -> false).run();
+      if (crossing.firstExcluded().isPresent() || range.equals(ranges.getLast())) {
+        return crossing.lastIncluded().map(CurrentHistory::after).orElse(range.from());
+      }
+    }
+    throw new IllegalStateException("a history has at least one range");
+  }
+
+  /** Returns a position that follows every transaction end with a time up to the given one. */
+  public Lsn endOf(Instant time) throws IOException, InterruptedException {
+    for (WalRange range : ranges.reversed()) {
+      Crossing crossing = new TimeTarget(archive, time, now).search(range);
+      if (crossing.lastUpToTarget().isPresent() || range.equals(ranges.getFirst())) {
+        return Lsn.max(
+            crossing.firstExcluded().map(Stamp::position).orElse(range.until()),
+            crossing.lastUpToTarget().map(CurrentHistory::after).orElse(Lsn.ZERO));
+      }
+    }
+    throw new IllegalStateException("a history has at least one range");
+  }
+
+  private static Lsn after(Stamp stamp) {
+    return new Lsn(stamp.position().value() + 1);
+  }
+
+  /**
+   * Plans a restore of exactly the commits whose records start before a position.
+   *
+   * @throws BackupException if no backup can be replayed to the position
+   */
+  public RestorePlan plan(Lsn position) throws IOException, InterruptedException {
+    for (Window window : windows.reversed()) {
+      if (!window.wal().from().isAfter(position) && !position.isAfter(window.reach())) {
+        RestorePlan plan = window.plan(archive, position, Optional.empty());
+        // The limit has a margin of a second, within which the recovery itself finds out.
+        if (plan.lastRecord().isPresent()
+            && plan.time().minusSeconds(2).isAfter(window.beforeNewTablespace())) {
+          throw new BackupException(
+              ("%s cannot be restored, because a tablespace was created between backup %s and that"
+                      + " position: choose a position before its creation or after the next backup")
+                  .formatted(position, window.backup().label()));
+        }
+        return plan;
+      }
+    }
+    throw new BackupException(
+        ("%s cannot be restored: the backups and the WAL of the current timeline history cover %s."
+                + " For data from before an upgrade, a restore of the whole cluster or a forced"
+                + " promotion, use --time")
+            .formatted(
+                position,
+                ranges.stream()
+                    .map(it -> it.from() + " to " + it.until())
+                    .collect(Collectors.joining(", and "))));
+  }
+}
