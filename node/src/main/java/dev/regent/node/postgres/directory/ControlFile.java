@@ -191,7 +191,8 @@ public record ControlFile(
       throw new PostgresException("pg_control is damaged: it has the unknown state " + state);
     }
     Lsn checkpoint = new Lsn(bytes.getLong(32));
-    if (checkpoint.value() % Long.BYTES != 0) {
+    // pgBackRest writes 0/DEAD into a restored file, so that no server starts without backup_label.
+    if (checkpoint.value() % Long.BYTES != 0 && checkpoint.value() != 0xDEAD) {
       throw new PostgresException(
           "pg_control is damaged: it has the invalid checkpoint location " + checkpoint);
     }
