@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Maintains the role and the view through which poolers learn the clients' passwords, if the
+ * Maintains the role and the views through which poolers learn the clients' passwords, if the
  * secrets directory has a password for that role. Not thread-safe.
  */
 public final class PoolerRole {
@@ -28,14 +28,46 @@ public final class PoolerRole {
         where rolname = '%s' and rolcanlogin and has_database_privilege(oid, '%s', 'connect')), 'none') end"""
           .formatted(POOLER, MEMBERS_DATABASE);
 
-  /** The verifiers of privileged roles never leave the database servers. */
-  private static final String VIEW =
+  /**
+   * Shows a verifier only if the role may log in with it, and cannot act as a superuser or copy the
+   * cluster. The fingerprint shows a change of any other password, and reveals nothing about it. A
+   * hash of an unsalted MD5 hash could be attacked, so the row's version takes its place.
+   */
+  private static final String ROLES =
+      """
+      create or replace view public.regent_roles with (security_barrier) as
+        with recursive privileged(oid) as (
+          select oid from pg_catalog.pg_authid
+           where rolsuper or rolname in ('pg_execute_server_program', 'pg_read_server_files', 'pg_write_server_files')
+          union select member from pg_catalog.pg_auth_members join privileged on roleid = privileged.oid)
+        select rolname::text, is_allowed,
+               case when is_allowed and is_scram and not rolreplication and oid not in (table privileged)
+                    then left(rolpassword, %d) end as verifier,
+               case when not is_allowed then null
+                    when is_scram then encode(sha256(convert_to(rolpassword, 'SQL_ASCII')), 'hex')
+                    else xmin::text end as fingerprint
+          from pg_catalog.pg_authid, lateral (select
+               rolcanlogin and coalesce(rolvaliduntil, 'infinity') > now() and (rolsuper or rolconnlimit <> 0),
+               strpos(rolpassword, 'SCRAM-SHA-256$') > 0) as state(is_allowed, is_scram)
+         where not starts_with(rolname, 'pg_') and rolname not in ('regent', 'replicator', 'rewind', '%s')
+         order by oid"""
+          .formatted(ScramVerifier.MAX_LENGTH + 1, POOLER);
+
+  /**
+   * The view that poolers of version 0.6.0 read. They remove a role that is not allowed from
+   * PgBouncer's file, which admits it with an empty password. Such a role therefore appears as
+   * allowed, with a verifier that no password matches.
+   */
+  private static final String LOGINS =
       """
       create or replace view public.regent_logins with (security_barrier) as
-        select rolname::text, rolcanlogin and coalesce(rolvaliduntil, 'infinity') > now() as is_allowed, rolpassword
-          from pg_catalog.pg_authid
-         where not rolsuper and not rolreplication and rolname !~ '^(pg_.*|rewind|%s)$'"""
-          .formatted(POOLER);
+        select r.rolname, true as is_allowed,
+               case when length(verifier) <= %d and verifier ~ '^%s$' then verifier
+                    when not is_allowed or strpos(a.rolpassword, 'SCRAM-SHA-256$') > 0 then '%s'
+               end collate "C" as rolpassword
+          from public.regent_roles r join pg_catalog.pg_authid a on a.rolname = r.rolname
+         where not rolsuper and not rolreplication"""
+          .formatted(ScramVerifier.MAX_LENGTH, ScramVerifier.FORMAT, ScramVerifier.unmatchable());
 
   private final Secrets secrets;
   private final Sessions sessions;
@@ -58,11 +90,15 @@ public final class PoolerRole {
       return;
     }
     String password = secrets.password(POOLER);
-    if (matching.equals(List.of(verifier, password)) || ScramVerifier.fits(verifier, password)) {
-      matching = List.of(verifier, password);
+    if (matching.equals(List.of(verifier, password))) {
       return;
     }
+    boolean fits = ScramVerifier.fits(verifier, password);
     try (Session there = sessions.open(MEMBERS_DATABASE, TIMEOUT)) {
+      if (fits && there.isTrue("select to_regclass('public.regent_roles') is not null")) {
+        matching = List.of(verifier, password);
+        return;
+      }
       String verb =
           there.isTrue("select to_regrole('%s') is null".formatted(POOLER)) ? "create" : "alter";
       ownTransactions.run(
@@ -70,8 +106,9 @@ public final class PoolerRole {
           List.of(
               "%s role %s login password '%s'".formatted(verb, POOLER, ScramVerifier.of(password)),
               "grant connect on database %s to %s".formatted(MEMBERS_DATABASE, POOLER),
-              VIEW,
-              "grant select on public.regent_logins to " + POOLER));
+              ROLES,
+              LOGINS,
+              "grant select on public.regent_roles, public.regent_logins to " + POOLER));
     }
   }
 }

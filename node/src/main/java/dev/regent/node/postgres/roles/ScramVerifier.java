@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
@@ -21,9 +22,23 @@ import javax.crypto.spec.SecretKeySpec;
  * @see <a href="https://www.rfc-editor.org/rfc/rfc5802">RFC 5802</a>
  */
 public final class ScramVerifier {
+  /** The length up to which a verifier is usable. An ordinary one has 133 characters. */
+  public static final int MAX_LENGTH = 512;
+
+  /** Matches a well-formed verifier, as a regular expression of both Java and PostgreSQL. */
+  public static final String FORMAT =
+      "SCRAM-SHA-256[$]([1-9][0-9]{0,8}):((?:#{4})*(?:#{4}|#{3}=|#{2}==))[$]#{43}=:#{43}="
+          .replace("#", "[A-Za-z0-9+/]");
+
+  /** No known input has a SHA-256 hash of zeros, so no password has these keys. */
+  private static final String UNMATCHABLE_KEYS = "$%1$s=:%1$s=".formatted("A".repeat(43));
+
   private static final int ITERATIONS = 4096;
-  private static final Pattern STORED =
-      Pattern.compile("SCRAM-SHA-256\\$(\\d{1,9}):([A-Za-z0-9+/=]+)\\$.*");
+
+  /** Each role chooses its own count, and a check with this one takes about a second. */
+  public static final int MAX_ITERATIONS = 1_000_000;
+
+  private static final Pattern STORED = Pattern.compile(FORMAT);
   private static final Profile SASLPREP = new SASLprep();
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -34,10 +49,38 @@ public final class ScramVerifier {
     return stored.matches("SCRAM-SHA-256[$:A-Za-z0-9+/=]+");
   }
 
-  /** Whether the stored verifier matches this password. */
+  /** Whether the verifier is well-formed, and short enough for every program that reads it. */
+  public static boolean isUsable(String stored) {
+    return stored.length() <= MAX_LENGTH && STORED.matcher(stored).matches();
+  }
+
+  /** Returns a verifier with a random salt that no password matches. */
+  public static String unmatchable() {
+    return "SCRAM-SHA-256$%d:%s%s"
+        .formatted(ITERATIONS, Base64.getEncoder().encodeToString(salt()), UNMATCHABLE_KEYS);
+  }
+
+  public static boolean isUnmatchable(String stored) {
+    return isUsable(stored) && stored.endsWith(UNMATCHABLE_KEYS);
+  }
+
+  /** Returns the verifier's SHA-256 hash in hexadecimal, which does not reveal its salt. */
+  public static String fingerprint(String stored) {
+    try {
+      return HexFormat.of()
+          .formatHex(
+              MessageDigest.getInstance("SHA-256").digest(stored.getBytes(StandardCharsets.UTF_8)));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java runtime has SHA-256", e);
+    }
+  }
+
+  /** Whether the stored verifier is usable, cheap enough to check, and matches this password. */
   public static boolean fits(String stored, String password) {
     Matcher parts = STORED.matcher(stored);
-    return parts.matches()
+    return stored.length() <= MAX_LENGTH
+        && parts.matches()
+        && Integer.parseInt(parts.group(1)) <= MAX_ITERATIONS
         && of(
                 password,
                 Base64.getDecoder().decode(parts.group(2)),
@@ -46,9 +89,13 @@ public final class ScramVerifier {
   }
 
   public static String of(String password) {
+    return of(password, salt(), ITERATIONS);
+  }
+
+  private static byte[] salt() {
     byte[] salt = new byte[16];
     RANDOM.nextBytes(salt);
-    return of(password, salt, ITERATIONS);
+    return salt;
   }
 
   static String of(String password, byte[] salt, int iterations) {

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
+import dev.regent.node.postgres.roles.ScramVerifier;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -23,6 +24,7 @@ record DirectLogin(EffectiveSettings effective, String role, String password) {
     }
     properties.setProperty("sslcert", ""); // Otherwise the driver would search for a certificate.
     properties.setProperty("sslkey", "");
+    properties.setProperty("scramMaxIterations", Integer.toString(ScramVerifier.MAX_ITERATIONS));
     properties.setProperty("gssEncMode", "disable");
     properties.setProperty("preferQueryMode", "simple");
     properties.setProperty("assumeMinServerVersion", "15");

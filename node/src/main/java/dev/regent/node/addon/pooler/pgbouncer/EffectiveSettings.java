@@ -82,6 +82,28 @@ record EffectiveSettings(Map<String, String> values) {
         .findFirst();
   }
 
+  /** Whether clients log in with SCRAM, whose keys PgBouncer can use for the server's login. */
+  boolean usesVerifiers() {
+    return get("auth_type").matches("(?i)scram-sha-256|md5");
+  }
+
+  /** Whether the operator lets PgBouncer query the passwords of users that are not in its file. */
+  boolean mayQueryUsers() {
+    return values.containsKey("auth_user")
+        || values.values().stream().anyMatch(options -> options.contains("auth_user"));
+  }
+
+  /** Whether the operator admits this name to the admin console. */
+  boolean isConsoleUser(String name) {
+    return Stream.of("admin_users", "stats_users")
+        .flatMap(setting -> SEPARATOR.splitAsStream(get(setting)))
+        .anyMatch(name::equals);
+  }
+
+  List<String> trackedParameters() {
+    return SEPARATOR.splitAsStream(get(TRACKED)).filter(name -> !name.isEmpty()).toList();
+  }
+
   /** Whether pools use session mode unless their database or user sets another mode. */
   boolean defaultsToSessions() {
     return get("pool_mode").equalsIgnoreCase("session");

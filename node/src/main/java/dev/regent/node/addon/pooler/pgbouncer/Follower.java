@@ -6,7 +6,6 @@ import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.MemberSource;
 import dev.regent.node.addon.pooler.polling.MemberWatch;
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
-import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import java.io.IOException;
@@ -28,6 +27,9 @@ public final class Follower {
 
   /** Every reachable member has answered its first health check within this time. */
   private static final Duration FIRST_ANSWERS = Duration.ofMillis(600);
+
+  /** Limits how long the start of PgBouncer waits for the primary's roles. */
+  private static final Duration FIRST_ROLES = Duration.ofSeconds(5);
 
   private final MemberSource members;
   private final PoolerSettings settings;
@@ -87,6 +89,7 @@ public final class Follower {
         .limitation()
         .ifPresent(text -> log.accept(text + ". To fix that, " + PgBouncerVersion.REMEDY));
     files.use(files.readOperatorSettings());
+    boolean isRunning = files.takeOver();
     files.update();
     if (files.hasNoUsers()) {
       log.accept(
@@ -102,6 +105,9 @@ public final class Follower {
       while (watch.admitting(POLL_INTERVAL).isEmpty() && !firstAnswers.hasPassed()) {
         // Wait for the first health checks. Without their results, this process would pause the
         // clients of a PgBouncer that is already running.
+      }
+      if (!isRunning && files.followsRoles()) {
+        awaitRoles();
       }
       files.setTimeouts(watch.timeouts());
       files.update();
@@ -121,6 +127,21 @@ public final class Follower {
     }
   }
 
+  /** Reads the roles before PgBouncer starts, so that it rejects no valid password at first. */
+  private void awaitRoles() throws IOException, InterruptedException {
+    Deadline deadline = Deadline.after(FIRST_ROLES);
+    Optional<Endpoint> server = Optional.empty();
+    while (server.isEmpty() && !deadline.hasPassed()) {
+      server = watch.admitting(POLL_INTERVAL).stream().findFirst();
+    }
+    if (server.isPresent()) {
+      files.refreshRoles(server.get());
+    }
+    while (files.roles.isRefreshing() && deadline.waitToRetry(POLL_INTERVAL)) {
+      // The result is applied later if the primary is slow.
+    }
+  }
+
   /** Stops PgBouncer, which disconnects all clients. Any thread may call this. */
   public void stop() {
     bouncer.stop();
@@ -132,7 +153,7 @@ public final class Follower {
    */
   private Optional<String> checkLogins() throws IOException {
     Optional<Endpoint> server = primary;
-    PoolerFiles.Passwords passwords = files.readPasswords();
+    PasswordFiles passwords = files.readPasswords();
     if (!passwords.rejected().isEmpty()) {
       return Optional.of(passwords.rejected());
     }
@@ -142,9 +163,8 @@ public final class Follower {
     if (passwords.byRole().isEmpty()) {
       return Optional.of("the pooler has no password files");
     }
-    return new LoginCheck(
-            settings, files.effective(), files.roles.merge(passwords.byRole()), server.get())
-        .run()
+    return new LoginCheck(settings, files.effective(), passwords.byRole(), server.get())
+        .run(files.roles.current())
         .or(files.roles::problem);
   }
 
@@ -188,13 +208,11 @@ public final class Follower {
         bouncer.reload();
       }
       doctor.reportEdits(files.edits.inEffect(), files.edits.recentCopies());
-      PoolerFiles.Passwords passwords = files.readPasswords();
-      // The pooler's own sessions do not support PgBouncer's other TLS settings.
-      Optional<String> own =
-          Optional.ofNullable(passwords.byRole().get(HostAuthentication.POOLER))
-              .filter(it -> files.effective().otherServerTlsSetting().isEmpty());
-      primary.ifPresent(it -> files.roles.refresh(it, files.effective(), own));
-      String rejected = passwords.rejected();
+      Optional<Endpoint> server = primary;
+      if (server.isPresent()) {
+        files.refreshRoles(server.get());
+      }
+      String rejected = files.readPasswords().rejected();
       problems.append(rejected.isEmpty() ? "" : rejected + ". ");
     } catch (IOException e) {
       problems

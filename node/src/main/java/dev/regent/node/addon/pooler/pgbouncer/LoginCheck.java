@@ -1,6 +1,8 @@
 package dev.regent.node.addon.pooler.pgbouncer;
 
 import dev.regent.node.addon.pooler.polling.Endpoint;
+import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.postgres.roles.ScramVerifier;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.runtime.Threads;
 import java.io.IOException;
@@ -30,10 +32,18 @@ record LoginCheck(
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int MAX_ROLES = 20;
   private static final String WRONG_PASSWORD = "28P01";
+
+  /** A failed connection, exhausted resources, and a server that is starting or stopping. */
+  private static final String NO_ANSWER = "0800[136]|5[37].*";
+
   private static final String NO_SUCH_DATABASE = "3D000";
 
-  /** Returns the first problem, or empty if every role that can be tested gets through. */
-  Optional<String> run() {
+  /**
+   * Returns the first problem, or empty if every role that can be tested gets through.
+   *
+   * @param roles shows which files are not in use, because the primary's data takes precedence
+   */
+  Optional<String> run(Roles roles) {
     List<Map<String, String>> pools;
     try (Console console = Console.open(settings.socket(), TIMEOUT)) {
       pools = console.show("POOLS", TIMEOUT);
@@ -41,9 +51,9 @@ record LoginCheck(
       return Optional.of("PgBouncer does not answer: " + e.getMessage());
     }
     return passwords.keySet().stream()
-        // Skip password files that contain a SCRAM verifier, because a login needs the password
-        // itself.
-        .filter(role -> !passwordOf(role).startsWith("SCRAM-SHA-256$"))
+        .filter(role -> hasPlainPassword(role) && !role.equals(HostAuthentication.POOLER))
+        .filter(role -> roles.get(role).map(Roles.Role::isAllowed).orElse(!roles.isComplete()))
+        .filter(role -> !isSuperseded(role, roles.verifierOf(role)))
         .limit(MAX_ROLES)
         .map(
             role ->
@@ -56,7 +66,40 @@ record LoginCheck(
         .findFirst();
   }
 
-  private String passwordOf(String role) {
+  private boolean isSuperseded(String role, String verifier) {
+    return !verifier.isEmpty() && !ScramVerifier.fits(verifier, passwordOf(role));
+  }
+
+  /** A login needs the password itself, so a file with a verifier or a hash cannot be tested. */
+  boolean hasPlainPassword(String role) {
+    return !passwordOf(role).matches("|SCRAM-SHA-256\\$.*|md5[0-9a-f]{32}");
+  }
+
+  /** Whether PostgreSQL rejects the password in the role's file; empty if it does not answer. */
+  Optional<Boolean> isRejectedByPrimary(String role, String database) {
+    try {
+      query(primary.toString(), database, role, effective.sslMode());
+      return Optional.of(false);
+    } catch (SQLException e) {
+      String state = String.valueOf(e.getSQLState());
+      if (state.matches(NO_ANSWER)) {
+        return Optional.empty();
+      }
+      // The driver itself gives up if the role's verifier is malformed.
+      return Optional.of(state.equals(WRONG_PASSWORD) || state.startsWith("08"));
+    }
+  }
+
+  /** Logs in to PgBouncer with the role's password file, whatever the outcome. */
+  void logInToPooler(String role, String database) {
+    try {
+      query(ownAddress(), database, role, "prefer");
+    } catch (SQLException e) {
+      // The next client's login has the same effect.
+    }
+  }
+
+  String passwordOf(String role) {
     return passwords.getOrDefault(role, "");
   }
 

@@ -75,6 +75,19 @@ record OperatorSettings(
     return Stream.concat(databases.stream(), users.stream()).anyMatch(PoolEntry::hasSharingMode);
   }
 
+  /**
+   * Whether an entry of {@code [databases]} leads to another server, or logs in as a fixed role. A
+   * client's name then need not be a role of the primary.
+   */
+  boolean hasOtherLogins() {
+    return otherSections
+            .lines()
+            .map(PoolEntry::parse)
+            .flatMap(Optional::stream)
+            .anyMatch(it -> !it.followsPrimary())
+        || databases.stream().anyMatch(PoolEntry::hasFixedUser);
+  }
+
   private static final class Reader {
     private final StringBuilder main = new StringBuilder();
     private final StringBuilder others = new StringBuilder();

@@ -36,6 +36,10 @@ record PoolEntry(String key, String options) {
     return !values.containsKey("host") && !values.containsKey("port");
   }
 
+  boolean hasFixedUser() {
+    return values().containsKey("user");
+  }
+
   boolean hasSessionMode() {
     return poolMode().equals("session");
   }

@@ -3,29 +3,25 @@ package dev.regent.node.addon.pooler.pgbouncer;
 import dev.regent.node.addon.pooler.polling.Endpoint;
 import dev.regent.node.addon.pooler.polling.PgBouncerVersion;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.disk.Folders;
+import dev.regent.node.disk.GeneratedFile;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.runtime.AddressBook;
-import dev.regent.node.runtime.SecretFile;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.node.settings.syntax.Quoted;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Generates PgBouncer's configuration from the files in the pooler's directory. */
 final class PoolerFiles {
-  /** The directory may be a member's, whose own secrets are not passwords of applications. */
-  private static final Set<String> MEMBER_SECRETS =
-      Set.of("superuser", "replicator", "rewind", "backup-passphrase", "s3-key", "s3-secret");
+  private static final String FLOAT_DIGITS = "extra_float_digits";
 
   private static final String DEFAULTS =
       """
@@ -35,7 +31,6 @@ final class PoolerFiles {
       server_reset_query = DISCARD ALL
       server_reset_query_always = 1
       max_client_conn = 1000
-      ignore_startup_parameters = extra_float_digits
       log_connections = 0
       log_disconnections = 0
       log_stats = 0
@@ -43,7 +38,8 @@ final class PoolerFiles {
       server_login_retry = 0.1
       """;
 
-  final DatabaseRoles roles = new DatabaseRoles();
+  final DatabaseRoles roles;
+  final AuthFile users;
   final PoolerEdits edits;
   private final PoolerSettings settings;
   private final PgBouncerVersion version;
@@ -51,6 +47,7 @@ final class PoolerFiles {
   private OperatorSettings operator = OperatorSettings.NONE;
   private ConnectionTimeouts.Keepalive keepalive = ConnectionTimeouts.DEFAULT.sessions();
   private boolean overridesResetQuery;
+  private boolean tracksFloatDigits;
   private OperatorSettings lastChecked = OperatorSettings.NONE;
   private Optional<String> lastErrors = Optional.empty();
   private List<String> written = List.of();
@@ -61,9 +58,34 @@ final class PoolerFiles {
   private String lastAddress = "";
 
   PoolerFiles(PoolerSettings settings, PgBouncerVersion version, Consumer<String> log) {
+    this.roles = new DatabaseRoles(settings);
+    this.users = new AuthFile(settings, roles);
     this.edits = new PoolerEdits(settings, log);
     this.settings = settings;
     this.version = version;
+    this.tracksFloatDigits = version.hangsOnIgnoredParameters();
+  }
+
+  /**
+   * Continues with the state of a PgBouncer that is already running. Call this once, between {@link
+   * #use} and the first {@link #update}.
+   *
+   * @return whether there is such a PgBouncer
+   */
+  boolean takeOver() throws IOException {
+    EffectiveSettings wanted = EffectiveSettings.of(configuration(operator, overridesResetQuery));
+    tracksFloatDigits &= wanted.asRunning(settings).trackedParameters().contains(FLOAT_DIGITS);
+    return users.takeOver(followsRoles(), wanted);
+  }
+
+  /** Whether the pooler has the password with which it reads the primary's roles. */
+  boolean followsRoles() throws IOException {
+    return readPasswords().byRole().containsKey(HostAuthentication.POOLER);
+  }
+
+  /** Starts to read the primary's roles, which a later {@link #update} applies. */
+  void refreshRoles(Endpoint primary) throws IOException {
+    roles.refresh(primary, effective, readPasswords().byRole(), users.entries());
   }
 
   /**
@@ -213,11 +235,21 @@ final class PoolerFiles {
    */
   boolean update() throws IOException {
     String configuration = configuration(operator, overridesResetQuery);
-    String users = users();
+    EffectiveSettings next = EffectiveSettings.of(configuration);
+    // An edit is replaced at once, because PgBouncer loads it, and a deleted line opens a login.
+    boolean isEdited = new GeneratedFile(settings.users()).isEdited();
+    if (isEdited) {
+      users.keepEditedNames();
+    }
+    String userList =
+        users.render(
+            readPasswords().byRole(),
+            next,
+            name -> next.isConsoleUser(name) || operator.hasOtherLogins());
     List<String> state =
         List.of(
             configuration,
-            users,
+            userList,
             operator.databases().toString(),
             modified("authority.crt"),
             modified("member.crt"),
@@ -226,12 +258,12 @@ final class PoolerFiles {
         lastServer
             .filter(it -> !AddressBook.ofProcess().addressOrName(it.host()).equals(lastAddress))
             .isPresent();
-    if (state.equals(written) && !hasMoved) {
+    if (state.equals(written) && !hasMoved && !isEdited) {
       return false;
     }
-    edits.replace(settings.users(), users);
+    edits.replace(settings.users(), userList);
     edits.replace(settings.configuration(), configuration);
-    effective = EffectiveSettings.of(configuration);
+    effective = next;
     if (lastServer.isPresent()) {
       writeServer(lastServer.get());
     }
@@ -273,7 +305,9 @@ final class PoolerFiles {
         + keepalives()
         + (version.tracksPreparedStatements() ? "max_prepared_statements = 200\n" : "")
         + encryption()
+        + (tracksFloatDigits ? "" : "ignore_startup_parameters = " + FLOAT_DIGITS + "\n")
         + own.main()
+        + (tracksFloatDigits ? trackedParameters(own) : "")
         + (overridesReset ? "server_reset_query = DISCARD ALL\n" : "")
         + """
         ; Regent finds the admin console by these two, so only its options --run and --port set them.
@@ -281,6 +315,18 @@ final class PoolerFiles {
         listen_port = %d
         """
             .formatted(settings.run(), settings.port());
+  }
+
+  /**
+   * Accepts the startup parameter that some drivers send, without {@code
+   * ignore_startup_parameters}. PostgreSQL does not report this parameter, so PgBouncer never sets
+   * it.
+   */
+  private static String trackedParameters(OperatorSettings own) {
+    String wanted = "track_extra_parameters = IntervalStyle\n" + own.main();
+    Set<String> names = new TreeSet<>(EffectiveSettings.of(wanted).trackedParameters());
+    names.add(FLOAT_DIGITS);
+    return "track_extra_parameters = " + String.join(", ", names) + "\n";
   }
 
   private String keepalives() {
@@ -316,46 +362,8 @@ final class PoolerFiles {
     return settings.folder().resolve("tls").resolve(file);
   }
 
-  private String users() throws IOException {
-    StringBuilder users = new StringBuilder();
-    roles
-        .merge(readPasswords().byRole())
-        .forEach(
-            (role, password) ->
-                users.append(Quoted.identifier(role) + " " + Quoted.identifier(password) + "\n"));
-    return users.toString();
-  }
-
-  /**
-   * The content of the password files.
-   *
-   * @param byRole the usable passwords, in the order of the names
-   * @param rejected why the other files cannot be used; empty if there are none
-   */
-  record Passwords(Map<String, String> byRole, String rejected) {}
-
   /** Reads the password files. Any thread may call this. */
-  Passwords readPasswords() throws IOException {
-    Map<String, String> all = new LinkedHashMap<>();
-    StringJoiner rejected = new StringJoiner("; ");
-    for (Path file :
-        Files.isDirectory(settings.passwords()) ? sorted(settings.passwords()) : List.<Path>of()) {
-      String role = String.valueOf(file.getFileName());
-      if (!MEMBER_SECRETS.contains(role) && !role.startsWith(".")) {
-        String password = SecretFile.text(file); // With auth_type = trust, it may be empty.
-        if (password.lines().count() > 1) {
-          rejected.add(
-              "the role %s cannot log in, because %s"
-                  .formatted(role, SecretFile.notOneLine(file).getMessage()));
-        } else {
-          all.put(role, password);
-        }
-      }
-    }
-    return new Passwords(all, rejected.toString());
-  }
-
-  private static List<Path> sorted(Path folder) throws IOException {
-    return Folders.list(folder).stream().filter(Files::isRegularFile).sorted().toList();
+  PasswordFiles readPasswords() throws IOException {
+    return PasswordFiles.read(settings.passwords());
   }
 }

@@ -44,6 +44,14 @@ public record PgBouncerVersion(int major, int minor) {
     return major > 1 || minor >= 22;
   }
 
+  /**
+   * Whether a client without a password may be able to hang this version if {@code
+   * ignore_startup_parameters} is set (CVE-2026-107349). Version 1.26.1 has the fix.
+   */
+  public boolean hangsOnIgnoredParameters() {
+    return major == 1 && minor >= 20 && minor <= 26;
+  }
+
   /** Returns a warning if this version cannot do everything that the manual describes. */
   public Optional<String> limitation() {
     if (major > 1 || minor >= 24) {

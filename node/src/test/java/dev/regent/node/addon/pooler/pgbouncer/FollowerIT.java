@@ -2,7 +2,6 @@ package dev.regent.node.addon.pooler.pgbouncer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.node.addon.pooler.polling.FakeMember;
 import dev.regent.node.addon.pooler.polling.MemberSource;
@@ -70,15 +69,7 @@ class FollowerIT {
 
   @BeforeAll
   static void startDatabase(@TempDir Path home) throws Exception {
-    Optional<Path> found =
-        Optional.of(Path.of("../target/tools/bin/pgbouncer").toAbsolutePath())
-            .filter(path -> path.toFile().exists())
-            .or(Follower::findProgram);
-    assumeTrue(found.isPresent(), "pgbouncer is neither in target/tools/bin nor on the PATH");
-    program = found.get();
-    assumeTrue(
-        PgBouncerProgram.at(program).version().limitation().isEmpty(),
-        "this test needs PgBouncer 1.24 or later");
+    program = InstalledPgBouncer.orSkip();
     database = TestMember.primary("db", home);
   }
 
@@ -246,6 +237,7 @@ class FollowerIT {
     Path ini = folder.resolve("pgbouncer.ini");
     assertThat(setting("default_pool_size")).isEqualTo("1");
     assertThat(setting("server_tls_sslmode")).isEqualTo("verify-full");
+    assertThat(setting("ignore_startup_parameters")).isEmpty();
     assertThat(setting("tcp_user_timeout")).isEqualTo("0");
 
     assertThat(setting("tcp_keepcnt")).isEqualTo("12");

@@ -71,7 +71,9 @@ class PoolerFilesTest {
   void aPasswordFileWithASecondLineIsNamedAndAffectsNoOtherRole() throws IOException {
     Path passwords = Files.createDirectory(folder.resolve("passwords"));
     Files.writeString(passwords.resolve("app"), "first\nsecond\n");
-    Files.writeString(passwords.resolve("backup-passphrase"), "not a role's");
+    for (String secret : List.of("backup-passphrase", "s3-key", "other-s3-secret")) {
+      Files.writeString(passwords.resolve(secret), "not a role's");
+    }
     Files.writeString(passwords.resolve("shop"), "good\n");
 
     files.update();
