@@ -25,6 +25,11 @@ public interface ServerExtension {
     return List.of();
   }
 
+  /** Whether the add-on is analyzing every table, which replaces the analysis after a promotion. */
+  default boolean isAnalyzingAllTables() {
+    return false;
+  }
+
   /**
    * Corrects the state of archiving and backups that the status, the doctor and the metrics report.
    * An add-on that manages the backups knows more about them than PostgreSQL does.

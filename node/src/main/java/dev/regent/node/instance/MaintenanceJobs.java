@@ -53,6 +53,7 @@ final class MaintenanceJobs {
         new TextIndexes(
             files.data(),
             sql.sessions(),
+            files.commands(),
             sql.maintenance(),
             new FormerConfiguration(files.data())::isKept);
   }

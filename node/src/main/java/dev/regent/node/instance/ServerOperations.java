@@ -4,7 +4,6 @@ import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.api.ServerExtension;
 import dev.regent.node.instance.api.Running;
 import dev.regent.node.instance.api.Server;
-import dev.regent.node.instance.catalog.VacuumCounters;
 import dev.regent.node.instance.directory.ConfirmedWal;
 import dev.regent.node.instance.health.CommitLog;
 import dev.regent.node.instance.process.Calls;
@@ -16,6 +15,7 @@ import dev.regent.node.instance.server.Promotion;
 import dev.regent.node.instance.server.Shutdown;
 import dev.regent.node.instance.server.Startup;
 import dev.regent.node.instance.server.TriggerFile;
+import dev.regent.node.instance.statistics.StatisticsRefresh;
 import dev.regent.node.instance.wal.WalBeginning;
 import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.LongJob;
@@ -70,6 +70,7 @@ final class ServerOperations implements Server {
   private final Shutdown shutdown;
   private final ConfirmedWal confirmedWal;
   private final OpenTransactions transactions;
+  private final StatisticsRefresh statistics;
 
   /** Whether the server was promoted, and has not been told to stop since. */
   private volatile BooleanSupplier promoted = () -> false;
@@ -116,6 +117,8 @@ final class ServerOperations implements Server {
     promotion =
         new Promotion(
             files.me(), files.data(), trigger, postmaster, process.watch(), configuration);
+    statistics =
+        new StatisticsRefresh(sessions, files.commands(), sql.ownTransactions(), files.data());
     checkpoints = new Checkpoints(sessions);
     shutdown = new Shutdown(files.folder(), postmaster, sessions, replication.walsenders);
     confirmedWal = new ConfirmedWal(files.me(), files.data());
@@ -222,7 +225,14 @@ final class ServerOperations implements Server {
     } catch (SQLException | IOException e) {
       // PostgreSQL completes its own checkpoint within minutes.
     }
-    new VacuumCounters(sessions, isPrimary).restore();
+    if (files.extensions().stream().noneMatch(ServerExtension::isAnalyzingAllTables)) {
+      statistics.run(() -> isPrimary.getAsBoolean() && files.settings().analyzesAfterPromotion());
+    }
+  }
+
+  @Override
+  public String analysisProgress() {
+    return statistics.progress();
   }
 
   @Override

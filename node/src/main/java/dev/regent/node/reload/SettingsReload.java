@@ -291,6 +291,7 @@ public final class SettingsReload {
     return PostgresSettingsBuilder.from(settings.postgres())
         .synchronousCommit(next.synchronousCommit())
         .replayPatience(next.replayPatience())
+        .analyzesAfterPromotion(next.analyzesAfterPromotion())
         .clients(next.clients())
         .remote(next.remote())
         .timeouts(next.timeouts())

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
  * @param stopDeadline how long a fast shutdown may take before it becomes an immediate one
  * @param backupOverdue how old the last backup may be before the status reports it
  * @param cloneLimit how many megabytes per second a clone may read from its source; 0 for no limit
+ * @param analyzesAfterPromotion whether a new primary analyzes the tables that have changed
  * @param startsOpen whether pg_hba.conf admits clients from startup, because the firewall does the
  *     fencing; otherwise Regent opens access in pg_hba.conf later
  * @param clients the clients that may connect while client access is open
@@ -47,6 +48,7 @@ public record PostgresSettings(
     Duration stopDeadline,
     Duration backupOverdue,
     int cloneLimit,
+    boolean analyzesAfterPromotion,
     boolean startsOpen,
     Clients clients,
     Remote remote,

@@ -315,6 +315,7 @@ final class SettingsDraft {
             section.duration("stop-deadline"),
             section.duration("backup-overdue-after"),
             section.integer("clone-limit", 0, 1000),
+            section.flag("analyze-after-promotion"),
             switch (fence.kind()) {
               case NFTABLES -> true;
               case PROCESS -> false;

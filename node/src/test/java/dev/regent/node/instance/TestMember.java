@@ -98,6 +98,7 @@ public final class TestMember implements AutoCloseable {
             Duration.ofSeconds(60), // A busy machine may need this long to stop a server.
             Duration.ofDays(8),
             500,
+            true,
             startsOpen,
             new PostgresSettings.Clients(List.of("0.0.0.0/0", "::/0"), List.of()),
             PostgresSettings.Remote.NONE,
@@ -318,6 +319,7 @@ public final class TestMember implements AutoCloseable {
             settings.stopDeadline(),
             settings.backupOverdue(),
             settings.cloneLimit(),
+            settings.analyzesAfterPromotion(),
             settings.startsOpen(),
             settings.clients(),
             settings.remote(),

@@ -111,6 +111,7 @@ class SettingsReaderTest {
                     Duration.ofDays(8),
                     0,
                     true,
+                    true,
                     new PostgresSettings.Clients(List.of("0.0.0.0/0", "::/0"), List.of()),
                     PostgresSettings.Remote.NONE,
                     Map.of(),
@@ -163,6 +164,7 @@ class SettingsReaderTest {
               postgres {
                 binaries = /1, data-directory = /2, secrets = /3, trigger-file = /4
                 probe-deadline = 21ms, stop-deadline = 22ms, backup-overdue-after = 23ms, clone-limit = 24
+                analyze-after-promotion = off
                 clients = ["10.0.0.0/8"], hba = ["host all app all reject"]
                 settings { shared_buffers = 1GB, max_connections = 200, jit = off, pg_stat_statements.max = 5 }
               }
@@ -213,6 +215,7 @@ class SettingsReaderTest {
                 Duration.ofMillis(22),
                 Duration.ofMillis(23),
                 24,
+                false,
                 true,
                 new PostgresSettings.Clients(
                     List.of("10.0.0.0/8"), List.of("host all app all reject")),

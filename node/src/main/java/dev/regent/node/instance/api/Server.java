@@ -41,6 +41,9 @@ public interface Server {
    */
   CompletionStage<Position> start();
 
+  /** Describes the analysis that follows a promotion; empty if none is in progress. */
+  String analysisProgress();
+
   /** Runs the listener once per started server, when its postmaster has exited for any reason. */
   void onExit(Runnable listener);
 

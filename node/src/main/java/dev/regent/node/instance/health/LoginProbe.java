@@ -7,6 +7,7 @@ import dev.regent.node.instance.process.Postmaster;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.directory.LossMark;
 import dev.regent.node.postgres.programs.LogLine;
+import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.values.Upstream;
@@ -138,7 +139,7 @@ public final class LoginProbe {
       conclude(found.isPresent() || !session.inRecovery() ? found : identity(), () -> next);
     } catch (SQLException e) {
       Optional<Health.Faulty> found = logins.faultOf(e, database);
-      if (found.isEmpty() && SessionErrors.isTemporary(e)) {
+      if (found.isEmpty() && PersistentSession.isTemporary(e)) {
         interrupt();
       } else {
         conclude(found, () -> logins.afterRejection(database));

@@ -3,6 +3,7 @@ package dev.regent.node.instance.health;
 import dev.regent.core.values.Health;
 import dev.regent.node.instance.process.Postmaster;
 import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.protocol.values.Suspect;
@@ -76,7 +77,7 @@ record Logins(Sessions sessions, Path data, Path socket, Postmaster postmaster) 
     }
     Optional<Health.Faulty> found = SessionErrors.fault(failure);
     if (found.isEmpty()) {
-      return SessionErrors.isTemporary(failure) ? Optional.empty() : emptyLoginCatalog();
+      return PersistentSession.isTemporary(failure) ? Optional.empty() : emptyLoginCatalog();
     }
     return found.map(
         it ->

@@ -1,6 +1,7 @@
 package dev.regent.node.instance.health;
 
 import dev.regent.core.values.Health;
+import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -17,9 +18,6 @@ public final class SessionErrors {
   /** System errors, internal errors and corruption, and catalog entries that every database has. */
   private static final Pattern DAMAGE = Pattern.compile("(58|XX|3F|42(?!501)).*");
 
-  /** A lost connection, a conflict with recovery, a lack of resources, or a start or shutdown. */
-  private static final Pattern TEMPORARY = Pattern.compile("(08|40|53|57).*|55P03");
-
   /**
    * Matches the damage that PostgreSQL reports with the SQLSTATE of a client's mistake. It matches
    * only at the beginning of a message or its detail, because a quoted name can contain any text.
@@ -33,7 +31,7 @@ public final class SessionErrors {
   /** Returns the fault that the error shows, at least in the session's database. */
   public static Optional<Health.Faulty> fault(SQLException failure) {
     String text = text(failure);
-    if (isTemporary(failure)) {
+    if (PersistentSession.isTemporary(failure)) {
       return Optional.empty();
     }
     boolean ofData =
@@ -43,11 +41,6 @@ public final class SessionErrors {
     return ofData || text.startsWith("database locale is incompatible")
         ? Optional.of(new Health.Faulty(text, Health.Extent.DATABASE, ofData))
         : Optional.empty();
-  }
-
-  /** Whether the error says nothing about damage, because the session did not get far enough. */
-  static boolean isTemporary(SQLException failure) {
-    return failure.getSQLState() == null || TEMPORARY.matcher(state(failure)).matches();
   }
 
   private static String state(SQLException failure) {

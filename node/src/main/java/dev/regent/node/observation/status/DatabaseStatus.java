@@ -51,8 +51,10 @@ public final class DatabaseStatus {
     Fence.Description kind = fence.describe();
     Running running = postgres.server().running();
     String progress = postgres.directory().cloneProgress();
+    String phase = progress.isEmpty() ? status.phase() : status.phase() + ": " + progress;
+    String analysis = status.ready() ? postgres.server().analysisProgress() : "";
     return MemberStatusBuilder.from(status)
-        .phase(progress.isEmpty() ? status.phase() : status.phase() + ": " + progress)
+        .phase(analysis.isEmpty() ? phase : phase + "; " + analysis)
         .fence(
             new MemberStatus.Fence(
                 kind.kind(),

@@ -25,6 +25,7 @@ public record SingleUser(Commands commands) {
   private static final List<String> OPTIONS =
       List.of(
           "exit_on_error=on",
+          "search_path=pg_catalog",
           "log_min_error_statement=panic",
           "log_statement=none",
           "log_min_duration_statement=-1",

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.sorting;
 
+import dev.regent.node.postgres.background.PsqlSession;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.text.Names;
@@ -17,7 +18,12 @@ import org.slf4j.LoggerFactory;
  * Rebuilds the indexes of one database that depend on a collation whose version has changed, then
  * records the current collation versions. Clients can read and write during the rebuild.
  */
-record IndexRebuild(Session session, String database, Path data) {
+record IndexRebuild(Session session, Psql psql, String database, Path data) {
+  /** Opens a session for the statements that evaluate the functions of an index. */
+  interface Psql {
+    PsqlSession open() throws SQLException, IOException;
+  }
+
   private static final Logger LOG = LoggerFactory.getLogger(IndexRebuild.class);
 
   /** The first OID of user-defined objects. */
@@ -25,16 +31,6 @@ record IndexRebuild(Session session, String database, Path data) {
 
   /** The OID of the database's default collation. */
   private static final int DEFAULT_COLLATION = 100;
-
-  /**
-   * Disables parallel workers to leave resources for clients, and makes the server cancel the
-   * rebuild when the session is closed.
-   */
-  private static final String PREPARE =
-      """
-      select set_config('max_parallel_maintenance_workers', '0', false),
-          case when version() like '%linux%' then
-            set_config('client_connection_check_interval', '100ms', false) end""";
 
   /** Selects the changed collations that an index or a partition key uses. */
   private static final String CHANGED =
@@ -52,10 +48,13 @@ record IndexRebuild(Session session, String database, Path data) {
           else collversion is distinct from pg_collation_actual_version(rules) end"""
           .formatted(FIRST_USER_OID, DEFAULT_COLLATION);
 
-  /** Selects the invalid indexes that an interrupted {@code REINDEX CONCURRENTLY} left behind. */
+  /**
+   * Selects statements that drop the invalid indexes that an interrupted {@code REINDEX
+   * CONCURRENTLY} left behind.
+   */
   private static final String LEFTOVERS =
       """
-      select indexrelid::regclass from pg_index join pg_class on pg_class.oid = indexrelid
+      select 'drop index concurrently ' || indexrelid::regclass from pg_index join pg_class on pg_class.oid = indexrelid
         where indrelid >= %d and not indisvalid and relkind = 'i' and relname ~ '_cc(new|old)[0-9]*$'
           and indrelid not in (select relid from pg_stat_progress_create_index)"""
           .formatted(FIRST_USER_OID);
@@ -74,14 +73,16 @@ record IndexRebuild(Session session, String database, Path data) {
           and datcollversion is distinct from pg_database_collation_actual_version(oid)""";
 
   /** Rebuilds the indexes without a timeout. Fails if the session ends. */
-  void run() throws SQLException, IOException {
+  void run() throws SQLException, IOException, InterruptedException {
     session.timeout(Duration.ZERO);
-    session.run(PREPARE);
     List<String> changed = session.column(CHANGED);
     List<String> obstacles = new ArrayList<>();
     if (!changed.isEmpty()) {
-      dropLeftovers();
-      obstacles.addAll(rebuild(changed));
+      try (PsqlSession writer = psql.open()) {
+        writer.run("set max_parallel_maintenance_workers = 0"); // Clients need the other cores.
+        writer.runSelected(LEFTOVERS);
+        obstacles.addAll(rebuild(changed, writer));
+      }
       Names ranges = Names.of(ranges(changed));
       if (!ranges.isEmpty()) {
         obstacles.add(
@@ -103,7 +104,8 @@ record IndexRebuild(Session session, String database, Path data) {
   }
 
   /** Rebuilds the affected indexes, and returns a message for each one that failed. */
-  private List<String> rebuild(List<String> changed) throws SQLException, IOException {
+  private List<String> rebuild(List<String> changed, PsqlSession writer)
+      throws SQLException, IOException, InterruptedException {
     long begin = System.nanoTime();
     List<List<String>> indexes = dependent(changed);
     List<String> obstacles = new ArrayList<>();
@@ -113,13 +115,14 @@ record IndexRebuild(Session session, String database, Path data) {
         continue;
       }
       try {
-        session.run("reindex index %2$s %1$s".formatted(index.get(0), index.get(1)));
+        writer.runSelected(
+            "select 'reindex index %s ' || %s::regclass".formatted(index.get(1), index.get(3)));
       } catch (SQLException e) {
         if (PersistentSession.hasEnded(e)) {
           throw e;
         }
         obstacles.add("%s cannot be rebuilt: %s".formatted(index.getFirst(), Session.reason(e)));
-        dropLeftovers();
+        writer.runSelected(LEFTOVERS);
       }
     }
     LOG.info(
@@ -132,14 +135,14 @@ record IndexRebuild(Session session, String database, Path data) {
   }
 
   /**
-   * Returns the name, the REINDEX option and the size of each affected index. The index of an
-   * exclusion constraint cannot be rebuilt concurrently.
+   * Returns the name, the REINDEX option, the size and the OID of each affected index. The index of
+   * an exclusion constraint cannot be rebuilt concurrently.
    */
   private List<List<String>> dependent(List<String> rules) throws SQLException {
     return session.ask(
         """
         select indexrelid::regclass, case when indisexclusion then '' else 'concurrently' end,
-            pg_relation_size(indexrelid)
+            pg_relation_size(indexrelid), indexrelid
           from pg_index join pg_class on pg_class.oid = indexrelid
           where indrelid >= %1$d and indisvalid and relkind = 'i' and relpersistence <> 't'
             and (indcollation::oid[] && array[%2$s]::oid[]
@@ -161,11 +164,5 @@ record IndexRebuild(Session session, String database, Path data) {
   /** Requires three times the index size: for the new index, for its WAL, and as a reserve. */
   private boolean hasDiskSpace(long size) throws IOException {
     return Files.getFileStore(data).getUsableSpace() > 3 * size;
-  }
-
-  private void dropLeftovers() throws SQLException {
-    for (String index : session.column(LEFTOVERS)) {
-      session.run("drop index concurrently " + index);
-    }
   }
 }

@@ -2,7 +2,9 @@ package dev.regent.node.postgres.sorting;
 
 import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.LongJob;
+import dev.regent.node.postgres.background.PsqlSession;
 import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
@@ -49,6 +51,7 @@ public final class TextIndexes {
 
   private final Path data;
   private final Sessions sessions;
+  private final Commands programs;
   private final PersistentSession maintenanceSession;
   private final BooleanSupplier adopted;
   private final LongJob job =
@@ -62,9 +65,14 @@ public final class TextIndexes {
    * @param adopted whether this data directory, or the one that it was cloned from, was adopted
    */
   public TextIndexes(
-      Path data, Sessions sessions, PersistentSession maintenanceSession, BooleanSupplier adopted) {
+      Path data,
+      Sessions sessions,
+      Commands programs,
+      PersistentSession maintenanceSession,
+      BooleanSupplier adopted) {
     this.data = data;
     this.sessions = sessions;
+    this.programs = programs;
     this.maintenanceSession = maintenanceSession;
     this.adopted = adopted;
   }
@@ -98,13 +106,32 @@ public final class TextIndexes {
       if (!isDue()) {
         return;
       }
+      SQLException failure = null;
       for (String database : maintenanceSession.use(AllDatabases::namesIn)) {
         try (Session session = sessions.open(database, TIMEOUT)) {
           open = session;
-          new IndexRebuild(session, database, data).run();
+          // An interrupt closes the node's session, which the other one checks.
+          IndexRebuild.Psql psql =
+              () ->
+                  new PsqlSession(
+                      sessions,
+                      programs,
+                      database,
+                      Sessions.MAINTENANCE_NAME,
+                      () -> session.run(""));
+          new IndexRebuild(session, psql, database, data).run();
+        } catch (SQLException e) {
+          if (PersistentSession.isTemporary(e)) {
+            throw e;
+          }
+          failure =
+              new SQLException("in the database %s: %s".formatted(database, Session.reason(e)), e);
         } finally {
           open = null;
         }
+      }
+      if (failure != null) {
+        throw failure;
       }
       maintenanceSession.run(DONE);
     } catch (SQLException | IOException e) {

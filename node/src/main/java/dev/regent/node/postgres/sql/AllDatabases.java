@@ -1,14 +1,26 @@
 package dev.regent.node.postgres.sql;
 
 import dev.regent.protocol.text.Names;
+import dev.regent.protocol.text.PlainText;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Runs a query in every database of the local server that accepts connections. */
-public record AllDatabases(Sessions sessions) {
+/**
+ * Runs a query in every database of the local server that accepts connections.
+ *
+ * @param isStrict whether a database in which the query cannot run is an error, instead of being
+ *     skipped
+ */
+public record AllDatabases(Sessions sessions, boolean isStrict) {
+  /** The SQLSTATE if the database has been dropped or renamed meanwhile. */
+  private static final String MISSING = "3D000";
+
+  /** The limit for the values from all databases together. */
+  private static final int MAX_VALUES = 100_000;
+
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** More statements than this do not fit into a {@link PsqlLine}. */
@@ -17,6 +29,16 @@ public record AllDatabases(Sessions sessions) {
   /** A connection limit of -2 marks a database whose {@code DROP DATABASE} was interrupted. */
   private static final String NAMES =
       "select datname from pg_database where datallowconn and datconnlimit <> -2 order by datname";
+
+  /** Creates a strict instance. */
+  public AllDatabases(Sessions sessions) {
+    this(sessions, true);
+  }
+
+  /** Creates an instance that skips the databases in which the query cannot run. */
+  public static AllDatabases usable(Sessions sessions) {
+    return new AllDatabases(sessions, false);
+  }
 
   /** Returns the names of the databases. */
   public List<String> names() throws SQLException {
@@ -33,12 +55,32 @@ public record AllDatabases(Sessions sessions) {
   /** Runs a query with one column, and returns the values from all databases. */
   public List<String> ask(String query) throws SQLException {
     List<String> values = new ArrayList<>();
+    forEachRow(
+        query,
+        (database, row) -> {
+          if (values.size() == MAX_VALUES) {
+            throw new SQLException("the databases have more than %d results".formatted(MAX_VALUES));
+          }
+          values.add(row.getFirst());
+        });
+    return values;
+  }
+
+  private interface RowVisitor {
+    void visit(String database, List<String> row) throws SQLException;
+  }
+
+  private void forEachRow(String query, RowVisitor visitor) throws SQLException {
     for (String database : names()) {
       try (Session session = sessions.open(database, TIMEOUT)) {
-        values.addAll(session.column(query));
+        session.forEachRow(query, row -> visitor.visit(database, row));
+      } catch (SQLException e) {
+        if (PersistentSession.isTemporary(e) || (isStrict && !MISSING.equals(e.getSQLState()))) {
+          String place = "in the database %s: ".formatted(PlainText.of(database));
+          throw new SQLException(place + Session.reason(e), e.getSQLState(), e);
+        }
       }
     }
-    return values;
   }
 
   /** The names of the objects that need a repair, and the statements for the first of them. */
@@ -48,20 +90,16 @@ public record AllDatabases(Sessions sessions) {
   public Repairs repairs(String query, Predicate<String> isWanted) throws SQLException {
     Names[] objects = {Names.NONE};
     List<PsqlLine.Statement> statements = new ArrayList<>();
-    for (String database : names()) {
-      try (Session session = sessions.open(database, TIMEOUT)) {
-        session.forEachRow(
-            query,
-            row -> {
-              if (isWanted.test(row.get(0))) {
-                objects[0] = objects[0].and(row.get(0));
-                if (statements.size() < MAX_STATEMENTS) {
-                  statements.add(new PsqlLine.Statement(database, row.get(1)));
-                }
-              }
-            });
-      }
-    }
+    forEachRow(
+        query,
+        (database, row) -> {
+          if (isWanted.test(row.get(0))) {
+            objects[0] = objects[0].and(row.get(0));
+            if (statements.size() < MAX_STATEMENTS) {
+              statements.add(new PsqlLine.Statement(database, row.get(1)));
+            }
+          }
+        });
     return new Repairs(objects[0], statements);
   }
 }

@@ -25,7 +25,11 @@ public final class OwnTransactions {
   /** Begins a transaction and assigns it an ID. The caller ends the transaction. */
   public void begin(Session session) throws SQLException, IOException {
     session.run("begin");
-    long transaction = Long.parseLong(session.text("select pg_current_xact_id()"));
+    announce(Long.parseLong(session.text("select pg_current_xact_id()")));
+  }
+
+  /** Passes on the ID of a transaction that the caller has begun, and that has not written yet. */
+  public void announce(long transaction) throws IOException {
     for (Listener listener : listeners) {
       listener.begun(transaction);
     }

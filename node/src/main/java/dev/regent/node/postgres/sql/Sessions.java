@@ -248,6 +248,37 @@ public final class Sessions {
     return withoutOtherSettings(local(supervisor, properties));
   }
 
+  /**
+   * Returns the environment with which a client program logs in to the local server as a superuser.
+   * The server ends the program's statement when the program exits.
+   */
+  public Map<String, String> clientEnvironment(String applicationName) throws SQLException {
+    requireRunning();
+    // PostgreSQL rejects this setting on some systems.
+    boolean isLinux = System.getProperty("os.name", "").equals("Linux");
+    return Map.of(
+        "PGHOST",
+        socket.resolveSibling("").toString(),
+        "PGPORT",
+        Integer.toString(settings.port()),
+        "PGUSER",
+        supervisor,
+        "PGAPPNAME",
+        applicationName,
+        "PGCLIENTENCODING",
+        "SQL_ASCII",
+        "PGOPTIONS",
+        superusersOptions()
+            + " -c exit_on_error=off"
+            + (isLinux ? " -c client_connection_check_interval=100ms" : ""));
+  }
+
+  private void requireRunning() throws SQLException {
+    if (isPaused()) {
+      throw new SQLException("PostgreSQL is being stopped", UNAVAILABLE);
+    }
+  }
+
   /** The database to which {@link #open(Duration)} connects. */
   public String usualDatabase() {
     return database;
@@ -376,9 +407,7 @@ public final class Sessions {
   }
 
   private Session local(String user, Properties properties) throws SQLException {
-    if (isPaused()) {
-      throw new SQLException("PostgreSQL is being stopped", UNAVAILABLE);
-    }
+    requireRunning();
     properties.setProperty("user", user);
     // Without a password the driver would search for a password file.
     properties.setProperty("password", "");

@@ -552,6 +552,7 @@ class GeneratedFilesTest {
         Duration.ofSeconds(5),
         Duration.ofDays(8),
         0,
+        true,
         startsOpen,
         clients,
         PostgresSettings.Remote.NONE,

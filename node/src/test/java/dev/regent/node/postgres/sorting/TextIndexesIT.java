@@ -58,6 +58,7 @@ class TextIndexesIT {
     return new TextIndexes(
         member.settings.dataDirectory(),
         member.sessions(),
+        member.postgres.context().versions().commands(),
         new PersistentSession(member.sessions(), TIMEOUT),
         () -> true);
   }

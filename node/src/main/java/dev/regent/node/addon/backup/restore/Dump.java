@@ -107,7 +107,7 @@ public record Dump(String database, List<String> tables) {
           ("select relid from pg_partition_tree(format('%%I.%%I', E%s, E%s)::regclass)"
                   + " where level > 0")
               .formatted(Quoted.escapedLiteral(fields[0]), Quoted.escapedLiteral(fields[1]));
-      partitions.addAll(client.psql(database, "-F\t", "-XAtc", query));
+      partitions.addAll(client.query(database, query));
     }
     return partitions;
   }

@@ -55,9 +55,9 @@ record SideClient(Path binaries, Path directory, String user) {
     return new SideClient(binaries, directory, users.getLast());
   }
 
-  /** Runs a query, and returns its rows. */
+  /** Runs a query, and returns its rows. It cannot resolve a name to a client's function. */
   List<String> query(String database, String query) throws IOException, InterruptedException {
-    return psql("-XAtc", query, database);
+    return psql("-XAtqc", "set search_path = pg_catalog", "-c", query, database);
   }
 
   /** Runs {@code psql}, and returns the lines of its output. */

@@ -4,6 +4,8 @@ import dev.regent.node.api.ServerContext;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.LongJob;
+import dev.regent.node.postgres.background.PsqlSession;
+import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.OwnTransactions;
 import dev.regent.node.postgres.sql.PersistentSession;
@@ -15,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,12 +35,13 @@ public final class AfterUpgrade {
 
   private static final String OUTDATED =
       """
-      select quote_ident(name), installed_version, default_version from pg_available_extensions
+      select oid, quote_ident(name) from pg_available_extensions join pg_extension on extname = name
         where installed_version <> default_version order by name""";
 
   private final Path data;
 
   private final Sessions sessions;
+  private final Commands programs;
   private final PersistentSession maintenanceSession;
   private final OwnTransactions ownTransactions;
   private final FirstWrite firstWrite;
@@ -48,6 +52,7 @@ public final class AfterUpgrade {
   public AfterUpgrade(ServerContext server, FirstWrite firstWrite) {
     this.data = server.folder().data;
     this.sessions = server.sessions();
+    this.programs = server.versions().commands();
     this.maintenanceSession = server.maintenanceSession();
     this.ownTransactions = server.ownTransactions();
     this.firstWrite = firstWrite;
@@ -56,7 +61,7 @@ public final class AfterUpgrade {
 
   /** Requests the work if this is the primary and the marker file exists. */
   public void keep() throws SQLException, IOException, InterruptedException {
-    boolean marked = Files.exists(data.resolve(MARK));
+    boolean marked = isPending();
     if ((!marked && !firstWrite.isOpen())
         || maintenanceSession.ask("select pg_is_in_recovery()", Session.Reader::text).equals("t")) {
       return;
@@ -68,28 +73,32 @@ public final class AfterUpgrade {
     }
   }
 
+  public boolean isPending() {
+    return Files.exists(data.resolve(MARK));
+  }
+
   public LongJob job() {
     return job;
   }
 
-  private void work() {
-    if (!Files.exists(data.resolve(MARK))) {
+  private void work() throws InterruptedException {
+    if (!isPending()) {
       return;
     }
     try {
       long begin = System.nanoTime();
-      List<String> databases = new AllDatabases(sessions).names();
-      Statistics statistics = new Statistics();
+      List<String> databases = new ArrayList<>(new AllDatabases(sessions).names());
+      Statistics statistics = new Statistics(sessions, programs);
       List<Step> steps =
           List.of(
               this::updateExtensions,
-              Statistics::collectRough,
+              statistics::collectRough,
               statistics::collectFull,
               statistics::collectLocked);
       for (Step step : steps) {
-        for (String database : databases) {
-          try (Session session = sessions.open(database, TIMEOUT)) {
-            step.run(session, database);
+        for (String database : List.copyOf(databases)) {
+          if (!run(step, database)) {
+            databases.remove(database);
           }
         }
       }
@@ -107,24 +116,57 @@ public final class AfterUpgrade {
 
   /** One step of the work. Each step runs in every database before the next step begins. */
   private interface Step {
-    void run(Session session, String database) throws SQLException, IOException;
+    void run(String database) throws SQLException, IOException, InterruptedException;
   }
 
-  private void updateExtensions(Session session, String database) throws SQLException, IOException {
-    session.timeout(Duration.ZERO); // An update script may rewrite large tables.
-    session.run("set lock_timeout = '5s'");
-    for (List<String> extension : session.ask(OUTDATED, Session.Reader::texts)) {
-      String update = "alter extension %s update".formatted(extension.getFirst());
-      try {
-        ownTransactions.run(session, List.of(update));
-        LOG.info("updated the extension {} in the database {}", extension, database);
+  /** Returns false if the database is unusable, which must not keep the others waiting. */
+  private static boolean run(Step step, String database)
+      throws SQLException, IOException, InterruptedException {
+    try {
+      step.run(database);
+      return true;
+    } catch (SQLException e) {
+      if (PersistentSession.isTemporary(e)) {
+        throw e;
+      }
+      LOG.warn(
+          "cannot work in the database {} after the upgrade, so its queries may be slow: {}."
+              + " Update its extensions, and run ANALYZE in it",
+          database,
+          Session.reason(e));
+      return false;
+    }
+  }
+
+  /** An update script may run the code of a table's owner, and may rewrite large tables. */
+  private void updateExtensions(String database)
+      throws SQLException, IOException, InterruptedException {
+    List<List<String>> extensions;
+    try (Session session = sessions.open(database, TIMEOUT)) {
+      extensions = session.rows(OUTDATED);
+    }
+    for (List<String> extension : extensions) {
+      String name = extension.getLast();
+      try (PsqlSession psql =
+          new PsqlSession(sessions, programs, database, Sessions.MAINTENANCE_NAME, () -> {})) {
+        psql.run("set lock_timeout = '5s'; begin");
+        ownTransactions.announce(Long.parseLong(psql.text("select pg_current_xact_id()")));
+        psql.runSelected(
+            "select format('alter extension %I update', extname) from pg_extension where oid = "
+                + extension.getFirst());
+        psql.run("commit");
+        LOG.info("updated the extension {} in the database {}", name, database);
       } catch (SQLException e) {
+        if (PersistentSession.hasEnded(e)) {
+          throw e;
+        }
         LOG.warn(
-            "could not update the extension {} in the database {}: {}. Run in that database: {}",
-            extension,
+            "could not update the extension {} in the database {}: {}. Run in that database:"
+                + " ALTER EXTENSION {} UPDATE",
+            name,
             database,
             Session.reason(e),
-            update);
+            name);
       }
     }
   }

@@ -111,8 +111,8 @@ public final class RemainingWork {
       return;
     }
     List<String> lines = new ArrayList<>(Files.readAllLines(file).subList(0, HEADER_LINES));
-    AllDatabases databases = new AllDatabases(server.sessions());
-    lines.addAll(databases.ask(WITHOUT_STATISTICS + existedAtUpgrade(lines)));
+    AllDatabases databases = AllDatabases.usable(server.sessions());
+    lines.addAll(databases.ask(WITHOUT_STATISTICS + existedAtUpgrade(lines) + " limit 1000"));
     lines.addAll(databases.ask(OUTDATED_EXTENSIONS));
     Durable.write(file, String.join("\n", lines) + "\n");
   }
@@ -135,7 +135,7 @@ public final class RemainingWork {
     List<String> lines = text.lines().toList();
     String isOld = existedAtUpgrade(lines);
     Predicate<String> hasFailed = name -> text.contains("\n" + name + "\n");
-    AllDatabases databases = new AllDatabases(server.sessions());
+    AllDatabases databases = AllDatabases.usable(server.sessions());
     if (!collecting) {
       add(
           findings,

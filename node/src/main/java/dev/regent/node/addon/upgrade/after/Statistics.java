@@ -1,54 +1,72 @@
 package dev.regent.node.addon.upgrade.after;
 
-import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.background.Analyzer;
+import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Deadline;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Collects the planner statistics of one database, one table at a time. This class is used instead
- * of {@code vacuumdb} because it continues after an error in one table, and because Regent's
- * sessions ignore the timeouts that are set for the application.
+ * of {@code vacuumdb} because it continues after an error in one table, and gives way to clients.
  */
 final class Statistics {
   private static final Logger LOG = LoggerFactory.getLogger(Statistics.class);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration TABLE_LIMIT = Duration.ofHours(1);
+  private static final Duration LOCK_WAIT = Duration.ofMinutes(1);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+  /** This limit bounds the heap. {@code pg_upgrade} itself needs hours for so many tables. */
+  private static final int MAX_TABLES = 1_000_000;
 
   /** Leaves out partitioned tables, because analyzing one also analyzes all its partitions. */
   private static final String WITHOUT_STATISTICS =
       "relkind <> 'p' and not exists(select from pg_statistic where starelid = pg_class.oid)";
 
-  /** The SQLSTATE of an expired {@code lock_timeout}. */
-  private static final String LOCKED = "55P03";
+  private final Sessions sessions;
+  private final Commands programs;
 
-  /** The tables that were locked, by database. They are analyzed after all others. */
-  private final Map<String, List<String>> locked = new HashMap<>();
+  /** The tables that clients have needed, by database. They are analyzed after all others. */
+  private final Map<String, List<Long>> locked = new HashMap<>();
+
+  Statistics(Sessions sessions, Commands programs) {
+    this.sessions = sessions;
+    this.programs = programs;
+  }
 
   /** Quickly gives rough statistics to tables that have none. Never replaces better statistics. */
-  static void collectRough(Session session, String database) throws SQLException {
-    session.run("set default_statistics_target = 1; set vacuum_cost_delay = 0");
-    analyzeAll(session, database, WITHOUT_STATISTICS);
+  void collectRough(String database) throws SQLException, IOException, InterruptedException {
+    String settings = "set default_statistics_target = 1; set vacuum_cost_delay = 0";
+    var unused = analyzeAll(database, WITHOUT_STATISTICS, settings);
   }
 
   /** Analyzes every table that is not locked, with the configured statistics target. */
-  void collectFull(Session session, String database) throws SQLException {
-    locked.put(database, analyzeAll(session, database, "true"));
+  void collectFull(String database) throws SQLException, IOException, InterruptedException {
+    locked.put(database, analyzeAll(database, "true", ""));
   }
 
-  /**
-   * Analyzes the tables that {@link #collectFull} has skipped, and waits up to a minute for each
-   * table's lock.
-   */
-  void collectLocked(Session session, String database) throws SQLException {
-    prepare(session, "1min");
-    for (String table : locked.getOrDefault(database, List.of())) {
-      if (!analyze(session, database, table)) {
-        warn(table, database, "another session holds a lock on it");
+  /** Analyzes the tables that {@link #collectFull} has skipped, and tries each for a minute. */
+  void collectLocked(String database) throws SQLException, IOException, InterruptedException {
+    for (long table : locked.getOrDefault(database, List.of())) {
+      try (Analyzer analyzer = new Analyzer(sessions, programs, "", () -> true)) {
+        Deadline end = Deadline.after(LOCK_WAIT);
+        while (analyze(analyzer, database, table) instanceof Analyzer.GaveWay(String name)) {
+          if (!end.waitToRetry(RETRY_INTERVAL)) {
+            warn(name, database, "another session needs a lock on it");
+            break;
+          }
+        }
       }
     }
   }
@@ -57,45 +75,40 @@ final class Statistics {
    * Analyzes the tables that meet the condition, smallest first, and returns those that are locked.
    * Partitioned tables come last, because analyzing one samples all its partitions.
    */
-  private static List<String> analyzeAll(Session session, String database, String condition)
-      throws SQLException {
+  private List<Long> analyzeAll(String database, String condition, String settings)
+      throws SQLException, IOException, InterruptedException {
     String query =
         """
-        select oid::regclass from pg_class
-          where relkind in ('r', 'm', 'p') and relpersistence <> 't' and %s
-          order by relkind = 'p', relpages"""
-            .formatted(condition);
-    prepare(session, "100ms");
-    List<String> skipped = new ArrayList<>();
-    session.forEachRow(
-        query,
-        row -> {
-          if (!analyze(session, database, row.getFirst())) {
-            skipped.add(row.getFirst());
-          }
-        });
+        select oid from pg_class where relkind in ('r', 'm', 'p') and relpersistence <> 't' and %s
+          order by relkind = 'p', relpages limit %d"""
+            .formatted(condition, MAX_TABLES);
+    LongStream.Builder tables = LongStream.builder();
+    try (Session session = sessions.open(database, TIMEOUT)) {
+      session.forEachRow(query, row -> tables.add(Long.parseLong(row.getFirst())));
+    }
+    List<Long> skipped = new ArrayList<>();
+    try (Analyzer analyzer = new Analyzer(sessions, programs, settings, () -> true)) {
+      for (long table : tables.build().toArray()) {
+        if (analyze(analyzer, database, table) instanceof Analyzer.GaveWay) {
+          skipped.add(table);
+        }
+      }
+    }
     return skipped;
   }
 
-  private static void prepare(Session session, String lockTimeout) throws SQLException {
-    session.timeout(Duration.ZERO);
-    session.run("set lock_timeout = '%s'".formatted(lockTimeout));
-  }
-
-  /** Returns false if the table could not be locked in time. */
-  private static boolean analyze(Session session, String database, String table)
-      throws SQLException {
-    try {
-      session.run("analyze " + table);
-    } catch (SQLException e) {
-      if (PersistentSession.hasEnded(e)) {
-        throw e;
-      } else if (LOCKED.equals(e.getSQLState())) {
-        return false;
-      }
-      warn(table, database, Session.reason(e));
+  private static Analyzer.Result analyze(Analyzer analyzer, String database, long table)
+      throws SQLException, IOException, InterruptedException {
+    Analyzer.Result result = analyzer.analyze(database, table, TABLE_LIMIT);
+    switch (result) {
+      case Analyzer.Failed(String name, String reason) -> warn(name, database, reason);
+      case Analyzer.TimedOut(String name) -> warn(name, database, "it took more than an hour");
+      case Analyzer.Interrupted(String name) ->
+          throw new IOException("the session has ended at the table " + name);
+      case Analyzer.GaveWay busy -> {}
+      case Analyzer.Analyzed done -> {}
     }
-    return true;
+    return result;
   }
 
   private static void warn(String table, String database, String reason) {

@@ -67,6 +67,11 @@ public final class UpgradeSteps implements ServerExtension {
   }
 
   @Override
+  public boolean isAnalyzingAllTables() {
+    return afterUpgrade.isPending();
+  }
+
+  @Override
   public Optional<Replacement> replacement(int version) {
     return Optional.of(majorUpgrade);
   }

@@ -31,7 +31,8 @@ class StatisticsIT {
           insert into public.parent select generate_series(1, 400);
           analyze public.analyzed""");
 
-      Statistics.collectRough(session, "postgres");
+      new Statistics(one.sessions(), one.postgres.context().versions().commands())
+          .collectRough("postgres");
 
       List<List<String>> bounds =
           session.ask(
