@@ -4,8 +4,10 @@ import dev.regent.core.report.Change;
 import dev.regent.core.values.Health;
 import dev.regent.node.api.ServerExtension;
 import dev.regent.node.instance.api.Diagnostics;
+import dev.regent.node.instance.api.PendingUpdate;
 import dev.regent.node.instance.catalog.Caveats;
 import dev.regent.node.instance.catalog.DamagedFiles;
+import dev.regent.node.instance.catalog.DatabaseScan;
 import dev.regent.node.instance.catalog.MissingLocales;
 import dev.regent.node.instance.health.Examinations;
 import dev.regent.node.instance.health.LoginProbe;
@@ -15,6 +17,7 @@ import dev.regent.node.instance.replication.ArchiveCheck;
 import dev.regent.node.instance.roles.PasswordCheck;
 import dev.regent.node.instance.wal.RecoveryWal;
 import dev.regent.node.postgres.config.MainFile;
+import dev.regent.node.postgres.programs.ServerVersion;
 import dev.regent.node.postgres.values.Upstream;
 import dev.regent.node.postgres.values.WalUsage;
 import dev.regent.protocol.messages.MemberStatus;
@@ -34,6 +37,9 @@ import java.util.stream.Stream;
 
 /** Implements {@link Diagnostics}. */
 final class DiagnosticOperations implements Diagnostics {
+  /** The doctor waits five seconds, and the last database may need the rest of them. */
+  private static final Duration SCAN_LIMIT = Duration.ofSeconds(2);
+
   final Probes probes;
   private final Installation files;
   private final Connections sql;
@@ -46,6 +52,7 @@ final class DiagnosticOperations implements Diagnostics {
   private final ArchiveCheck archiveCheck;
   private final MissingLocales missingLocales;
   private final PasswordCheck passwordCheck;
+  private final DatabaseScan databaseScan;
 
   DiagnosticOperations(
       Installation files,
@@ -77,6 +84,7 @@ final class DiagnosticOperations implements Diagnostics {
     archiveCheck = new ArchiveCheck(sql.questions(), files.configuration()::archiveCommand);
     missingLocales = new MissingLocales(sql.sessions(), sql.questions());
     passwordCheck = new PasswordCheck(files.secrets(), sql.sessions());
+    databaseScan = new DatabaseScan(sql.sessions(), SCAN_LIMIT);
   }
 
   @Override
@@ -205,6 +213,31 @@ final class DiagnosticOperations implements Diagnostics {
         "comparing the passwords",
         Timeouts.SHORT,
         () -> passwordCheck.findings(this::rows, primary));
+  }
+
+  @Override
+  public CompletionStage<List<Finding>> indexProblems() {
+    return Calls.call(
+        "checking the indexes",
+        Timeouts.SHORT,
+        () -> process.isRunning() ? databaseScan.findings() : List.of());
+  }
+
+  @Override
+  public CompletionStage<Optional<PendingUpdate>> pendingUpdate() {
+    return Calls.call(
+        "reading the installed version of PostgreSQL",
+        Timeouts.SHORT,
+        () -> {
+          List<List<String>> running = rows("show server_version");
+          if (running.isEmpty()) {
+            return Optional.empty();
+          }
+          // Both include the package's revision, which changes with a distribution's own fixes.
+          String installed = ServerVersion.withBuild(files.versions().commands());
+          return Optional.of(new PendingUpdate(running.getFirst().getFirst(), installed))
+              .filter(update -> !update.running().equals(installed));
+        });
   }
 
   @Override

@@ -223,6 +223,19 @@ public final class SettingsReload {
     }
   }
 
+  private static Optional<String> pendingUpdate(Postgres server) {
+    try {
+      return server
+          .diagnostics()
+          .pendingUpdate()
+          .toCompletableFuture()
+          .join()
+          .map(it -> "%s is running, and %s is installed".formatted(it.running(), it.installed()));
+    } catch (CompletionException e) {
+      return Optional.empty(); // The doctor reports programs that cannot run.
+    }
+  }
+
   private NodeSettings readStrictly(Config config) {
     NodeSettings next = SettingsReader.readStrictly(config);
     if (postgres.isPresent()) {
@@ -250,6 +263,12 @@ public final class SettingsReload {
       member.onReload().accept(next);
       Map<String, String> shared = postgres.isPresent() ? file.shared(true) : Map.of();
       List<SettingChange> changes = compare(file, pending);
+      postgres
+          .flatMap(SettingsReload::pendingUpdate)
+          .ifPresent(
+              versions ->
+                  changes.add(
+                      change("postgres.binaries", file, Result.NEEDS_POSTGRES_RESTART, versions)));
       for (String key : sources.overridden(files).keySet()) {
         if (postgres.isPresent() || !SettingKeys.isOfDataMembers(key)) {
           changes.add(change(key, file, Result.OVERRIDDEN, Overlay.ORIGIN));

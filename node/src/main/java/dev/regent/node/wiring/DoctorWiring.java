@@ -29,7 +29,9 @@ import dev.regent.node.observation.doctor.check.ExtensionFiles;
 import dev.regent.node.observation.doctor.check.FenceRules;
 import dev.regent.node.observation.doctor.check.HostFeatures;
 import dev.regent.node.observation.doctor.check.HostNames;
+import dev.regent.node.observation.doctor.check.Indexes;
 import dev.regent.node.observation.doctor.check.InstalledSoftware;
+import dev.regent.node.observation.doctor.check.InstalledVersion;
 import dev.regent.node.observation.doctor.check.LargePackets;
 import dev.regent.node.observation.doctor.check.MissingWal;
 import dev.regent.node.observation.doctor.check.NextStart;
@@ -214,6 +216,8 @@ record DoctorWiring(
                   new ConnectionLimit(postgres::ask),
                   new ReplicationLimits(postgres::ask),
                   new CollationVersions(postgres::ask),
+                  new Indexes(postgres),
+                  new InstalledVersion(postgres),
                   new UnreadSlots(postgres::ask),
                   new MissingSlots(postgres::ask),
                   new VacuumHorizon(postgres::ask),

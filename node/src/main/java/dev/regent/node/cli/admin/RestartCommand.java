@@ -50,7 +50,7 @@ public final class RestartCommand extends ResultCommand {
       names = "--pending",
       description =
           "Reload the configuration as regent reload does, and restart only the"
-              + " members on which a changed setting requires it.")
+              + " members on which a changed setting or an update of PostgreSQL requires it.")
   private boolean pending;
 
   @Option(

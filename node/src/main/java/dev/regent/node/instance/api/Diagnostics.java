@@ -99,4 +99,10 @@ public interface Diagnostics {
    * @param primary the primary, if it is another member
    */
   CompletionStage<List<Finding>> passwordProblems(Optional<Upstream> primary);
+
+  /** Finds the invalid indexes and the changed collations in all databases. */
+  CompletionStage<List<Finding>> indexProblems();
+
+  /** Returns both versions if the running server's is not the installed one. */
+  CompletionStage<Optional<PendingUpdate>> pendingUpdate();
 }

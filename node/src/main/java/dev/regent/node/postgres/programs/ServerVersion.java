@@ -10,17 +10,26 @@ import java.util.regex.Pattern;
 /** The version of PostgreSQL's programs, such as {@code 17.12} or {@code 19rc1}. */
 public record ServerVersion(String text) {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) (\\d[\\w.]*)");
+  private static final Pattern VERSION = Pattern.compile("\\(PostgreSQL\\) ((\\d[\\w.]*).*)");
   private static final Pattern RELEASED = Pattern.compile("\\d+\\.(\\d+)");
 
   /** Runs {@code postgres -V} and parses its output. */
   public static ServerVersion of(Commands commands) throws IOException, InterruptedException {
+    return new ServerVersion(read(commands).group(2));
+  }
+
+  /** Returns the version as {@code server_version} has it, such as "17.6 (Debian 17.6-1)". */
+  public static String withBuild(Commands commands) throws IOException, InterruptedException {
+    return read(commands).group(1);
+  }
+
+  private static Matcher read(Commands commands) throws IOException, InterruptedException {
     String output = commands.run(TIMEOUT, List.of("postgres", "-V"));
     Matcher matcher = VERSION.matcher(output);
     if (!matcher.find()) {
       throw new PostgresException("cannot read PostgreSQL's version from \"" + output + "\"");
     }
-    return new ServerVersion(matcher.group(1));
+    return matcher;
   }
 
   public int major() {

@@ -26,28 +26,6 @@ record IndexRebuild(Session session, Psql psql, String database, Path data) {
 
   private static final Logger LOG = LoggerFactory.getLogger(IndexRebuild.class);
 
-  /** The first OID of user-defined objects. */
-  private static final int FIRST_USER_OID = 16384;
-
-  /** The OID of the database's default collation. */
-  private static final int DEFAULT_COLLATION = 100;
-
-  /** Selects the changed collations that an index or a partition key uses. */
-  private static final String CHANGED =
-      """
-      select rules from (
-          select unnest(indcollation::oid[]) as rules from pg_index where indrelid >= %1$d
-          union select found[1]::oid from pg_index,
-              regexp_matches(concat(indexprs, indpred), 'collid ([0-9]+)', 'g') found
-            where indrelid >= %1$d
-          union select unnest(partcollation::oid[]) from pg_partitioned_table) used
-        left join pg_collation on pg_collation.oid = rules
-        where rules > 0 and case rules when %2$d
-          then (select datcollversion is distinct from pg_database_collation_actual_version(oid)
-            from pg_database where datname = current_database())
-          else collversion is distinct from pg_collation_actual_version(rules) end"""
-          .formatted(FIRST_USER_OID, DEFAULT_COLLATION);
-
   /**
    * Selects statements that drop the invalid indexes that an interrupted {@code REINDEX
    * CONCURRENTLY} left behind.
@@ -57,7 +35,7 @@ record IndexRebuild(Session session, Psql psql, String database, Path data) {
       select 'drop index concurrently ' || indexrelid::regclass from pg_index join pg_class on pg_class.oid = indexrelid
         where indrelid >= %d and not indisvalid and relkind = 'i' and relname ~ '_cc(new|old)[0-9]*$'
           and indrelid not in (select relid from pg_stat_progress_create_index)"""
-          .formatted(FIRST_USER_OID);
+          .formatted(ChangedCollations.FIRST_USER_OID);
 
   /**
    * Updates the catalogs directly, because {@code REFRESH VERSION} fails if the previous system
@@ -75,15 +53,15 @@ record IndexRebuild(Session session, Psql psql, String database, Path data) {
   /** Rebuilds the indexes without a timeout. Fails if the session ends. */
   void run() throws SQLException, IOException, InterruptedException {
     session.timeout(Duration.ZERO);
-    List<String> changed = session.column(CHANGED);
+    ChangedCollations changed = ChangedCollations.in(session);
     List<String> obstacles = new ArrayList<>();
-    if (!changed.isEmpty()) {
+    if (!changed.oids().isEmpty()) {
       try (PsqlSession writer = psql.open()) {
         writer.run("set max_parallel_maintenance_workers = 0"); // Clients need the other cores.
         writer.runSelected(LEFTOVERS);
         obstacles.addAll(rebuild(changed, writer));
       }
-      Names ranges = Names.of(ranges(changed));
+      Names ranges = Names.of(changed.partitionedTables());
       if (!ranges.isEmpty()) {
         obstacles.add(
             "rows of these tables may be in the wrong partition, because the partition"
@@ -104,19 +82,21 @@ record IndexRebuild(Session session, Psql psql, String database, Path data) {
   }
 
   /** Rebuilds the affected indexes, and returns a message for each one that failed. */
-  private List<String> rebuild(List<String> changed, PsqlSession writer)
+  private List<String> rebuild(ChangedCollations changed, PsqlSession writer)
       throws SQLException, IOException, InterruptedException {
     long begin = System.nanoTime();
-    List<List<String>> indexes = dependent(changed);
+    List<List<String>> indexes = changed.indexes();
     List<String> obstacles = new ArrayList<>();
     for (List<String> index : indexes) {
-      if (!hasDiskSpace(Long.parseLong(index.get(2)))) {
+      String size =
+          session.text("select coalesce(pg_relation_size(%s), 0)".formatted(index.get(2)));
+      if (!hasDiskSpace(Long.parseLong(size))) {
         obstacles.add("there is not enough disk space to rebuild " + index.getFirst());
         continue;
       }
       try {
         writer.runSelected(
-            "select 'reindex index %s ' || %s::regclass".formatted(index.get(1), index.get(3)));
+            "select 'reindex index %s' || %s::regclass".formatted(index.get(1), index.get(2)));
       } catch (SQLException e) {
         if (PersistentSession.hasEnded(e)) {
           throw e;
@@ -132,33 +112,6 @@ record IndexRebuild(Session session, Psql psql, String database, Path data) {
         database,
         Duration.ofNanos(System.nanoTime() - begin).toSeconds());
     return obstacles;
-  }
-
-  /**
-   * Returns the name, the REINDEX option, the size and the OID of each affected index. The index of
-   * an exclusion constraint cannot be rebuilt concurrently.
-   */
-  private List<List<String>> dependent(List<String> rules) throws SQLException {
-    return session.ask(
-        """
-        select indexrelid::regclass, case when indisexclusion then '' else 'concurrently' end,
-            pg_relation_size(indexrelid), indexrelid
-          from pg_index join pg_class on pg_class.oid = indexrelid
-          where indrelid >= %1$d and indisvalid and relkind = 'i' and relpersistence <> 't'
-            and (indcollation::oid[] && array[%2$s]::oid[]
-              or concat(indexprs, indpred) ~ 'collid (%3$s)[^0-9]')
-          order by 3"""
-            .formatted(FIRST_USER_OID, String.join(",", rules), String.join("|", rules)),
-        Session.Reader::texts);
-  }
-
-  /** Returns the tables that are range-partitioned with one of these collations. */
-  private List<String> ranges(List<String> rules) throws SQLException {
-    return session.column(
-        """
-        select partrelid::regclass from pg_partitioned_table
-          where partstrat = 'r' and partcollation::oid[] && array[%s]::oid[] order by 1"""
-            .formatted(String.join(",", rules)));
   }
 
   /** Requires three times the index size: for the new index, for its WAL, and as a reserve. */

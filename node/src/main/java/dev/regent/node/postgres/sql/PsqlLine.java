@@ -2,6 +2,7 @@ package dev.regent.node.postgres.sql;
 
 import dev.regent.node.settings.syntax.Quoted;
 import dev.regent.protocol.text.PlainText;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Joins SQL statements into one line of advice, which an operator can paste into psql. */
@@ -25,18 +26,32 @@ public final class PsqlLine {
 
   /** Joins as many whole statements as fit, and connects to the database of each. */
   public static String of(List<Statement> statements) {
-    StringBuilder line = new StringBuilder();
+    List<String> parts = parts(statements);
+    return parts.isEmpty()
+        ? "(see regent explain for the statement)"
+        : String.join("", parts).strip();
+  }
+
+  /** Whether {@link #of} leaves out none of these statements. */
+  public static boolean fits(List<Statement> statements) {
+    return parts(statements).size() == statements.size();
+  }
+
+  private static List<String> parts(List<Statement> statements) {
+    List<String> parts = new ArrayList<>();
+    int length = 0;
     String current = "";
     for (Statement each : statements) {
       boolean moves = !each.database().isEmpty() && !each.database().equals(current);
       String part = (moves ? connect(each.database()) : "") + each.sql() + "; ";
       // A name with a control character cannot be printed.
-      if (line.length() + part.length() <= MAX_LENGTH && PlainText.of(part).equals(part)) {
-        line.append(part);
+      if (length + part.length() <= MAX_LENGTH && PlainText.of(part).equals(part)) {
+        parts.add(part);
+        length += part.length();
         current = moves ? each.database() : current;
       }
     }
-    return line.isEmpty() ? "(see regent explain for the statement)" : line.toString().strip();
+    return parts;
   }
 
   /** Quotes as pg_dump does, because psql takes a name such as host=x for a connection string. */
