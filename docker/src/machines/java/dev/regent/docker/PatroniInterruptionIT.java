@@ -209,7 +209,10 @@ final class PatroniInterruptionIT {
     }
 
     CLUSTER.awaitRedundant();
-    assertThat(FIRST.sql("select slot_name from pg_replication_slots")).isEqualTo("regent_pg_2");
+    assertThat(
+            FIRST.sql(
+                "select slot_name from pg_replication_slots where slot_name <> 'regent__rewind'"))
+        .isEqualTo("regent_pg_2");
     assertThat(FIRST.type(join(FIRST))).contains("Nothing was changed.");
   }
 

@@ -119,7 +119,8 @@ final class PatroniMigrationIT {
 
     List<Duration> outages = balanced.finish().assertNothingLost().longestOutages(2);
     assertThat(PatroniMachines.inodes()).isEqualTo(inodes);
-    assertThat(FIRST.sql(SLOTS)).isEqualTo("barman regent_pg_2");
+    assertThat(FIRST.sql(SLOTS + " where slot_name <> 'regent__rewind'"))
+        .isEqualTo("barman regent_pg_2");
     assertThat(SECOND.sql(SLOTS)).doesNotContain("barman").doesNotContainPattern("\\bpg_1");
     assertThat(SECOND.sql("show work_mem")).isEqualTo("7MB");
     assertThat(PatroniMachines.health(SECOND, "/replica")).isEqualTo("200");

@@ -258,7 +258,10 @@ abstract class RoutineCases {
   @Order(7)
   void uninstallingReturnsTheMovedDatabaseToDebianWithoutSlots() {
     cluster.makePrimary(FIRST, THIRD);
-    assertThat(FIRST.sql("select slot_name from pg_replication_slots")).isEqualTo("regent_pg_3");
+    assertThat(
+            FIRST.sql(
+                "select slot_name from pg_replication_slots where slot_name <> 'regent__rewind'"))
+        .isEqualTo("regent_pg_3");
 
     page("administration/uninstall.md")
         .type(

@@ -187,8 +187,8 @@ final class Outcomes {
     }
     for (Member member : deployment.dataMembers()) {
       assertThat(deployment.sql(member, "select slot_name from pg_replication_slots").lines())
-          .as("the slots of %s: the other members, the archive and the subscriber", member)
-          .hasSizeLessThanOrEqualTo(deployment.dataMembers().size() + 1);
+          .as("the slots of %s: the other members, the archive, rewinds and the subscriber", member)
+          .hasSizeLessThanOrEqualTo(deployment.dataMembers().size() + 2);
     }
   }
 }

@@ -16,6 +16,7 @@ import dev.regent.node.instance.replication.SlotStatus;
 import dev.regent.node.instance.replication.StreamCheck;
 import dev.regent.node.instance.replication.Subscriptions;
 import dev.regent.node.instance.replication.SynchronousStandbys;
+import dev.regent.node.instance.replication.WalRate;
 import dev.regent.node.instance.replication.WalReceiver;
 import dev.regent.node.instance.replication.WalUsageQuery;
 import dev.regent.node.instance.server.Checkpointer;
@@ -38,6 +39,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -58,6 +60,7 @@ final class ReplicationOperations implements Replication {
   final SlotStatus slotStatus;
   final DataAge dataAge = new DataAge(System.nanoTime());
   final Subscriptions subscriptions;
+  private final WalRate walRate = new WalRate();
   private final Installation files;
   private final ServerProcess process;
   private final ReplicationSlots slots;
@@ -336,6 +339,11 @@ final class ReplicationOperations implements Replication {
   }
 
   @Override
+  public OptionalLong walBytesPerSecond() {
+    return walRate.bytesPerSecond();
+  }
+
+  @Override
   public Map<String, Duration> confirmationDelays() {
     return query.delays();
   }
@@ -352,6 +360,8 @@ final class ReplicationOperations implements Replication {
           ReplicationView seen = found.inRecovery() && readsArchive ? found.asReceiving() : found;
           ReplicationView.Remote remote = walReceiver.state(seen, from);
           dataAge.seen(seen, System.nanoTime());
+          walRate.seen(seen, System.nanoTime());
+          slots.physical().seen(seen, from);
           streamCheck.seen(seen, from.filter(source -> !remote.backlog()));
           failoverSlots.poll(seen, from, this::correctUpstream);
           slotStatus.poll();

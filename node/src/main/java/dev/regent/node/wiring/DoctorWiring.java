@@ -52,6 +52,7 @@ import dev.regent.node.observation.doctor.check.UnsafeCommits;
 import dev.regent.node.observation.doctor.check.VacuumHorizon;
 import dev.regent.node.observation.doctor.check.WalDiskSpace;
 import dev.regent.node.observation.doctor.check.WithLogin;
+import dev.regent.node.observation.doctor.slots.CoveredAbsence;
 import dev.regent.node.observation.doctor.slots.IdleSlots;
 import dev.regent.node.observation.doctor.slots.MissingSlots;
 import dev.regent.node.observation.doctor.slots.SlotConsumers;
@@ -206,6 +207,8 @@ record DoctorWiring(
                   new PendingRestart(postgres::ask),
                   new ExpiringPasswords(postgres::ask),
                   new IdleSlots(postgres::walUsage),
+                  new CoveredAbsence(
+                      postgres::ask, side.postgres().replication()::walBytesPerSecond),
                   new SlotConsumers(postgres::walUsage),
                   new Archiving(
                       side.status()::refreshWalUsage,

@@ -64,6 +64,7 @@ public enum ProblemCode {
   DATA_DIRECTORY_UNPROTECTED,
   SECOND_SUPERVISOR,
   NO_SPACE_FOR_WAL,
+  WAL_RETENTION_LIMITED,
   DISK_SLOW,
 
   // Network, clocks and certificates.

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -109,6 +110,9 @@ public interface Replication {
    * the last call of {@link #poll}; this method does not run a query.
    */
   Map<String, Duration> confirmationDelays();
+
+  /** Returns how fast this primary has written WAL recently, according to {@link #poll}. */
+  OptionalLong walBytesPerSecond();
 
   /** Sets the other data members. Only they may replicate from this server and have slots on it. */
   CompletionStage<Void> peers(List<Upstream> others);

@@ -3,6 +3,7 @@ package dev.regent.node.instance.copy;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.instance.inspection.Inspection;
 import dev.regent.node.instance.wal.EarlierWal;
+import dev.regent.node.instance.wal.OwnWal;
 import dev.regent.node.instance.wal.RewoundWal;
 import dev.regent.node.postgres.config.Conninfo;
 import dev.regent.node.postgres.directory.CopyFile;
@@ -112,7 +113,9 @@ public final class Rewinding {
       session.run("checkpoint");
       session.timeout(TIMEOUT);
       Path side = moveAside();
-      rewind(session, primary, side, name);
+      try (OwnWal own = OwnWal.of(side)) {
+        rewind(session, primary, side, name, own);
+      }
       adaptation.adapt(side, copy);
     } finally {
       open.forget();
@@ -146,7 +149,7 @@ public final class Rewinding {
     return side;
   }
 
-  private void rewind(Session session, Upstream primary, Path side, String name)
+  private void rewind(Session session, Upstream primary, Path side, String name, OwnWal own)
       throws SQLException, IOException, InterruptedException {
     Lsn before = session.lsn("select pg_current_wal_flush_lsn()");
     String database = session.text("select current_database()");
@@ -160,7 +163,7 @@ public final class Rewinding {
           "pg_rewind found nothing to undo, although the copy has diverged: " + said);
     }
     slots.restore(side, session, said);
-    RewoundWal.complete(session, side, before);
+    RewoundWal.complete(session, side, before, own);
   }
 
   private String run(List<String> command, EarlierWal wal)

@@ -1,5 +1,10 @@
 package dev.regent.node.instance.replication;
 
+import static dev.regent.node.instance.replication.SlotPositions.ARCHIVE;
+import static dev.regent.node.instance.replication.SlotPositions.REWIND;
+
+import dev.regent.core.values.ReplicationView;
+import dev.regent.node.instance.process.Calls;
 import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
@@ -13,10 +18,12 @@ import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,9 +36,13 @@ public final class Slots {
   private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
   private static final String PREFIX = "regent_";
 
-  /** The slot that keeps WAL until it is archived. No member's slot can have this name. */
-  private static final String ARCHIVE = "regent__archive";
+  /**
+   * WAL that a standby replays before it advances its slots again. A member's slot must not lag by
+   * much more, because the lag counts toward the limit after a promotion.
+   */
+  private static final long ADVANCE_BYTES = 16 << 20;
 
+  private static final Duration ADVANCE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration CONNECT_RETRY_TIME = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
@@ -49,14 +60,6 @@ public final class Slots {
 
   private static final String ARCHIVES = "select current_setting('archive_mode') <> 'off'";
 
-  /** Selects the beginning of the oldest segment that is not archived yet. */
-  private static final String UNARCHIVED =
-      """
-      select coalesce(min((substr(name, 9, 8) || '/'
-          || to_hex(('x' || substr(name, 17, 8))::bit(32)::bigint * bytes_per_wal_segment))::pg_lsn)::text, '')
-        from pg_control_init(), pg_ls_archive_statusdir() where name ~ '^[0-9A-F]{24}[.]ready$'\
-      """;
-
   /**
    * Terminates the newest WAL senders of clients if clients use more than their share of {@code
    * max_wal_senders}. Otherwise members could not connect.
@@ -69,9 +72,6 @@ public final class Slots {
         where place > current_setting('max_wal_senders')::int - %d\
       """
           .formatted(Configuration.OF_MEMBERS);
-
-  private static final String OURS =
-      "slot_name like 'regent\\_%' and slot_type = 'physical' and not temporary and not active";
 
   /**
    * Matches the slots on a standby that hold back vacuum. A former primary's slots keep the {@code
@@ -93,6 +93,13 @@ public final class Slots {
   private final MemberId me;
   private final Sessions sessions;
 
+  /** PostgreSQL rejects a change of a slot while another session changes it. */
+  private final ReentrantLock changing = new ReentrantLock();
+
+  private final Deadline nextAdvance = Deadline.expired(ADVANCE_INTERVAL);
+  private volatile CompletableFuture<?> advancing = CompletableFuture.completedFuture(null);
+  private volatile Lsn advancedTo = Lsn.ZERO;
+  private volatile Optional<Upstream> lastUpstream = Optional.empty();
   private volatile List<MemberId> peers;
 
   /** Why {@link #reserveOn} has last failed. A failure that repeats is logged only once. */
@@ -125,27 +132,78 @@ public final class Slots {
    */
   public void keep(Optional<Upstream> upstream) throws SQLException, IOException {
     List<MemberId> members = peers;
+    changing.lock();
     try (Session session = sessions.open(TIMEOUT)) {
+      SlotPositions positions = new SlotPositions(session);
       boolean archives = session.isTrue(ARCHIVES);
-      List<String> slots =
-          Stream.concat(
-                  members.stream().map(Slots::nameOf), Stream.of(ARCHIVE).filter(it -> archives))
-              .toList();
+      boolean standby = session.inRecovery();
+      List<String> slots = new ArrayList<>(members.stream().map(Slots::nameOf).toList());
+      if (archives) {
+        slots.add(ARCHIVE);
+      }
+      // A slot that a primary created would begin after its promotion, and be useless.
+      if (standby) {
+        slots.add(REWIND);
+      }
       String names = slots.stream().collect(Collectors.joining("','", "'", "'"));
       endStreamsOfFormerMembers(session, members, names);
       session.run(END_EXCESS_SENDERS);
+      String kept = !standby && positions.mayBeRewoundTo() ? names + ",'" + REWIND + "'" : names;
       // A slot that exceeded max_slot_wal_keep_size is unusable, so it is created again.
-      recreate(session, slots, "wal_status = 'lost' or slot_name not in (%s)".formatted(names));
-      boolean standby = session.inRecovery();
+      recreate(session, slots, "wal_status = 'lost' or slot_name not in (%s)".formatted(kept));
       if (standby && upstream.isPresent()) {
-        advance(session, upstream.get(), slots);
+        advance(positions, upstream.get(), session.lsn("select pg_last_wal_replay_lsn()"));
+        if (archives) {
+          Lsn redo = positions.redo();
+          positions.advance(
+              ARCHIVE, keptIn(ARCHIVE, upstream.get()).filter(redo::isAfter).orElse(redo));
+        }
         recreate(session, slots, HOLDS_BACK_VACUUM);
       } else if (!standby && archives) {
-        // Read the redo position before the list of unarchived segments, because more segments may
-        // become ready for archiving in between.
-        Lsn redo = redo(session);
-        advance(session, ARCHIVE, unarchived(session), redo);
+        positions.advanceArchiveSlot();
       }
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  /**
+   * Advances a standby's slots in the background if it has replayed much WAL. That continues
+   * without an upstream, because a standby replays its backlog before its promotion. Does not
+   * block, and must not be called concurrently.
+   */
+  public void seen(ReplicationView view, Optional<Upstream> upstream) {
+    lastUpstream = view.inRecovery() ? upstream.or(() -> lastUpstream) : Optional.empty();
+    Lsn replayed = view.replayed();
+    if (lastUpstream.isEmpty()
+        || replayed.equals(Lsn.ZERO)
+        || replayed.bytesAfter(advancedTo) < ADVANCE_BYTES
+        || !nextAdvance.hasPassed()
+        || !advancing.isDone()) {
+      return;
+    }
+    Upstream primary = lastUpstream.get();
+    advancedTo = replayed;
+    nextAdvance.renew();
+    // After a failure, the next call of keep does the same, and reports the error.
+    advancing =
+        Calls.repeat(
+            "advancing replication slots",
+            TIMEOUT.multipliedBy(peers.size() + 1L),
+            () -> advanceOnStandby(primary, replayed));
+  }
+
+  private boolean advanceOnStandby(Upstream primary, Lsn replayed)
+      throws SQLException, IOException {
+    changing.lock();
+    try (Session session = sessions.open(TIMEOUT)) {
+      boolean standby = session.inRecovery();
+      if (standby) {
+        advance(new SlotPositions(session), primary, replayed);
+      }
+      return standby;
+    } finally {
+      changing.unlock();
     }
   }
 
@@ -154,7 +212,7 @@ public final class Slots {
       throws SQLException {
     session.run(
         "select pg_drop_replication_slot(slot_name) from pg_replication_slots where %s and (%s)"
-            .formatted(OURS, condition));
+            .formatted(SlotPositions.IDLE, condition));
     for (String slot : slots) {
       session.run(
           ("select pg_create_physical_replication_slot('%1$s', true) where not exists"
@@ -179,43 +237,19 @@ public final class Slots {
   }
 
   /**
-   * Advances this standby's slots, so that they release old WAL. No slot is advanced past this
-   * standby's last restartpoint, because a former primary may need the WAL from there on for a
-   * rewind. The slots for other standbys and for the archive have a second limit: the position of
-   * the slot of the same name on the primary.
+   * Advances this standby's slot for each member to the WAL that the member is known to have. The
+   * primary has everything that was replayed here, and its slots show what the others have.
    */
-  private void advance(Session session, Upstream primary, List<String> slots)
+  private void advance(SlotPositions positions, Upstream primary, Lsn replayed)
       throws SQLException, IOException {
-    Lsn redo = redo(session);
-    for (String slot : slots) {
-      boolean itsOwn = slot.equals(nameOf(primary.member()));
-      advance(session, slot, itsOwn ? Optional.empty() : keptIn(slot, primary), redo);
+    positions.advance(nameOf(primary.member()), replayed);
+    positions.advanceRewindSlot();
+    for (MemberId member : peers) {
+      if (!member.equals(primary.member())) {
+        String slot = nameOf(member);
+        positions.advance(slot, keptIn(slot, primary).orElse(positions.redo()));
+      }
     }
-  }
-
-  /**
-   * Advances one slot. The archive's slot is advanced even if its position does not change, because
-   * PostgreSQL 18 and later would invalidate a slot that was idle for a day.
-   */
-  private static void advance(Session session, String slot, Optional<Lsn> needed, Lsn redo)
-      throws SQLException {
-    session.run(
-        ("select pg_replication_slot_advance(slot_name, greatest(restart_lsn, '%1$s')) from"
-                + " pg_replication_slots where slot_name = '%2$s' and %3$s"
-                + " and restart_lsn %4$s greatest(restart_lsn, '%1$s')")
-            .formatted(
-                needed.filter(lsn -> !lsn.isAfter(redo)).orElse(redo),
-                slot,
-                OURS,
-                slot.equals(ARCHIVE) ? "<=" : "<"));
-  }
-
-  private static Lsn redo(Session session) throws SQLException {
-    return session.lsn("select redo_lsn from pg_control_checkpoint()");
-  }
-
-  private static Optional<Lsn> unarchived(Session session) throws SQLException {
-    return Optional.of(session.text(UNARCHIVED)).filter(lsn -> !lsn.isEmpty()).map(Lsn::parse);
   }
 
   private Optional<Lsn> keptIn(String slot, Upstream primary) throws SQLException, IOException {

@@ -29,8 +29,9 @@ public final class RewoundWal {
    * Fetches what was written since the rewind began, and checks that no segment is missing.
    *
    * @param before the primary's flushed LSN before the rewind
+   * @param own the directory's WAL from before the rewind
    */
-  public static void complete(Session session, Path side, Lsn before)
+  public static void complete(Session session, Path side, Lsn before, OwnWal own)
       throws SQLException, IOException, InterruptedException {
     Path wal = side.resolve("pg_wal");
     ControlFile control = ControlFile.of(side);
@@ -40,8 +41,13 @@ public final class RewoundWal {
     WalCopy copy = WalCopy.from(session, remote, before, wal);
     copy.copyThrough(flushed(session, end));
     WalCopy.histories(remote, wal);
+    List<TimelineSpan> needed =
+        PrimaryTimelines.of(session, remote).spans(start, end, control.segmentSize());
+    for (WalSegment segment : needed.stream().flatMap(TimelineSpan::segments).toList()) {
+      own.restore(segment);
+    }
     Durable.syncTree(wal);
-    check(wal, PrimaryTimelines.of(session, remote).spans(start, end, control.segmentSize()));
+    check(wal, needed);
   }
 
   /**

@@ -101,6 +101,7 @@ class PeersIT {
 
   private static String slots(TestMember member) throws Exception {
     return member.superuserText(
-        "select string_agg(slot_name, ',' order by slot_name) from pg_replication_slots");
+        "select string_agg(slot_name, ',' order by slot_name) from pg_replication_slots"
+            + " where slot_name <> 'regent__rewind'");
   }
 }

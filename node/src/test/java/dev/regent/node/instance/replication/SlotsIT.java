@@ -44,7 +44,7 @@ class SlotsIT {
       runMaintenance(one);
       runMaintenance(two);
       assertThat(one.superuserText("select count(*) from pg_replication_slots")).isEqualTo("2");
-      assertThat(two.superuserText("select count(*) from pg_replication_slots")).isEqualTo("2");
+      assertThat(two.superuserText("select count(*) from pg_replication_slots")).isEqualTo("3");
       three.ask("stop", three.postgres.server().stop());
       writeSegments(one, 3);
       awaitReplayed(one, two);
@@ -112,7 +112,7 @@ class SlotsIT {
   }
 
   @Test
-  void aStandbysSlotForThePrimaryAdvancesToItsOwnRedoLsn() throws Exception {
+  void aStandbyKeepsWalFromItsRestartpointForARewindUntilTheOldPrimaryIsBack() throws Exception {
     try (TestMember one = member("one").asFirstPrimary();
         TestMember two = member("two").asStandbyOf(one)) {
       one.app("create table t (n int)");
@@ -123,7 +123,23 @@ class SlotsIT {
       two.checkpoint();
       runMaintenance(two);
       Lsn redo = Lsn.parse(two.superuserText("select redo_lsn from pg_control_checkpoint()"));
-      assertThat(kept(two, "regent_one")).isEqualTo(redo).isGreaterThan(before);
+      assertThat(kept(two, "regent__rewind")).isEqualTo(redo).isGreaterThan(before);
+      assertThat(kept(two, "regent_one")).isGreaterThan(redo);
+
+      one.ask("stop", one.postgres.server().stop());
+      two.ask("detach", two.postgres.replication().detach());
+      two.promote(new Epoch(2));
+      runMaintenance(two);
+      writeSegments(two, 1);
+      runMaintenance(two);
+      assertThat(kept(two, "regent__rewind")).isEqualTo(redo);
+
+      two.superuserText("select pg_drop_replication_slot('regent_three')");
+      one.ask("start", one.postgres.server().start());
+      one.ask("follow", one.postgres.replication().follow(two.upstream()));
+      two.awaitStreaming(one);
+      runMaintenance(two);
+      assertThat(two.superuserText("select count(*) from pg_replication_slots")).isEqualTo("2");
     }
   }
 
@@ -247,7 +263,7 @@ class SlotsIT {
           .as("only a slot that was used on the new timeline keeps its xmin")
           .isEqualTo("cascading");
       assertThat(kept(one, "outside")).isEqualTo(needed);
-      assertThat(one.superuserText("select count(*) from pg_replication_slots")).isEqualTo("4");
+      assertThat(one.superuserText("select count(*) from pg_replication_slots")).isEqualTo("5");
     }
   }
 

@@ -15,6 +15,7 @@ import dev.regent.node.addon.setup.host.Memory;
 import dev.regent.node.addon.setup.host.SetupException;
 import dev.regent.node.addon.setup.host.Subdirectory;
 import dev.regent.node.addon.setup.host.TemporaryFolder;
+import dev.regent.node.addon.setup.host.WalDisk;
 import dev.regent.node.addon.setup.unlisted.UnlistedServer;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.settings.NodeSettings;
@@ -171,7 +172,11 @@ public record CreateCluster(
     Optional<LocalServer> existing = checks.ofDatabase(true);
     String binaries = binaries(existing);
     if (existing.isEmpty() || !existing.get().hasData()) {
-      return render(members, binaries, Optional.empty(), Memory.of(host).settings());
+      return render(
+          members,
+          binaries,
+          Optional.empty(),
+          Memory.of(host).settings() + WalDisk.of(host).settings());
     }
     Lockouts lockouts = new Lockouts(host, existing.get());
     Optional<Certificate> certificate = chooseCertificate(lockouts);
@@ -190,11 +195,11 @@ public record CreateCluster(
       List<ListedMember> members,
       String binaries,
       Optional<Certificate> certificate,
-      String memory) {
+      String sized) {
     ClusterConfiguration file =
         new ClusterConfiguration(cluster, members, ports, new BackupRepository(repository));
     return ClusterConfiguration.withSettings(
-        new LeaseOption(lease).addTo(file.render(binaries, certificate, memory)),
+        new LeaseOption(lease).addTo(file.render(binaries, certificate, sized)),
         manualFailover ? List.of("regent.failover = manual") : List.of());
   }
 

@@ -13,6 +13,7 @@ import dev.regent.node.addon.setup.host.Host;
 import dev.regent.node.addon.setup.host.Memory;
 import dev.regent.node.addon.setup.host.Network.Response;
 import dev.regent.node.addon.setup.host.Programs;
+import dev.regent.node.addon.setup.host.WalDisk;
 import dev.regent.node.settings.NodeSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,6 +98,8 @@ class SetupTest {
     assertThat(Ports.of(settings.me())).isEqualTo(ports);
     assertThat(settings.postgres().binaries()).hasToString("/usr/pgsql-17/bin");
     assertThat(settings.postgres().own()).containsEntry("shared_buffers", "4000MB");
+    assertThat(settings.postgres().own().containsKey("max_slot_wal_keep_size"))
+        .isNotEqualTo(WalDisk.of(first.host()).settings().isEmpty());
     assertThat(second.configuration().getInt("regent.backup.port")).isEqualTo(8627);
     assertThat(MemberFiles.contents(second.folder().resolve("secrets")))
         .containsOnlyKeys("app", "regent_pooler", "replicator", "rewind", "superuser")
@@ -369,5 +372,12 @@ class SetupTest {
     assertThat(small.settings()).isEmpty();
     assertThat(small.warning("500MB")).isEmpty();
     assertThat(small.warning("4000MB").orElseThrow()).contains("half of this machine's 1000 MB");
+  }
+
+  @Test
+  void theLimitForRetainedWalIsATenthOfTheDiskIfThatIsFree() {
+    assertThat(new WalDisk(1000L << 30, 990L << 30).settings()).endsWith("keep_size = 100GB\n");
+    assertThat(new WalDisk(1000L << 30, 40L << 30).settings()).endsWith("keep_size = 10GB\n");
+    assertThat(new WalDisk(20L << 30, 19L << 30).settings()).isEmpty();
   }
 }
