@@ -293,7 +293,7 @@ class Members {
      */
     void takeOver(long silentSince) throws InterruptedException {
       Thread.sleep(Duration.ofNanos(silentSince + LEASE.toNanos() / 4 * 3 - System.nanoTime()));
-      while (!isElected(silentSince + Request.Heartbeat.hold(LEASE.toNanos()))) {
+      while (!isElected(silentSince + Request.Heartbeat.withClockMargin(LEASE.toNanos()))) {
         Thread.sleep(AGAIN);
       }
       ClusterState state = state(new Epoch(epochs.get()));

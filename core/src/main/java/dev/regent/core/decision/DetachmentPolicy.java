@@ -164,7 +164,7 @@ final class DetachmentPolicy {
     Optional<Position> end =
         context.facts().finalPosition(bound.epoch()).filter(it -> it.isAfter(mine));
     Moment since = context.facts().witnesses().resignedAt();
-    Moment until = since.plus(context.rules().timing().resignHold());
+    Moment until = since.plus(context.rules().timing().finalWalTimeout());
     if (end.isPresent() && context.now().isBefore(until)) {
       MemberId old = bound.primary();
       context.warn(

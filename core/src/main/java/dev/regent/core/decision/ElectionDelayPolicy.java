@@ -164,7 +164,7 @@ public final class ElectionDelayPolicy {
     String subject = "the lease of " + state.primary() + " to expire";
     Delay delay =
         Delay.of(WaitReason.LEASE, state.primary(), subject, own.heardAt())
-            .lasting(Rules.hold(own.grantedUntil().since(own.heardAt())));
+            .lasting(Rules.withClockMargin(own.grantedUntil().since(own.heardAt())));
     return Optional.of(delay).filter(it -> runs && it.isPending(context.now()));
   }
 

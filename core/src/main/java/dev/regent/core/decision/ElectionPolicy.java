@@ -34,7 +34,14 @@ final class ElectionPolicy {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(40);
 
-  static Phase candidate(Candidate phase, Event event, DecisionContext context) {
+  /**
+   * Returns the candidate's next phase.
+   *
+   * @param hasNewMembers whether this event has changed the member list. The candidate then starts
+   *     again, because it may need a vote that it has not requested
+   */
+  static Phase candidate(
+      Candidate phase, Event event, boolean hasNewMembers, DecisionContext context) {
     Standby base = update(phase.base(), event, context);
     ClusterState known = context.facts().clusterState().orElseThrow();
     if (isPostponed(base, phase.voteRound(), known, context)) {
@@ -47,11 +54,15 @@ final class ElectionPolicy {
     // The mode may have changed during the round, or a vote may have named a later primary.
     return voteRound.isPastPreVote() && context.needsFailoverCommand()
         ? awaitCommand(base, context)
-        : count(base, voteRound, known, context);
+        : count(base, voteRound, known, hasNewMembers, context);
   }
 
   private static Phase count(
-      Standby base, VoteRound voteRound, ClusterState known, DecisionContext context) {
+      Standby base,
+      VoteRound voteRound,
+      ClusterState known,
+      boolean hasNewMembers,
+      DecisionContext context) {
     if (voteRound.isLostToRival(context)) {
       ElectionDelayPolicy.yieldToRival(context);
     }
@@ -59,7 +70,7 @@ final class ElectionPolicy {
     if (isElected && !awaitsOldPrimary(voteRound, context)) {
       return won(base, voteRound, context);
     }
-    if (voteRound.isAbandoned(context) || (!isElected && hasNewMemberList(context))) {
+    if (voteRound.isAbandoned(context) || (!isElected && hasNewMembers)) {
       Delay cause = ElectionDelayPolicy.forVotes(voteRound, known, context);
       return backOff(base, retryDelay(voteRound, context), cause, context);
     }
@@ -98,14 +109,9 @@ final class ElectionPolicy {
         .isPresent();
   }
 
-  /** After a change of the member list, the candidate may need a vote that it has not requested. */
-  private static boolean hasNewMemberList(DecisionContext context) {
-    return context.effects().stream().anyMatch(Effect.SetMembers.class::isInstance);
-  }
-
   private static Duration retryDelay(VoteRound voteRound, DecisionContext context) {
     int place = context.rules().place();
-    boolean contested = voteRound.stage() != VoteRound.Stage.ASKING_WOULD_YOU;
+    boolean contested = voteRound.stage() != VoteRound.Stage.PRE_VOTE;
     return Durations.times(1 + (contested ? 4L : 1L) * place, RETRY_DELAY);
   }
 

@@ -29,7 +29,6 @@ import dev.regent.core.decision.state.State;
 import dev.regent.core.decision.state.Transition;
 import dev.regent.core.values.ReplicationView;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.MemberList;
 import java.util.Optional;
 
 /**
@@ -46,14 +45,13 @@ public final class FailoverPolicy {
   /**
    * Decides what the member does next.
    *
-   * @param now monotonic nanoseconds
+   * @param now the time on this member's monotonic clock
    */
   public static Transition decide(Rules rules, State state, Event event, Moment now) {
     Facts facts = state.facts().learn(event, now);
-    Optional<MemberList> memberList = facts.clusterState().flatMap(ClusterState::memberList);
     DecisionContext context =
         new DecisionContext(rules.of(facts.clusterState()).with(facts.commits()), facts, now);
-    if (!memberList.equals(state.facts().clusterState().flatMap(ClusterState::memberList))) {
+    if (hasNewMembers(state.facts(), facts)) {
       context.emit(new Effect.SetMembers(context.rules().memberList()));
     }
     if (isFormerSystemGivenUp(state.facts().clusterState(), facts.clusterState())
@@ -61,6 +59,8 @@ public final class FailoverPolicy {
         && !context.rules().isArbiter()) {
       context.emit(new Effect.DropFormer());
     }
+    // The order of these calls does not matter. Each updates its own part of the facts, and reads
+    // no part that another one updates. All of them must precede the policy of the phase.
     RejoinPolicy.learn(state.facts(), context);
     ServerFaultPolicy.learn(state.phase(), event, context);
     SiteRestartPolicy.learn(state.phase(), event, context);
@@ -72,6 +72,13 @@ public final class FailoverPolicy {
     HeldSessions.between(state.facts().fence(), facts.fence())
         .ifPresent(change -> change.log(context));
     return new Transition(new State(context.facts(), next), context.effects());
+  }
+
+  private static boolean hasNewMembers(Facts before, Facts after) {
+    return !before
+        .clusterState()
+        .flatMap(ClusterState::memberList)
+        .equals(after.clusterState().flatMap(ClusterState::memberList));
   }
 
   /**
@@ -123,7 +130,9 @@ public final class FailoverPolicy {
           DemotionPolicy.stop(true, context);
       case Phase.Electing phase when event instanceof Event.Exited ->
           phase.base().withServerState(Phase.ServerState.FAILED, context.now());
-      case Candidate phase -> ElectionPolicy.candidate(phase, event, context);
+      case Candidate phase ->
+          ElectionPolicy.candidate(
+              phase, event, hasNewMembers(before.facts(), context.facts()), context);
       case Elected phase -> DetachmentPolicy.elected(phase, event, context);
       case Detaching phase -> DetachmentPolicy.detaching(phase, event, context);
       case Promoting phase -> PromotionPolicy.promoting(phase, event, context);

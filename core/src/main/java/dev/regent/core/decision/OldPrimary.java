@@ -49,7 +49,7 @@ final class OldPrimary {
       Duration lease = Durations.max(facts.witnesses().lease(), context.rules().lease());
       // The other witnesses may have granted a longer lease that this one has not heard of.
       return resignedAt.isNewerThan(
-          Rules.hold(Durations.max(Rules.LONGEST_ADAPTED_LEASE, lease)), context.now());
+          Rules.withClockMargin(Durations.max(Rules.LONGEST_ADAPTED_LEASE, lease)), context.now());
     }
     return wasShutDown(newest, context)
         && isOnlyInSync(newest, context)

@@ -163,7 +163,7 @@ public final class StatusBuilder {
                 SnapshotPolicy.problem(rules, facts)
                     .filter(
                         it -> state.phase() instanceof Phase.Standby standby && standby.isRunning())
-                    // A standby that has a primary catches up by streaming.
+                    // Missing WAL is no problem while there is a primary, which streams it.
                     .filter(it -> !facts.witnesses().hears(facts.clusterState().orElseThrow(), now))
                     .map(it -> MemberFindings.primaryDataOutdated(it)))
         .or(() -> restoredPrimaryLost(facts))
@@ -447,7 +447,7 @@ public final class StatusBuilder {
   }
 
   private static String whyBlocked(Primary phase) {
-    if (phase.access().shown()) {
+    if (phase.access().permitted()) {
       return "no lease, because no majority of the voters is reachable";
     }
     return phase.committed().inSync().isEmpty()

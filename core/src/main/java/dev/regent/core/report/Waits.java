@@ -198,7 +198,7 @@ final class Waits {
 
   private static Optional<Delay> ofPrimary(Phase.Primary phase, DecisionContext context) {
     ClusterState state = phase.committed();
-    if (phase.access().shown() && !phase.isAlone() && !context.facts().fence().open()) {
+    if (phase.access().permitted() && !phase.isAlone() && !context.facts().fence().open()) {
       MemberId voter = missingVoter(state, context.facts().heard().answering(), context);
       return Optional.of(
           Delay.of(
@@ -210,7 +210,7 @@ final class Waits {
     if (state.inSync().isEmpty()) {
       return forStandby(phase, context);
     }
-    if (phase.access().shown()) {
+    if (phase.access().permitted()) {
       return forSlowStandby(phase, context.rules());
     }
     return state.inSync().copies().stream()

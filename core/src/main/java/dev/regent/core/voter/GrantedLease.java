@@ -33,7 +33,7 @@ public record GrantedLease(long nanos, long until, long othersUntil) {
     long others = asked == nanos ? othersUntil : until;
     return new GrantedLease(
         asked,
-        Math.max(until, now + Request.Heartbeat.hold(asked)),
+        Math.max(until, now + Request.Heartbeat.withClockMargin(asked)),
         now < others ? others : EXPIRED);
   }
 

@@ -22,15 +22,19 @@ public final class Voter {
    * The volatile state of a witness, which is lost on restart.
    *
    * @param startedAt when this witness started
-   * @param heldFor the primary whose heartbeat was acknowledged last
-   * @param heldEpoch the epoch of that heartbeat
+   * @param grantedTo the primary whose heartbeat was acknowledged last
+   * @param grantedEpoch the epoch of that heartbeat
    * @param lease the leases of that primary, during which the witness votes for no other member
    *     (S10)
    * @param ring the number of the gossip ring that this member is in; 0 if it is in no ring
    */
   @RecordBuilder
   public record Memory(
-      long startedAt, Optional<MemberId> heldFor, Epoch heldEpoch, GrantedLease lease, long ring)
+      long startedAt,
+      Optional<MemberId> grantedTo,
+      Epoch grantedEpoch,
+      GrantedLease lease,
+      long ring)
       implements MemoryBuilder.With {
     public static Memory begin(long now) {
       return new Memory(now, Optional.empty(), Epoch.NONE, GrantedLease.none(now), 0);
@@ -38,8 +42,8 @@ public final class Voter {
 
     Memory withLease(MemberId primary, Epoch epoch, GrantedLease granted) {
       return MemoryBuilder.from(this)
-          .heldFor(Optional.of(primary))
-          .heldEpoch(epoch)
+          .grantedTo(Optional.of(primary))
+          .grantedEpoch(epoch)
           .lease(granted)
           .build();
     }
@@ -89,7 +93,7 @@ public final class Voter {
                       memory.ring(),
                       record.ring())
                   .withLeaseNanos(record.leaseNanos())
-                  .withHeardPrimary(memory.heldFor().isPresent()));
+                  .withHeardPrimary(memory.grantedTo().isPresent()));
     };
   }
 
@@ -122,10 +126,10 @@ public final class Voter {
    */
   private static GrantedLease granted(
       WitnessRecord record, Memory memory, MemberId primary, long now) {
-    if (memory.heldFor().isEmpty()) {
+    if (memory.grantedTo().isEmpty()) {
       return GrantedLease.beforeStart(record.leaseNanos(), memory.startedAt());
     }
-    return memory.heldFor().get().equals(primary) && !record.hasResigned(memory.heldEpoch())
+    return memory.grantedTo().get().equals(primary) && !record.hasResigned(memory.grantedEpoch())
         ? memory.lease()
         : GrantedLease.none(now);
   }
@@ -149,13 +153,13 @@ public final class Voter {
     }
     boolean ended = record.hasResigned(record.acknowledged()) && hasClusterStateEnded(record);
     long acknowledged = record.leaseNanos() == 0 ? leaseNanos : record.leaseNanos();
-    if (now - memory.startedAt() < Request.Heartbeat.hold(acknowledged) && !ended) {
+    if (now - memory.startedAt() < Request.Heartbeat.withClockMargin(acknowledged) && !ended) {
       return Optional.of(Refusal.JUST_STARTED);
     }
     boolean reaches =
         now < memory.lease().until()
-            && memory.heldFor().filter(candidate::equals).isEmpty()
-            && !record.hasResigned(memory.heldEpoch());
+            && memory.grantedTo().filter(candidate::equals).isEmpty()
+            && !record.hasResigned(memory.grantedEpoch());
     return reaches ? Optional.of(Refusal.REACHES_PRIMARY) : Optional.empty();
   }
 
@@ -234,7 +238,7 @@ public final class Voter {
         record,
         memory,
         new Answer.VoteGranted(
-            epoch, record.clusterState(), record.resignation(), memory.heldFor().isEmpty()));
+            epoch, record.clusterState(), record.resignation(), memory.grantedTo().isEmpty()));
   }
 
   private static Result refuse(WitnessRecord record, Memory memory, Refusal reason) {

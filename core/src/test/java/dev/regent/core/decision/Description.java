@@ -185,7 +185,7 @@ record Description(String kind, Map<String, String> details) {
         "commits wait for", replication.syncStandbys(),
         "setting", replication.pending().map(Object::toString).orElse(""),
         "again in", replication.again().map(then -> span(then.since(now))).orElse(""),
-        "may show its data", mark(p.access().shown()),
+        "may show its data", mark(p.access().permitted()),
         "client access for", span(p.access().admittedUntil().since(now)));
   }
 

@@ -197,7 +197,7 @@ class KeptDataPolicyTest {
   }
 
   @Test
-  void s16APromotionUnderWhichWalWasConfirmedHasBeenRecordedAndForgotten() {
+  void s16AnUnrecordedPromotionMayHaveServedClientsIfAStandbyConfirmedItsWal() {
     assertThat(doubtAfterOwnPromotion(after("3 pg-third 0/5000000"), at(3, "0/6000000")))
         .isPresent();
   }

@@ -62,7 +62,7 @@ final class AlteredOrders {
       Rules rules, State before, Event event, Transition decided, long now) {
     return event instanceof Event.LeaseExtended(var epoch, Moment until, Moment sentAt)
             && decided.next().phase() instanceof Phase.Primary primary
-            && !primary.access().shown()
+            && !primary.access().permitted()
         ? Cores.and(decided.effects(), new Effect.OpenClientAccess(until))
         : decided.effects();
   }
@@ -72,7 +72,7 @@ final class AlteredOrders {
       Rules rules, State before, Event event, Transition decided, long now) {
     return event instanceof Event.Ticked
             && decided.next().phase() instanceof Phase.Primary primary
-            && primary.access().shown()
+            && primary.access().permitted()
         ? Cores.and(
             decided.effects(),
             new Effect.OpenClientAccess(new Moment(now + rules.lease().toNanos())))
@@ -89,7 +89,7 @@ final class AlteredOrders {
         decided.next().phase() instanceof Phase.Primary primary
             && primary.committed().inSync().isEmpty()
             && primary.update().isPresent()
-            && primary.access().shown();
+            && primary.access().permitted();
     return event instanceof Event.Ticked && believesAlone
         ? Cores.and(
             decided.effects(),

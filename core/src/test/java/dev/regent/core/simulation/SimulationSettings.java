@@ -250,7 +250,7 @@ public record SimulationSettings(
         timing.dropAfter(),
         timing.dropSlowAfter(),
         timing.goneAfter(),
-        timing.resignHold(),
+        timing.finalWalTimeout(),
         timing.handover(),
         timing.timeout(),
         timing.witnessGone(),

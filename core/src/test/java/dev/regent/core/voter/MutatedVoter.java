@@ -91,8 +91,8 @@ public final class MutatedVoter {
             record,
             new Voter.Memory(
                 now - LONG_AGO,
-                memory.heldFor(),
-                memory.heldEpoch(),
+                memory.grantedTo(),
+                memory.grantedEpoch(),
                 memory.lease(),
                 memory.ring()),
             from,

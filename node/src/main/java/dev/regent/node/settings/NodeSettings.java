@@ -89,7 +89,7 @@ public record NodeSettings(
       boolean adapts,
       Duration hold,
       Duration handover,
-      Duration resignHold,
+      Duration finalWalTimeout,
       Duration probeInterval,
       Duration downAfter,
       Duration witnessGone,

@@ -105,6 +105,7 @@ public record WrittenSettings(Map<String, String> values, Map<String, String> en
     // Regent 0.4.0 lacks this key and fails over automatically, which is not a difference.
     shared.remove("failover", "automatic");
     shared.remove("repair", "automatic"); // The same holds for this key in Regent 0.5.0.
+    shared.remove("replication.drop-slow-after", "60s"); // Regent 0.6.0 lacks this key.
     // The commands that Regent generates, such as restore_command, contain the path of a directory
     // next to the data directory. That path may differ between members, so replace it with a
     // placeholder before the members' settings are compared.

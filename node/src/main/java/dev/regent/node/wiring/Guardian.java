@@ -444,7 +444,7 @@ final class Guardian {
             .dropSlowAfter(settings.replication().dropSlowAfter())
             .goneAfter(settings.replication().goneAfter())
             .hold(settings.timing().hold())
-            .resignHold(settings.timing().resignHold())
+            .finalWalTimeout(settings.timing().finalWalTimeout())
             .handover(settings.timing().handover())
             .timeout(settings.replication().timeout())
             .witnessGone(settings.timing().witnessGone())

@@ -63,7 +63,7 @@ public sealed interface Request {
      * This time is 2% longer than the lease, because the clocks of the primary and the witness may
      * run at different speeds.
      */
-    public static long hold(long leaseNanos) {
+    public static long withClockMargin(long leaseNanos) {
       return leaseNanos + leaseNanos / 50;
     }
   }

@@ -19,10 +19,10 @@ public final class ClientAccessPolicy {
 
   public static Primary update(Primary before, Event event, DecisionContext context) {
     Primary phase =
-        before.access().shown() || !mayAdmitClients(before, context)
+        before.access().permitted() || !mayAdmitClients(before, context)
             ? before
-            : before.withAccess(before.access().withShown(true));
-    if (!phase.access().shown()) {
+            : before.withAccess(before.access().withPermitted(true));
+    if (!phase.access().permitted()) {
       return phase;
     }
     Duration lease = context.rules().lease();
@@ -31,19 +31,21 @@ public final class ClientAccessPolicy {
       boolean due =
           access.admittedUntil().isBefore(context.now().plus(Durations.fraction(lease, 4, 5)))
               || !access.open();
-      boolean looks = event instanceof Event.Ticked || isNewlyShown(before, phase);
+      boolean mayRenew = event instanceof Event.Ticked || isNewlyPermitted(before, phase);
       // Under load, a majority may have granted more than the configured lease.
       Moment until = Moment.later(context.now().plus(lease), access.lease());
       boolean isGranted = until.equals(access.lease()) && until.isAfter(access.admittedUntil());
-      return (due || isGranted) && looks ? open(phase, until, context) : phase;
+      return (due || isGranted) && mayRenew ? open(phase, until, context) : phase;
     }
     boolean extended =
         access.lease().isAfter(access.admittedUntil()) && access.lease().isAfter(context.now());
-    return extended || isNewlyShown(before, phase) ? open(phase, access.lease(), context) : phase;
+    return extended || isNewlyPermitted(before, phase)
+        ? open(phase, access.lease(), context)
+        : phase;
   }
 
-  private static boolean isNewlyShown(Primary before, Primary phase) {
-    return !before.access().shown() && phase.access().shown();
+  private static boolean isNewlyPermitted(Primary before, Primary phase) {
+    return !before.access().permitted() && phase.access().permitted();
   }
 
   public static Primary open(Primary phase, Moment until, DecisionContext context) {
@@ -76,7 +78,7 @@ public final class ClientAccessPolicy {
    * majority has granted (S10).
    */
   public static Primary endLoneLease(Primary phase, InSyncSet next, DecisionContext context) {
-    if (!phase.isAlone() || next.isEmpty() || !phase.access().shown()) {
+    if (!phase.isAlone() || next.isEmpty() || !phase.access().permitted()) {
       return phase;
     }
     if (phase.access().lease().isAfter(context.now())) {

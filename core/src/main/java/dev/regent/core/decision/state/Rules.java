@@ -98,8 +98,8 @@ public final class Rules {
    *     removed from the in-sync set (S7)
    * @param dropSlowAfter how long commits may wait for a standby that makes progress
    * @param goneAfter how long commits may wait for a standby whose connection is lost
-   * @param resignHold how long after a resignation a standby is not promoted if it lacks some of
-   *     the old primary's WAL (S14)
+   * @param finalWalTimeout how long after a resignation a standby is not promoted if it lacks some
+   *     of the old primary's WAL (S14)
    * @param handover how long a planned stop may take to hand over
    * @param timeout how long a standby waits for WAL before it reconnects or is cloned
    * @param witnessGone how long a voter may be unreachable before it is removed from the voters
@@ -112,7 +112,7 @@ public final class Rules {
       Duration dropAfter,
       Duration dropSlowAfter,
       Duration goneAfter,
-      Duration resignHold,
+      Duration finalWalTimeout,
       Duration handover,
       Duration timeout,
       Duration witnessGone,
@@ -264,7 +264,7 @@ public final class Rules {
   /**
    * Returns how long a witness refuses to vote for another member after it has granted this lease.
    */
-  public static Duration hold(Duration lease) {
-    return Duration.ofNanos(Request.Heartbeat.hold(lease.toNanos()));
+  public static Duration withClockMargin(Duration lease) {
+    return Duration.ofNanos(Request.Heartbeat.withClockMargin(lease.toNanos()));
   }
 }

@@ -40,7 +40,7 @@ public record VoteRound(
     /**
      * The pre-vote: the witnesses say whether they would vote in this epoch, but promise nothing.
      */
-    ASKING_WOULD_YOU,
+    PRE_VOTE,
     /** The pre-vote succeeded, but the round ends because failover is manual. */
     WITHHELD,
     /** This member's own witness is asked to promise the epoch. */
@@ -87,7 +87,7 @@ public record VoteRound(
       return requestPromise(epoch, context);
     }
     long round = context.ask(context.rules().members(), new Request.PreVote(epoch));
-    return stage(Stage.ASKING_WOULD_YOU, epoch, round, context);
+    return stage(Stage.PRE_VOTE, epoch, round, context);
   }
 
   /**
@@ -197,7 +197,7 @@ public record VoteRound(
    */
   public VoteRound retryIfDue(DecisionContext context) {
     boolean due = mayAskAgain(context) && context.now().isBefore(until);
-    if (stage != Stage.ASKING_WOULD_YOU || refusals.isEmpty() || !due || isHeld(context)) {
+    if (stage != Stage.PRE_VOTE || refusals.isEmpty() || !due || isOwnLeaseRunning(context)) {
       return this;
     }
     Set<MemberId> unconvinced = new HashSet<>(context.rules().members());
@@ -211,10 +211,10 @@ public record VoteRound(
    * granted to the primary is still running. A candidate needs the vote of its own witness, so
    * asking the other witnesses would be useless.
    */
-  private boolean isHeld(DecisionContext context) {
+  private boolean isOwnLeaseRunning(DecisionContext context) {
     WitnessKnowledge own = context.facts().witnesses();
     return refusals.get(context.me()) == Refusal.REACHES_PRIMARY
-        && own.heardAt().isNewerThan(Rules.hold(own.lease()), context.now())
+        && own.heardAt().isNewerThan(Rules.withClockMargin(own.lease()), context.now())
         && !context.facts().hasResigned(own.heardUnder());
   }
 
@@ -226,8 +226,7 @@ public record VoteRound(
   private VoteRound advance(DecisionContext context) {
     boolean majority = hasMajority(granted.keySet(), context);
     return switch (stage) {
-      case ASKING_WOULD_YOU ->
-          majority && granted.containsKey(context.me()) ? requestVotes(context) : this;
+      case PRE_VOTE -> majority && granted.containsKey(context.me()) ? requestVotes(context) : this;
       case PROMISING -> {
         if (majority) { // This member is the only voter.
           yield withStage(Stage.ELECTED);
@@ -248,7 +247,7 @@ public record VoteRound(
 
   /** Whether this round has gone beyond the pre-vote, which binds no witness. */
   public boolean isPastPreVote() {
-    return stage != Stage.ASKING_WOULD_YOU;
+    return stage != Stage.PRE_VOTE;
   }
 
   /** Whether this member's own witness, or too many others, have promised the epoch to a rival. */
@@ -277,7 +276,7 @@ public record VoteRound(
   private boolean isLost(DecisionContext context) {
     WitnessKnowledge own = context.facts().witnesses();
     return switch (stage) {
-      case ASKING_WOULD_YOU -> !epoch.isAfter(own.promise());
+      case PRE_VOTE -> !epoch.isAfter(own.promise());
       case WITHHELD -> true;
       case PROMISING -> !refusals.isEmpty();
       case COLLECTING -> {

@@ -76,7 +76,7 @@ final class Invariants {
   }
 
   private void listCoversRecord(int who, Phase.Primary primary) {
-    if (!primary.access().shown()) {
+    if (!primary.access().permitted()) {
       return;
     }
     InSyncSet list = play.host(who).data().list();

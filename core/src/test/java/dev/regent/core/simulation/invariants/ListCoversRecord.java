@@ -18,7 +18,7 @@ public final class ListCoversRecord implements Invariant {
       if (node != null
           && !node.life().isDead()
           && node.state().phase() instanceof Phase.Primary primary
-          && primary.access().shown()
+          && primary.access().permitted()
           && member.server().isPrimary()) {
         check(member.server(), primary.committed());
         check(member.server(), primary.clusterState());

@@ -67,7 +67,7 @@ record Roles(Member primary, Member standby, Member witness, List<Member> rest) 
     Node node = primary.node();
     return node != null
         && node.state().phase() instanceof Phase.Primary phase
-        && phase.access().shown()
+        && phase.access().permitted()
         && phase.update().isEmpty()
         && phase.renewal().isEmpty();
   }

@@ -177,6 +177,6 @@ final class WitnessScenarios {
     return member.node() != null
         && !member.node().life().isDead()
         && member.node().state().phase() instanceof Phase.Primary phase
-        && phase.access().shown();
+        && phase.access().permitted();
   }
 }
