@@ -56,7 +56,7 @@ public record Observation(
     return new Observation(
         StatusBuilder.of(rules, state, now),
         isUp(state.phase()) && facts.health().since().isEmpty() && !StatusBuilder.hasFault(state),
-        data.readers(),
+        data.readersAdmitted(),
         data.receiving(),
         facts.isNamed(),
         facts.witnesses().skipsReplay(),

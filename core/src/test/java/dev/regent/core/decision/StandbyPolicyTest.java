@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.core.decision.state.Effect;
 import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Phase.Stopping;
+import dev.regent.core.report.Observation;
 import dev.regent.core.values.Health;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
@@ -90,6 +91,11 @@ class StandbyPolicyTest {
     assertThat(node.effects())
         .as("S9: readers come in when it follows, not before")
         .contains(new Effect.AdmitReaders(true));
+    assertThat(Observation.of(node.rules(), node.state(), node.now()).readable())
+        .as("health checks wait for the fence")
+        .isFalse();
+    node.on(new Event.ReaderAccessChanged(true));
+    assertThat(Observation.of(node.rules(), node.state(), node.now()).readable()).isTrue();
   }
 
   @ParameterizedTest(name = "exit {0} => restarted after {1} s")

@@ -100,7 +100,7 @@ public interface Fence {
 
   /**
    * Checks that the fence is still in force. If the fence was removed, this method installs it
-   * again with client access blocked, and the result is false.
+   * again without a lease, and the result is false. A standby's readers stay admitted.
    */
   CompletionStage<Boolean> verify();
 

@@ -200,8 +200,8 @@ public final class Fencing extends AbstractMatchingBehavior<Fencing.Command> {
           getContext()
               .getLog()
               .error(
-                  "the fence was missing or had been changed, and Regent has restored it. Clients are"
-                      + " blocked until the next heartbeat renews the lease");
+                  "the fence was missing or had been changed, and Regent has restored it. A primary's"
+                      + " clients are blocked until the next heartbeat renews the lease");
           onSessionsReset();
           changed(false);
         }

@@ -83,6 +83,17 @@ record MemberMarks(int port) {
       """;
 
   /**
+   * Connection tracking does not translate a segment that it considers invalid, such as a much
+   * delayed one before Linux 6.1. The segment then matches no socket, and the kernel's reset would
+   * end the member's healthy connection. These rules drop that reset, and never any data.
+   */
+  private static final String STRAY_RESETS =
+      """
+      add rule TABLE marks tcp dport PORT ip daddr @peers4 tcp flags & rst == rst ct state invalid drop
+      add rule TABLE marks tcp dport PORT ip6 daddr @peers6 tcp flags & rst == rst ct state invalid drop
+      """;
+
+  /**
    * Treats every connection that was redirected from another port as a client's. It can have the
    * same source port as a member's connection, and would then share or remove that one's mark.
    */
@@ -108,7 +119,8 @@ record MemberMarks(int port) {
   /**
    * Returns the commands that need a kernel that can translate addresses. Most of them mark this
    * member's connections. A member of Regent 0.4.0 gets the mark that it knows, a reserved source
-   * port.
+   * port. The translation names the unchanged address, because kernels without a fix of June 2022
+   * accept one without an address, but never apply it.
    *
    * @param source the address from which the connections must come. The other members admit only
    *     the configured address, and libpq cannot choose one
@@ -122,13 +134,14 @@ record MemberMarks(int port) {
         add rule TABLE marks tcp dport ENTRANCE ip daddr @peers4 ip dscp DSCP tcp flags & syn == syn tcp window set NOTICE
         add rule TABLE marks tcp dport ENTRANCE ip6 daddr @peers6 ip6 dscp DSCP tcp flags & syn == syn tcp window set NOTICE
         add chain TABLE to_members { type nat hook output priority -100; }
-        add rule TABLE to_members ip daddr @peers4 tcp dport ENTRANCE dnat to :PORT
-        add rule TABLE to_members ip6 daddr @peers6 tcp dport ENTRANCE dnat to :PORT
+        add rule TABLE to_members ip daddr @peers4 tcp dport ENTRANCE dnat ip to ip daddr : PORT
+        add rule TABLE to_members ip6 daddr @peers6 tcp dport ENTRANCE dnat ip6 to ip6 daddr : PORT
         add chain TABLE source
         add chain TABLE from_member { type nat hook postrouting priority 100; }
         add rule TABLE from_member tcp dport PORT ct original proto-dst ENTRANCE goto source
         """
             + SOCKET_LOOKUP
+            + STRAY_RESETS
             + REDIRECTED
             + source.map(MemberMarks::from).orElse("")
             + """

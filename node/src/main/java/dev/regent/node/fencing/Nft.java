@@ -82,9 +82,10 @@ final class Nft {
   /** The process, and its output line by line. An empty item marks the end of the output. */
   private record Running(RunningProgram process, BlockingQueue<Optional<String>> lines) {
     static Running start(String program) throws IOException {
-      // -n selects numeric output, -t listings without set elements, and -i the interactive mode.
+      // -n selects numeric output, -t listings without set elements, -a listings with handles,
+      // and -i the interactive mode.
       RunningProgram process =
-          Program.of(program, "-n", "-t", "-i")
+          Program.of(program, "-n", "-t", "-a", "-i")
               // Otherwise nft would write its history to the home directory.
               .with(Map.of("HOME", "/nonexistent"))
               .output(Redirect.PIPE)

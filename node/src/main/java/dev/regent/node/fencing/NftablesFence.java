@@ -32,6 +32,12 @@ public final class NftablesFence implements Fence {
    */
   private static final Duration SLACK = Duration.ofMillis(50);
 
+  /**
+   * A shorter time counts as expired. Kernels without a fix of October 2024 round a timeout down to
+   * ticks of up to 10 ms, and never remove an element whose timeout becomes zero.
+   */
+  private static final long MIN_TIMEOUT_MILLIS = 10;
+
   /** How many calls may be spent on one change, if they are unexpectedly fast or slow. */
   private static final int ATTEMPTS = 3;
 
@@ -82,6 +88,9 @@ public final class NftablesFence implements Fence {
 
   /** Whether client access is known to be blocked, so that there is no lease to extend. */
   private boolean blocked;
+
+  /** Whether read-only clients are admitted, which a new table must continue. */
+  private boolean admitsReaders;
 
   /** Whether a primary may have served clients here since the last search for orphaned sockets. */
   private boolean mayHaveOrphans = true;
@@ -163,7 +172,7 @@ public final class NftablesFence implements Fence {
         "changing the hold on sessions",
         () -> {
           long millis = Duration.ofNanos(untilNanos - clock.getAsLong()).toMillis();
-          apply(millis > 0 ? rules.hold(millis) : rules.endHold());
+          apply(millis >= MIN_TIMEOUT_MILLIS ? rules.hold(millis) : rules.endHold());
         });
   }
 
@@ -180,7 +189,9 @@ public final class NftablesFence implements Fence {
           if (admitted) {
             resetOrphans();
             apply(rules.readers(true));
+            admitsReaders = true;
           } else {
+            admitsReaders = false;
             applyOrInstall(rules.readers(false));
           }
         });
@@ -232,7 +243,7 @@ public final class NftablesFence implements Fence {
           boolean intact = isStillOwned() || verifyListing();
           if (!intact) {
             broken = Optional.of(System.nanoTime());
-            installRules();
+            reinstall();
           } else if (!knownOrphans.isEmpty()) {
             forgetClosedOrphans();
           }
@@ -263,7 +274,10 @@ public final class NftablesFence implements Fence {
 
   private boolean isIntact() throws IOException, InterruptedException {
     Nft.Outcome listing = applyUntilAnswered(rules.list());
-    return listing.done() && Ruleset.normalized(listing.output()).equals(installed);
+    // A listing shows no elements.
+    return listing.done()
+        && Ruleset.normalized(listing.output()).equals(installed)
+        && (!admitsReaders || applyUntilAnswered(rules.findReaders()).done());
   }
 
   @Override
@@ -371,11 +385,11 @@ public final class NftablesFence implements Fence {
               () -> {
                 composed.set(clock.getAsLong());
                 left.set(Duration.ofNanos(untilNanos - composed.get() - foreseen).toMillis());
-                return left.get() > 0 ? next.apply(left.get()) : rules.close();
+                return left.get() >= MIN_TIMEOUT_MILLIS ? next.apply(left.get()) : rules.close();
               });
       long took = clock.getAsLong() - composed.get();
       margin = took + SLACK.toNanos();
-      if (!outcome.done() || left.get() <= 0) {
+      if (!outcome.done() || left.get() < MIN_TIMEOUT_MILLIS) {
         return false;
       }
       boolean close = foreseen - took <= 2 * SLACK.toNanos();
@@ -388,13 +402,30 @@ public final class NftablesFence implements Fence {
     }
   }
 
+  /** Reports the loss of the lease first, so that no health check passes without it. */
+  private void reinstall() throws IOException, InterruptedException {
+    if (!blocked) {
+      onCut.run();
+    }
+    installRules();
+  }
+
+  /**
+   * Replaces the table in one batch, which fills every set except those of the lease and the hold.
+   * Only a renewal may fill these (S10).
+   */
   private void installRules() throws IOException, InterruptedException {
-    marking = load(true).done();
+    Set<OrphanedSockets.Connection> found = admitsReaders ? orphans.find() : Set.of();
+    String sets =
+        rules.peers(peers)
+            + rules.detach(detached)
+            + (admitsReaders ? rules.orphans(found) + rules.readers(true) : "");
+    marking = load(sets + rules.marks().translation(source)).done();
     if (marking) {
       // A kernel without conntrack zones rejects these rules, which matter only with notrack.
       var unused = applyUntilAnswered(rules.marks().tracking());
     } else {
-      Nft.Outcome without = load(false);
+      Nft.Outcome without = load(sets);
       if (!without.done()) {
         throw new FenceException(without.output());
       }
@@ -404,15 +435,11 @@ public final class NftablesFence implements Fence {
     }
     installed = listing();
     blocked = true;
-    knownOrphans = Set.of();
-    mayHaveOrphans = true;
+    knownOrphans = found;
+    mayHaveOrphans = !admitsReaders;
   }
 
-  private Nft.Outcome load(boolean marks) throws IOException, InterruptedException {
-    String rest =
-        rules.peers(peers)
-            + rules.detach(detached)
-            + (marks ? rules.marks().translation(source) : "");
+  private Nft.Outcome load(String rest) throws IOException, InterruptedException {
     Nft.Outcome owned = applyUntilAnswered(rules.table(true) + rest);
     removable = !owned.done();
     return owned.done() ? owned : applyUntilAnswered(rules.table(false) + rest);
@@ -469,12 +496,10 @@ public final class NftablesFence implements Fence {
     }
   }
 
-  /**
-   * Applies a change. If the table was removed, it is installed again with client access blocked.
-   */
+  /** Applies a change. If the table was removed, it is installed again without a lease. */
   private void applyOrInstall(String batch) throws IOException, InterruptedException {
     if (!nft.apply(() -> batch).done()) {
-      installRules();
+      reinstall();
     }
   }
 }

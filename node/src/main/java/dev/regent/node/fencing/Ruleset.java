@@ -277,6 +277,11 @@ final class Ruleset {
     return flush("readers") + (admitted ? add("readers", List.of(Integer.toString(port))) : "");
   }
 
+  /** Returns a command that fails unless readers are admitted. */
+  String findReaders() {
+    return "get element inet regent_%1$d readers { %1$d }".formatted(port);
+  }
+
   /** Blocks outgoing connections to these addresses, and no others. */
   String detach(List<String> addresses) {
     return replace("detached", addresses);
@@ -315,10 +320,14 @@ final class Ruleset {
 
   /**
    * Removes the comments of a table listing, which name the owner and count elements. Two results
-   * are then equal if the rules are equal.
+   * are then equal if the rules are equal and the table has not been replaced. The table's handle
+   * reveals a saved copy, which has the same rules but outdated elements.
    */
   static String normalized(String listing) {
-    return listing.replaceAll("#.*", "").replaceAll("\\s+", " ");
+    return listing
+        .replaceFirst("(table inet \\w+ \\{) # (handle \\d+)", "$1 $2")
+        .replaceAll("#.*", "")
+        .replaceAll("\\s+", " ");
   }
 
   private static List<String> ofFamily(List<String> addresses, boolean v6) {

@@ -6,6 +6,7 @@ import dev.regent.node.api.MemberExtension;
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.LocalDisk;
 import dev.regent.node.disk.VersionFile;
+import dev.regent.node.fencing.HostFirewall;
 import dev.regent.node.fencing.ProcessFence;
 import dev.regent.node.http.DoctorRoutes;
 import dev.regent.node.instance.api.Diagnostics;
@@ -40,6 +41,7 @@ import dev.regent.node.observation.doctor.check.PasswordFiles;
 import dev.regent.node.observation.doctor.check.PendingRestart;
 import dev.regent.node.observation.doctor.check.PortReachability;
 import dev.regent.node.observation.doctor.check.PreloadedLibraries;
+import dev.regent.node.observation.doctor.check.PrimaryPortExposure;
 import dev.regent.node.observation.doctor.check.RemoteSettings;
 import dev.regent.node.observation.doctor.check.ReplicationLimits;
 import dev.regent.node.observation.doctor.check.SavedRuleset;
@@ -196,6 +198,11 @@ record DoctorWiring(
                   side::untranslatedAddress, members::otherData, OwnAddress::towards));
           checks.add(new FenceRules(side.fence()::lastBroken));
           checks.add(SavedRuleset.ofThisMachine());
+          checks.add(
+              new PrimaryPortExposure(
+                  settings.fence().primaryPort(),
+                  () -> HostFirewall.tableAcceptingRedirects(settings.fence().nft()),
+                  () -> node.inForce().now().value("postgres.clients")));
           checks.add(new Confirmations(this::confirmations, members));
           checks.add(new OperatorCertificate(this::operatorCertificate, Instant::now));
           checks.add(new PasswordFiles(() -> postgres.passwordProblems(otherPrimary())));

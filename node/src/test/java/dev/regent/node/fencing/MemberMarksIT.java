@@ -133,6 +133,40 @@ class MemberMarksIT {
     }
   }
 
+  /**
+   * Two transmissions of a reply get sequence numbers that are 2^31 apart, so that one is far above
+   * the window. Every kernel considers that one invalid.
+   */
+  @Test
+  void aSegmentOutsideTheWindowDoesNotResetAMembersConnection() throws Exception {
+    admit(Net.OUTSIDE);
+    String network =
+        """
+        table inet network {
+          chain arriving {
+            type filter hook prerouting priority -400;
+            tcp sport %1$d tcp flags & psh == psh numgen inc mod 1000 0 tcp sequence set 0x10000000 accept;
+            tcp sport %1$d tcp flags & psh == psh numgen inc mod 1000 0 tcp sequence set 0x90000000 accept;
+          };
+        }"""
+            .formatted(Net.PORT);
+    assertThat(Net.inside("nft", network.replace('\n', ' '))).isTrue();
+    String script =
+        "exec 3<>/dev/tcp/%s/%d && read -n 1 <&3 && printf b >&3".formatted(Net.OUTSIDE, entrance);
+    try (ServerSocket server = new ServerSocket(Net.PORT, 0, InetAddress.getByName(Net.OUTSIDE))) {
+      server.setSoTimeout(30_000);
+      Process machine = Net.start("timeout", "60", "bash", "-c", script);
+      try (Socket member = server.accept()) {
+        member.setSoTimeout(60_000);
+        member.getOutputStream().write('a');
+
+        assertThat(member.getInputStream().read()).isEqualTo('b');
+      } finally {
+        machine.destroy();
+      }
+    }
+  }
+
   /** After the redirection, both connections have the same addresses and ports. */
   @Test
   void clientOfThePrimaryPortIsFencedWhenAMemberUsesItsSourcePort() throws Exception {

@@ -98,14 +98,17 @@ final class Net implements AutoCloseable {
     return new OrphanedSockets(Path.of("/proc", Long.toString(server.pid()), "net"), PORT);
   }
 
-  /** Kills the {@link #nft} process. The fence's table then has no owner, as on an older kernel. */
+  /**
+   * Kills the {@link #nft} process, which an unpacked nft runs under its loader's name. The fence's
+   * table then has no owner, as on an older kernel.
+   */
   static void endNft() throws IOException, InterruptedException {
     run(
         "sh",
         "-c",
         """
         for process in $(ip netns pids %s); do
-          while [ "$(cat /proc/$process/comm)" = nft ]; do kill -9 $process; done
+          while grep -qx 'nft\\|ld-linux.*' /proc/$process/comm; do kill -9 $process; done
         done"""
             .formatted(NAME));
   }

@@ -93,6 +93,19 @@ class NftablesFenceTest {
     return open;
   }
 
+  /** S10: some kernels never remove an element whose timeout is below one tick. */
+  @ParameterizedTest
+  @CsvSource({"1", "3", "9"})
+  void aTimeoutOfAFewMillisecondsCountsAsExpired(long millis) {
+    long left = Duration.ofMillis(millis).toNanos();
+    long margin = Duration.ofMillis(50).toNanos();
+
+    assertThat(fence.open(firewall.now + margin + left).toCompletableFuture().join()).isFalse();
+    fence.hold(firewall.now + left).toCompletableFuture().join();
+
+    assertThat(firewall.batches).noneMatch(batch -> batch.contains("timeout"));
+  }
+
   @ParameterizedTest(name = "calls of {0} ms")
   @CsvSource({
     "1",

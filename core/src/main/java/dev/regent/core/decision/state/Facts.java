@@ -84,6 +84,7 @@ public record Facts(
    * @param syncStandbysAhead the synchronous standbys that this member last set as a standby, to
    *     prepare for its own promotion
    * @param readers whether read-only clients may be connected (S9)
+   * @param readersAdmitted whether the fence has confirmed that it admits them
    * @param rejoinAttempts the attempts to make this member follow the primary again
    * @param shortage why the disk has no space for more WAL
    * @param shortageSince when the shortage was first seen
@@ -102,6 +103,7 @@ public record Facts(
       Optional<InSyncSet> syncStandbys,
       Optional<InSyncSet> syncStandbysAhead,
       boolean readers,
+      boolean readersAdmitted,
       RejoinAttempts rejoinAttempts,
       Optional<String> shortage,
       Moment shortageSince,
@@ -276,7 +278,8 @@ public record Facts(
               .withHealth(health.started());
       case Event.Detached e -> withData(data.at(e.position(), false));
       case Event.ReplicationSeen e -> withData(seen(e.view(), now));
-      case Event.ReaderAccessChanged e -> withData(data.withReaders(e.admitted()));
+      case Event.ReaderAccessChanged e ->
+          withData(data.withReaders(e.admitted()).withReadersAdmitted(e.admitted()));
       case Event.Promoted e -> withData(promoted(e));
       case Event.SyncStandbysSet e -> withData(data.withSyncStandbys(Optional.of(e.list())));
       case Event.Failed e -> withData(failed(e, now));

@@ -20,6 +20,7 @@ import dev.regent.node.observation.doctor.check.DiskSpeed;
 import dev.regent.node.observation.doctor.check.ExpiringCertificate;
 import dev.regent.node.observation.doctor.check.FenceRules;
 import dev.regent.node.observation.doctor.check.HostNames;
+import dev.regent.node.observation.doctor.check.PrimaryPortExposure;
 import dev.regent.node.observation.doctor.check.SavedRuleset;
 import dev.regent.node.observation.doctor.check.SecondSupervisor;
 import dev.regent.node.observation.doctor.check.SlowDisk;
@@ -160,6 +161,15 @@ class DoctorFaultsTest {
   void anotherProgramDeletesTheFence() throws Exception {
     check(P, new FenceRules(() -> Optional.of(Duration.ofSeconds(5))));
     expect("FENCE_RULES_CHANGED p", "nft flush ruleset");
+  }
+
+  @Test
+  void theFirewallAcceptsRedirectedConnections() throws Exception {
+    check(
+        P,
+        new PrimaryPortExposure(
+            5433, () -> Optional.of("inet firewalld"), () -> "0.0.0.0/0, ::/0"));
+    expect("PRIMARY_PORT_UNFILTERED p", "remove regent.fence.primary-port");
   }
 
   @Test
