@@ -203,12 +203,17 @@ final class ServerFaultPolicy {
     if (isDisabled(context)) {
       return Step.DISABLED;
     }
-    if (fault.mayRestartFixLogins() || (fault.affects(Extent.SOCKET) && !fault.restarted())) {
+    if (fault.needsRestart()) {
       return Step.RESTARTING;
     }
     Optional<Step> obstacle = comparison(primary, fault);
     if (obstacle.isPresent()) {
       return obstacle.get();
+    }
+    // A restart is cheaper than a clone, and rebuilds the cache files that each login reads.
+    if (!fault.restarted()
+        && (fault.affects(Extent.SERVER) || (fault.affects(Extent.DATABASE) && fault.isOfData()))) {
+      return Step.RESTARTING;
     }
     if (fault.cloned() || !fault.isOfData()) {
       return Step.EXHAUSTED;

@@ -10,9 +10,6 @@ public enum PostgresMessage {
   LIBRARY_MISSING("could not (?:access file|load library)"),
   /** A program or a statement names a locale that the machine lacks. */
   LOCALE_NAME_INVALID("locale name"),
-  /** A login fails, because the machine lacks the database's locale. */
-  DATABASE_LOCALE_MISSING(
-      "database locale is incompatible|could not (?:create|open collator for) locale"),
   CIPHERS_INVALID("cipher list"),
   SHARED_MEMORY_DELETED("could not open shared memory segment");
 

@@ -35,6 +35,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A fault of one machine leads to a restart, a switchover or a clone; a shared fault does not. */
 class ServerFaultPolicyTest {
@@ -185,6 +187,38 @@ class ServerFaultPolicyTest {
         .containsExactly(ProblemCode.POSTGRES_DAMAGED);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"DATABASE", "FILE"})
+  void aFaultInOneDatabaseCausesNoActionAndNoFailedHealthCheckWithoutAnIntactCopy(Extent extent) {
+    Event fault = fault(extent);
+    for (TestNode node : List.of(primary(ALONE), primary(REDUNDANT), standby())) {
+      boolean isPrimary = node.phase() instanceof Phase.Primary;
+      Event[] round =
+          isPrimary ? new Event[] {KEEPS_UP, fault} : new Event[] {HEARTBEAT, STREAM, fault};
+      assertThat(status(node.on(round)).ready()).isTrue();
+      assertThat(step(node.passes(TIMEOUT.multipliedBy(3), round))).isEqualTo(Step.COMPARING);
+      assertThat(status(node).ready()).isTrue();
+    }
+  }
+
+  @Test
+  void aFaultThatEveryMemberHasRestartsOnlyAServerWithoutSharedMemory() {
+    TestNode follower = standby().passes(HALF.plusSeconds(1), HEARTBEAT, STREAM, NO_LOGINS);
+    follower.answered(MASTER, reported(primary(REDUNDANT).on(NO_LOGINS)));
+    follower.passes(TIMEOUT.multipliedBy(3), HEARTBEAT, STREAM, NO_LOGINS);
+    assertThat(step(follower)).isEqualTo(Step.BOTH_DAMAGED);
+
+    TestNode alone = primary(ALONE).passes(HALF, NO_LOGINS);
+    alone.answered(SLAVE, reported(standby().on(NO_LOGINS)));
+    assertThat(alone.passes(TIMEOUT.multipliedBy(3), NO_LOGINS).phase())
+        .isInstanceOf(Phase.Primary.class);
+
+    Event lost =
+        new Event.Probed(
+            new Health.Faulty("could not open shared memory segment", Extent.SERVER, true));
+    assertThat(step(follower.on(lost))).isEqualTo(Step.RESTARTING);
+  }
+
   @Test
   void aPausedPrimaryOnlyReportsItsFault() {
     TestNode node = primary(ALONE.withPaused(true)).passes(TIMEOUT.multipliedBy(3), NO_LOGINS);
@@ -195,6 +229,8 @@ class ServerFaultPolicyTest {
     TestNode node = standby().on(NO_LOGINS);
     assertThat(status(node).ready()).isFalse();
     node.passes(HALF.plusSeconds(1), HEARTBEAT, STREAM, NO_LOGINS);
+    node.answered(MASTER, reported(primary(REDUNDANT)));
+    node.passes(Duration.ofMillis(1200), HEARTBEAT, STREAM, NO_LOGINS);
     assertThat(node.effects()).contains(new Effect.Stop());
     node.on(new Event.Stopped(Optional.empty())).passes(Duration.ofMillis(1200), HEARTBEAT);
     node.on(new Event.Started(at(2, "0/6000000")), new Event.Followed(MASTER));

@@ -158,7 +158,7 @@ final class Samples {
             new Answer.SettingsDescribed(List.of(SettingValue.notSet("pg-1", "timing.lease"))),
             new Answer.StatusReported(status()),
             new Answer.StatusReported(
-                status(), Optional.of(new Suspect.Examined(Suspect.ofDatabase("app"), true))),
+                status(), Optional.of(new Suspect.Examined(Suspect.ofDatabase("app", 0), true))),
             new Answer.StatusReported(arbiter()));
     Stream<Answer> refusals =
         Arrays.stream(Refusal.values())

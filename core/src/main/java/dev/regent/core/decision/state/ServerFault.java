@@ -1,6 +1,7 @@
 package dev.regent.core.decision.state;
 
 import dev.regent.core.values.Health;
+import dev.regent.core.values.PostgresMessage;
 import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Suspect;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -125,11 +126,22 @@ public record ServerFault(
   }
 
   /**
-   * Whether logins fail for a reason that a first restart may remove, such as lost shared memory.
+   * Whether all logins fail for a reason that a first restart may remove. It does not remove a
+   * fault that another member has too, except for lost shared memory.
    */
   public boolean mayRestartFixLogins() {
     return !restarted
-        && (affects(Health.Extent.SERVER) || (affects(Health.Extent.DATABASE) && isOfData()));
+        && affects(Health.Extent.SERVER)
+        && (hasLostSharedMemory() || !copies.containsValue(Verdict.SAME_DAMAGE));
+  }
+
+  /** Whether a restart is known to help, whatever the other members have. */
+  public boolean needsRestart() {
+    return !restarted && (affects(Health.Extent.SOCKET) || hasLostSharedMemory());
+  }
+
+  private boolean hasLostSharedMemory() {
+    return affects(Health.Extent.SERVER) && PostgresMessage.SHARED_MEMORY_DELETED.isIn(reason());
   }
 
   /**
@@ -147,17 +159,15 @@ public record ServerFault(
   }
 
   /**
-   * Whether the member must not be reported as ready. A server that works in part counts as ready
-   * if no other server can do better, because load balancers would otherwise turn away all its
-   * clients.
+   * Whether the member must not be reported as ready. A server that works in part counts as ready,
+   * because load balancers would otherwise turn away all its clients. The exception is a standby
+   * whose readers are known to be better off on another member.
    */
   public boolean preventsReadiness(boolean primary) {
     boolean awaitsRepair =
-        primary
-            ? affects(Health.Extent.DATABASE)
-                && !restarted
-                && (step == Step.OBSERVING || step == Step.SWITCHING_OVER)
-            : step != Step.BOTH_DAMAGED && !cloned;
+        !primary
+            && !cloned
+            && (affects(Health.Extent.SOCKET) || copies.containsValue(Verdict.INTACT));
     return (primary ? since : found).isPresent()
         && (affects(Health.Extent.SERVER) || hasLostRows() || awaitsRepair);
   }

@@ -4,13 +4,16 @@ import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.catalog.CatalogFile;
 import dev.regent.node.postgres.catalog.Databases;
 import dev.regent.node.postgres.sql.PsqlLine;
+import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.settings.syntax.Quoted;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +46,12 @@ public final class UnloggedTables {
     persistence = VersionFile.major(data) >= 18 ? 118 : 114;
     folders = Databases.folders(data);
     for (Map.Entry<String, Path> database : folders.entrySet()) {
-      CatalogFile.read(
-          database.getValue(), CatalogFile.RELATIONS, row -> collect(database.getKey(), row));
+      try {
+        CatalogFile.read(
+            database.getValue(), CatalogFile.RELATIONS, row -> collect(database.getKey(), row));
+      } catch (NoSuchFileException | PostgresException e) {
+        // A database that is damaged or has just been dropped must not hide the other findings.
+      }
     }
   }
 
@@ -66,8 +73,7 @@ public final class UnloggedTables {
     for (Map.Entry<String, Path> database : folders.entrySet()) {
       List<Table> tables = new ArrayList<>(listed.getOrDefault(database.getKey(), List.of()));
       tables.sort(Comparator.comparing(Table::oid));
-      Map<String, String> schemas =
-          tables.isEmpty() ? Map.of() : CatalogFile.names(database.getValue(), SCHEMAS);
+      Map<String, String> schemas = schemasOf(tables, database.getValue());
       for (Table table : tables) {
         String schema = schemas.get(table.schema());
         if (schema != null) { // A new schema may not have been written to the file yet.
@@ -80,6 +86,23 @@ public final class UnloggedTables {
       }
     }
     return all;
+  }
+
+  /** Keeps only the names that are needed, because a client can create any number of schemas. */
+  private static Map<String, String> schemasOf(List<Table> tables, Path folder) throws IOException {
+    Map<String, String> names = new HashMap<>();
+    if (!tables.isEmpty()) {
+      CatalogFile.read(
+          folder,
+          SCHEMAS,
+          row -> {
+            String oid = CatalogFile.number(row, 0);
+            if (tables.stream().anyMatch(table -> table.schema().equals(oid))) {
+              names.put(oid, CatalogFile.name(row, 4));
+            }
+          });
+    }
+    return names;
   }
 
   private void collect(String database, ByteBuffer relation) {

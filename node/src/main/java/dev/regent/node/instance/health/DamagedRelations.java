@@ -64,8 +64,8 @@ final class DamagedRelations {
 
   private record Relation(RelationFile files, String name, boolean isTable, long pages) {}
 
-  /** A flaw, and the end of the WAL just after it was first read. */
-  private record Sighting(Flaw flaw, Lsn at) {}
+  /** A flaw, its {@link DatabaseVersion}, and the end of the WAL just after it was first read. */
+  private record Sighting(Flaw flaw, long database, Lsn at) {}
 
   /** The result of an examination. */
   sealed interface Verdict {}
@@ -175,7 +175,7 @@ final class DamagedRelations {
       }
       return new Intact();
     }
-    if (!isConfirmed(key, flaw.get(), redo, session) || find(file, session).isEmpty()) {
+    if (!isConfirmed(key, file, flaw.get(), redo, session) || find(file, session).isEmpty()) {
       return new Undecided();
     }
     boolean isMissing = flaw.get().kind() == RelationFile.Kind.MISSING;
@@ -188,19 +188,22 @@ final class DamagedRelations {
             reason, Health.Extent.FILE, true, Suspect.ofFile(file, flaw.get().block())));
   }
 
-  private boolean isConfirmed(List<?> key, Flaw flaw, Lsn redo, Session session)
+  private boolean isConfirmed(List<?> key, String file, Flaw flaw, Lsn redo, Session session)
       throws SQLException {
     // A checkpoint cannot create a file or make it readable, and would crash the server on it.
     boolean needsCheckpoint = flaw.kind() == RelationFile.Kind.CONTENT;
     Sighting first = sightings.get(key);
-    if (first == null || !first.flaw().equals(flaw)) {
+    // A client can create another database whose files have the same paths.
+    long database =
+        file.startsWith("global") ? DatabaseVersion.UNKNOWN : DatabaseVersion.of(session);
+    if (first == null || !first.flaw().equals(flaw) || first.database() != database) {
       if (sightings.size() >= MAX_SIGHTINGS) {
         sightings.clear();
       }
       Lsn end =
           session.lsn(
               "select case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_insert_lsn() end");
-      sightings.put(key, new Sighting(flaw, end));
+      sightings.put(key, new Sighting(flaw, database, end));
     } else if (!needsCheckpoint || !first.at().isAfter(redo)) {
       return true;
     }

@@ -7,7 +7,6 @@ import dev.regent.node.instance.process.Postmaster;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.directory.LossMark;
 import dev.regent.node.postgres.programs.LogLine;
-import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.values.Upstream;
@@ -139,7 +138,7 @@ public final class LoginProbe {
       conclude(found.isPresent() || !session.inRecovery() ? found : identity(), () -> next);
     } catch (SQLException e) {
       Optional<Health.Faulty> found = logins.faultOf(e, database);
-      if (found.isEmpty() && PersistentSession.isTemporary(e)) {
+      if (found.isEmpty() && Session.isTemporary(e)) {
         interrupt();
       } else {
         conclude(found, () -> logins.afterRejection(database));
@@ -260,8 +259,12 @@ public final class LoginProbe {
       return Optional.of(false);
     }
     try (Session session = logins.open(suspect.database())) {
-      var unused = logins.next(session, Logins.USUAL);
       if (suspect.file().isEmpty()) {
+        logins.readCatalogs(session);
+        if (suspect.block() != DatabaseVersion.UNKNOWN
+            && suspect.block() != DatabaseVersion.of(session)) {
+          return Optional.empty();
+        }
         new CommitLog(folder.data).check(session);
         return Optional.of(loss().isEmpty() && identity().isEmpty());
       }

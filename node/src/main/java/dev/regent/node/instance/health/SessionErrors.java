@@ -1,7 +1,7 @@
 package dev.regent.node.instance.health;
 
 import dev.regent.core.values.Health;
-import dev.regent.node.postgres.sql.PersistentSession;
+import dev.regent.node.postgres.sql.DatabaseDefinition;
 import dev.regent.node.postgres.sql.Session;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -31,16 +31,18 @@ public final class SessionErrors {
   /** Returns the fault that the error shows, at least in the session's database. */
   public static Optional<Health.Faulty> fault(SQLException failure) {
     String text = text(failure);
-    if (PersistentSession.isTemporary(failure)) {
+    if (Session.isTemporary(failure)) {
       return Optional.empty();
     }
-    boolean ofData =
+    if (DatabaseDefinition.hasInvalidLocale(failure)) {
+      return Optional.of(new Health.Faulty(text, Health.Extent.DATABASE, false));
+    }
+    boolean isDamage =
         DAMAGE.matcher(state(failure)).matches()
             || Stream.of(text, detail(failure))
                 .anyMatch(it -> DAMAGED_FILE.matcher(it).lookingAt());
-    return ofData || text.startsWith("database locale is incompatible")
-        ? Optional.of(new Health.Faulty(text, Health.Extent.DATABASE, ofData))
-        : Optional.empty();
+    return Optional.of(new Health.Faulty(text, Health.Extent.DATABASE, true))
+        .filter(it -> isDamage);
   }
 
   private static String state(SQLException failure) {

@@ -6,7 +6,6 @@ import dev.regent.node.postgres.background.PsqlSession;
 import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.OwnTransactions;
-import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Deadline;
@@ -141,7 +140,7 @@ public final class StatisticsRefresh {
       try {
         return new ChangedTables(sessions, data, isWanted).in(database, tablesPerDatabase);
       } catch (SQLException | IOException e) {
-        if (e instanceof SQLException sql && PersistentSession.isTemporary(sql)) {
+        if (e instanceof SQLException sql && Session.isTemporary(sql)) {
           databases.add(database);
         } else {
           LOG.info(

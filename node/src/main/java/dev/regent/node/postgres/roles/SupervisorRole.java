@@ -58,8 +58,10 @@ public record SupervisorRole(Sessions sessions, PersistentSession session) {
    */
   private static final int LOGIN_TRIGGERS_SINCE = 17;
 
+  /** If the database has been dropped, a client can create an unusable one of the same name. */
   private static final String OPEN =
-      "select from pg_database where datname = 'postgres' and datallowconn";
+      "select from pg_database where datname = 'postgres' and datallowconn"
+          + " and datdba in (select oid from pg_roles where rolsuper)";
 
   /**
    * Terminates this node's idle sessions that use a fallback role or database, once the role {@code

@@ -121,7 +121,7 @@ public final class TextIndexes {
                       () -> session.run(""));
           new IndexRebuild(session, psql, database, data).run();
         } catch (SQLException e) {
-          if (PersistentSession.isTemporary(e)) {
+          if (Session.isTemporary(e)) {
             throw e;
           }
           failure =

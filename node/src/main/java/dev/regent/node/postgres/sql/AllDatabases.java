@@ -30,6 +30,12 @@ public record AllDatabases(Sessions sessions, boolean isStrict) {
   private static final String NAMES =
       "select datname from pg_database where datallowconn and datconnlimit <> -2 order by datname";
 
+  /** A condition for {@code pg_database}: a login does not have to wait for the database. */
+  public static final String IS_NOT_LOCKED =
+      """
+      pg_database.oid not in (select objid from pg_locks
+        where locktype = 'object' and classid = 1262 and mode = 'AccessExclusiveLock')""";
+
   /** Creates a strict instance. */
   public AllDatabases(Sessions sessions) {
     this(sessions, true);
@@ -75,7 +81,7 @@ public record AllDatabases(Sessions sessions, boolean isStrict) {
       try (Session session = sessions.open(database, TIMEOUT)) {
         session.forEachRow(query, row -> visitor.visit(database, row));
       } catch (SQLException e) {
-        if (PersistentSession.isTemporary(e) || (isStrict && !MISSING.equals(e.getSQLState()))) {
+        if (Session.isTemporary(e) || (isStrict && !MISSING.equals(e.getSQLState()))) {
           String place = "in the database %s: ".formatted(PlainText.of(database));
           throw new SQLException(place + Session.reason(e), e.getSQLState(), e);
         }

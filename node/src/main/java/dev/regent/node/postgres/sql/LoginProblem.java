@@ -1,6 +1,5 @@
 package dev.regent.node.postgres.sql;
 
-import dev.regent.core.values.PostgresMessage;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -70,7 +69,7 @@ record LoginProblem(Deadline report, Optional<Finding> caveat, boolean isOfAllCl
   }
 
   private static String remedy(SQLException failure) {
-    if (PostgresMessage.DATABASE_LOCALE_MISSING.isIn(Session.reason(failure))) {
+    if (DatabaseDefinition.hasInvalidLocale(failure)) {
       return "install the databases' locale on this machine with localedef";
     }
     return switch (String.valueOf(failure.getSQLState())) {

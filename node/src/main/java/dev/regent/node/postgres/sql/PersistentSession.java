@@ -102,15 +102,6 @@ public final class PersistentSession {
     return state != null && (state.startsWith("08") || state.startsWith("57P"));
   }
 
-  /**
-   * Whether the same attempt may succeed later. That is so after a lost connection, a conflict with
-   * recovery, a lack of resources or a lock, and during a start or a shutdown.
-   */
-  public static boolean isTemporary(SQLException failure) {
-    String state = failure.getSQLState();
-    return state == null || state.matches("(08|40|53|57).*|55P03");
-  }
-
   /** Closes the session unless it is in use. The next query opens a new one. */
   public void closeIfIdle() {
     if (lock.tryLock()) {

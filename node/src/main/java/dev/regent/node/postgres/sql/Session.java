@@ -187,6 +187,15 @@ public final class Session implements AutoCloseable {
     return said == null ? Failures.describe(failure) : String.valueOf(said.getMessage());
   }
 
+  /**
+   * Whether the same attempt may succeed later. That is so after a lost connection, a conflict with
+   * recovery, a lack of resources or a lock, and during a start or a shutdown.
+   */
+  public static boolean isTemporary(SQLException failure) {
+    String state = failure.getSQLState();
+    return state == null || state.matches("(08|40|53|57).*|55P03");
+  }
+
   /** Sets the timeout for each answer. */
   public void timeout(Duration timeout) throws SQLException {
     connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));

@@ -351,7 +351,7 @@ public final class Sessions {
     try {
       return withRoleFallback(properties);
     } catch (SQLException e) {
-      if (!CLOSED.contains(e.getSQLState())) {
+      if (!CLOSED.contains(e.getSQLState()) && !DatabaseDefinition.hasRejected(e)) {
         throw e;
       }
       for (String other : others(e)) {

@@ -126,7 +126,7 @@ public final class AfterUpgrade {
       step.run(database);
       return true;
     } catch (SQLException e) {
-      if (PersistentSession.isTemporary(e)) {
+      if (Session.isTemporary(e)) {
         throw e;
       }
       LOG.warn(
