@@ -339,10 +339,10 @@ final class HandoverPolicy {
       return phase;
     }
     if (event instanceof Event.ShutDown(Position end)) {
-      return resign(phase, Optional.of(end), context);
+      return resign(phase, Optional.of(end), true, context);
     }
     if (event instanceof Event.Stopped(Optional<Position> end)) {
-      return resign(phase.withServer(Expected.NOTHING), end, context);
+      return resign(phase.withServer(Expected.NOTHING), end, true, context);
     }
     if (phase.isOverdue(context.now())) {
       // The handover cannot finish until PostgreSQL has shut down or exited, and a hung server may
@@ -407,8 +407,11 @@ final class HandoverPolicy {
    *
    * <p>This member's own witness writes the resignation to disk before the other members are told.
    * If {@code resignAhead} has already sent an early resignation, all members are told at once.
+   *
+   * @param afterShutdown whether the resignation ends a switchover or a planned stop
    */
-  static Phase resign(HandingOver phase, Optional<Position> known, DecisionContext context) {
+  static Phase resign(
+      HandingOver phase, Optional<Position> known, boolean afterShutdown, DecisionContext context) {
     boolean ahead = context.facts().hasResigned(phase.clusterState().epoch());
     Optional<Position> end = known.filter(it -> !ahead || !OldPrimary.mayBeGivenUp(context));
     Resignation resignation =
@@ -416,7 +419,8 @@ final class HandoverPolicy {
             phase.clusterState().epoch(),
             context.me(),
             end,
-            end.isPresent() ? phase.target() : Optional.empty());
+            end.isPresent() ? phase.target() : Optional.empty(),
+            afterShutdown && end.isEmpty());
     context.log("%s", resignation);
     context.emit(new Effect.StopHeartbeats());
     Set<MemberId> first = ahead ? context.rules().members() : Set.of(context.me());

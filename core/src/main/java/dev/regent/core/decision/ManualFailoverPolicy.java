@@ -9,7 +9,6 @@ import dev.regent.core.decision.state.Phase;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
-import dev.regent.protocol.values.Resignation;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -31,8 +30,14 @@ final class ManualFailoverPolicy {
     if (known == null) {
       return;
     }
-    // This is remembered, because the final resignation after a slow shutdown looks like a crash.
-    if (facts.resignation(known.epoch()).filter(Resignation::isPlanned).isPresent()) {
+    // This is remembered, because an old primary of version 0.6.0 reports a slow shutdown as a
+    // crash.
+    // With asynchronous commits, that shutdown can have lost commits, so the operator decides.
+    boolean losesNothing = !context.rules().commits().asynchronous();
+    if (facts
+        .resignation(known.epoch())
+        .filter(it -> it.isPlanned() || (it.afterSlowShutdown() && losesNothing))
+        .isPresent()) {
       notePlannedChange(context);
     }
     FailoverMode mode = context.facts().failover();

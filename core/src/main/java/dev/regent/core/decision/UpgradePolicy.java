@@ -139,7 +139,7 @@ final class UpgradePolicy {
               "the upgrade failed, and %s takes over with the old version: %s",
               phase.successor().orElseThrow(), reason);
         }
-        yield HandoverPolicy.resign(handingOver(phase), phase.end(), context);
+        yield HandoverPolicy.resign(handingOver(phase), phase.end(), false, context);
       }
       case Event.Upgraded(Directory made) -> {
         context.log(
@@ -306,7 +306,7 @@ final class UpgradePolicy {
       return phase; // S3: no other member may serve before every process has exited.
     }
     if (phase.update().isCommitted()) {
-      return HandoverPolicy.resign(handingOver(phase), Optional.empty(), context);
+      return HandoverPolicy.resign(handingOver(phase), Optional.empty(), false, context);
     }
     if (!context.now().isAfter(phase.until())) {
       return phase;

@@ -25,7 +25,6 @@ import dev.regent.protocol.messages.Answer;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.MemberId;
-import dev.regent.protocol.values.Resignation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -175,9 +174,7 @@ public final class ChangeRecorder {
       if (event instanceof Event.Answered(long round, MemberId from, Answer.VoteGranted granted)) {
         voters.add(from);
       }
-      boolean cutShort =
-          after.facts().witnesses().resignation().flatMap(Resignation::finalPosition).isEmpty();
-      way = way.map(it -> it.withVotes(voters, cutShort).at(Stage.VOTED, now));
+      way = way.map(it -> it.withVotes(voters, after.facts()).at(Stage.VOTED, now));
     }
     if (before.phase() instanceof Elected && after.phase() instanceof Promoting) {
       way = way.map(it -> it.at(Stage.DETACHED, now));

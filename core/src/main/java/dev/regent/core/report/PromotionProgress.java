@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
  *
  * @param since when the old primary was last heard from
  * @param stages when each stage was completed
+ * @param hasFinalPosition whether the old primary has reported where its WAL ends
  * @param missing how many bytes of the old primary's WAL this member is known to lack
  */
 @RecordBuilder
@@ -31,6 +32,7 @@ record PromotionProgress(
     long since,
     Set<MemberId> voters,
     Map<Stage, Long> stages,
+    boolean hasFinalPosition,
     long missing) {
 
   /** Why a member became a candidate. */
@@ -107,9 +109,7 @@ record PromotionProgress(
         known.primary().equals(me)
             ? Cause.RESTART
             : resigned.isPresent()
-                ? resigned.get().isPlanned()
-                    ? Cause.HANDOVER
-                    : back ? Cause.WENT_BACK : Cause.DATABASE
+                ? causeOf(resigned.get(), back)
                 : isPlanned ? Cause.REQUESTED : isLost ? Cause.UNREACHABLE : Cause.SILENT;
     long since = facts.vacantSince(known.epoch()).nanos();
     long missing =
@@ -124,8 +124,16 @@ record PromotionProgress(
             cause == Cause.REQUESTED || cause == Cause.RESTART ? now : since,
             Set.of(),
             Map.of(),
+            false,
             missing)
         .at(Stage.NOTICED, now);
+  }
+
+  private static Cause causeOf(Resignation resignation, boolean back) {
+    if (resignation.isPlanned() || resignation.afterSlowShutdown()) {
+      return Cause.HANDOVER;
+    }
+    return back ? Cause.WENT_BACK : Cause.DATABASE;
   }
 
   /**
@@ -146,7 +154,7 @@ record PromotionProgress(
 
   private static PromotionProgress begin(Cause cause, Facts facts, long now) {
     Optional<MemberId> from = facts.clusterState().map(ClusterState::primary);
-    return new PromotionProgress(cause, from, now, Set.of(), Map.of(), 0);
+    return new PromotionProgress(cause, from, now, Set.of(), Map.of(), false, 0);
   }
 
   PromotionProgress at(Stage stage, long now) {
@@ -156,13 +164,18 @@ record PromotionProgress(
   }
 
   /**
-   * Records the votes that elected this member.
-   *
-   * @param cutShort whether the old primary failed during a switchover
+   * Records the votes that elected this member. A handover counts as a failover only if the old
+   * primary has disappeared before it could report the end of its shutdown.
    */
-  PromotionProgress withVotes(Set<MemberId> some, boolean cutShort) {
-    Cause known = cutShort && cause == Cause.HANDOVER ? Cause.DATABASE : cause;
-    return PromotionProgressBuilder.from(this).cause(known).voters(some).build();
+  PromotionProgress withVotes(Set<MemberId> some, Facts facts) {
+    Optional<Resignation> resignation = facts.witnesses().resignation();
+    boolean cutShort =
+        resignation.filter(it -> it.isAhead() && facts.lost().contains(it.primary())).isPresent();
+    return PromotionProgressBuilder.from(this)
+        .cause(cutShort && cause == Cause.HANDOVER ? Cause.DATABASE : cause)
+        .hasFinalPosition(resignation.flatMap(Resignation::finalPosition).isPresent())
+        .voters(some)
+        .build();
   }
 
   boolean has(Stage stage) {
@@ -173,7 +186,9 @@ record PromotionProgress(
   Change toChange(Phase.Primary primary, boolean asynchronous) {
     PromotionRecord promotion = primary.promotion();
     Map<String, Long> millis = millis();
-    boolean atRisk = cause == Cause.FORCED || (asynchronous && cause.kind == Change.Kind.FAILOVER);
+    boolean isWalEndUnknown =
+        cause.kind == Change.Kind.FAILOVER || (cause == Cause.HANDOVER && !hasFinalPosition);
+    boolean atRisk = cause == Cause.FORCED || (asynchronous && isWalEndUnknown);
     Map<String, Object> facts = new HashMap<>();
     facts.put("cause", cause.key());
     from.ifPresent(old -> facts.put("from", old.name()));

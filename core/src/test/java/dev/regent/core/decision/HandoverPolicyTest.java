@@ -130,7 +130,7 @@ class HandoverPolicyTest {
   @Test
   void s14ALateShutdownAfterAnEarlyResignationReportsNoFinalLsn() {
     Resignation ahead = Resignation.ahead(epoch(1), MASTER, SLAVE);
-    Resignation late = new Resignation(epoch(1), MASTER, Optional.empty(), Optional.empty());
+    Resignation late = new Resignation(epoch(1), MASTER, Optional.empty(), Optional.empty(), true);
     TestNode node = asked(PAIR).on(CHECKPOINTED);
     node.on(TestNode.resigned(PAIR, ahead)).answered(MASTER, done());
     node.later(Duration.ofSeconds(2)).on(new Event.ShutDown(END));
@@ -361,7 +361,8 @@ class HandoverPolicyTest {
 
   private static TestNode.Asked resignation(Optional<Position> end) {
     return TestNode.asked(
-        new Request.Resign(new Resignation(epoch(1), MASTER, end, Optional.empty())), MASTER);
+        new Request.Resign(new Resignation(epoch(1), MASTER, end, Optional.empty(), end.isEmpty())),
+        MASTER);
   }
 
   @Test

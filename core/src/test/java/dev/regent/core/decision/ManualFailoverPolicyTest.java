@@ -103,6 +103,14 @@ class ManualFailoverPolicyTest {
   }
 
   @Test
+  void aSlowShutdownWithoutAnEarlyResignationNeedsNoCommand() {
+    Resignation late = new Resignation(epoch(1), MASTER, Optional.empty(), Optional.empty(), true);
+    TestNode node = standby(RUNNING).on(TestNode.resigned(RUNNING, late));
+    node.granted(SLAVE, 2, RUNNING).granted(ARBITER, 2, RUNNING);
+    assertThat(node.phase()).isInstanceOf(Phase.Promoting.class);
+  }
+
+  @Test
   void theCommandIsRejectedWithItsReason() {
     assertRejected(
         standby(RUNNING).on(failover(1)), "primary pg-master still sends heartbeats", true);

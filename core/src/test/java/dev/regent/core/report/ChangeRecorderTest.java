@@ -33,11 +33,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ChangeRecorderTest {
   private static final ClusterState PAIR = clusterState(1, 4, MASTER, ONLY_SLAVE);
 
   private static final Event UNREACHABLE = new Event.GossipObserved(Set.of(MASTER));
+
+  private static final Resignation SLOW_SHUTDOWN =
+      new Resignation(epoch(1), MASTER, Optional.empty(), Optional.empty(), true);
 
   private final List<Change> changes = new ArrayList<>();
 
@@ -110,6 +115,52 @@ class ChangeRecorderTest {
             new Resignation(epoch(1), MASTER, Optional.of(at(2, "0/5000000")), Optional.empty())));
 
     assertThat(the(Change.Kind.SWITCHOVER).facts()).containsEntry("cause", "handover");
+  }
+
+  @Test
+  void aSwitchoverWhoseShutdownWasKilledIsASwitchover() {
+    TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), PAIR);
+    Watched watched = elected(slave, Resignation.ahead(epoch(1), MASTER, SLAVE));
+    watched.later(2500).on(TestNode.resigned(PAIR, SLOW_SHUTDOWN));
+    complete(watched);
+
+    assertThat(the(Change.Kind.SWITCHOVER).facts())
+        .containsEntry("cause", "handover")
+        .containsEntry("atRisk", false);
+  }
+
+  @ParameterizedTest(name = "the old primary is unreachable: {0} => {1}")
+  @CsvSource({"false, SWITCHOVER", "true, FAILOVER"})
+  void aShutdownThatNeverEndsIsAFailoverOnlyIfItsMemberIsGone(boolean gone, Change.Kind kind) {
+    TestNode slave = TestNode.standby(Fixtures.pair(SLAVE), PAIR);
+    Watched watched = elected(slave, Resignation.ahead(epoch(1), MASTER, SLAVE));
+    watched.later(6000).on(gone ? UNREACHABLE : new Event.Ticked());
+    complete(watched);
+
+    assertThat(the(kind).facts()).containsEntry("from", "pg-master");
+  }
+
+  /** Asynchronous commits and several standbys have no early resignation. */
+  @Test
+  void aKilledShutdownWithAsynchronousCommitsIsASwitchoverThatMayHaveLostCommits() {
+    complete(elected(TestNode.standby(Fixtures.asynchronousPair(SLAVE), PAIR), SLOW_SHUTDOWN));
+
+    assertThat(the(Change.Kind.SWITCHOVER).facts()).containsEntry("atRisk", true);
+  }
+
+  private Watched elected(TestNode node, Resignation resignation) {
+    return watch(node).on(TestNode.resigned(PAIR, resignation)).granted(SLAVE).granted(ARBITER);
+  }
+
+  private static void complete(Watched slave) {
+    if (slave.node().phase() instanceof Phase.Elected) {
+      slave.on(new Event.Detached(epoch(2), at(2, "0/5000000"), true));
+      slave.on(new Event.DetachmentRecorded(epoch(2)));
+    }
+    slave.recorded(SLAVE).recorded(ARBITER).on(new Event.SyncStandbysSet(NOBODY, lsn("0/5000000")));
+    slave.on(new Event.Promoted(new PromotionRecord(epoch(2), SLAVE, 3, lsn("0/5000000"))));
+    slave.recorded(SLAVE).recorded(ARBITER).on(new Event.ClientAccessChanged(true));
+    slave.on(Fixtures.primarySees("0/7000000"));
   }
 
   @Test

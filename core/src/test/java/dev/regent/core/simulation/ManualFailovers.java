@@ -13,7 +13,6 @@ import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.Epoch;
-import dev.regent.protocol.values.Resignation;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -78,7 +77,10 @@ final class ManualFailovers {
     }
     ClusterState known = facts.clusterState().get();
     if (isRequest(event)
-        || facts.resignation(known.epoch()).filter(Resignation::isPlanned).isPresent()
+        || facts
+            .resignation(known.epoch())
+            .filter(it -> it.isPlanned() || it.afterSlowShutdown())
+            .isPresent()
         || (transition.next().phase() instanceof Phase.Rejoining(Phase.RejoinStep step, var since)
             && step == Phase.RejoinStep.STOPPING_TO_ROLL_BACK)) {
       released.add(known.epoch());

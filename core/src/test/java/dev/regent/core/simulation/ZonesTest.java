@@ -4,12 +4,15 @@ import static dev.regent.core.simulation.DefaultCluster.LEASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.core.simulation.engine.Scheduler;
+import dev.regent.core.simulation.engine.Trace;
+import dev.regent.core.simulation.member.Member;
 import dev.regent.core.simulation.model.Server;
 import dev.regent.protocol.values.ClusterState;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +60,27 @@ class ZonesTest {
         median.toMillis(),
         outages.getLast().toMillis());
     assertThat(median).isLessThan(LEASE.plus(roundTrip.multipliedBy(ROUND_TRIPS)).plus(LOCAL_WORK));
+  }
+
+  /** The arbiter is in a third zone, and the primary shares its zone with one of three standbys. */
+  @ParameterizedTest(name = "confirmations = {0} => failover: {1}")
+  @CsvSource({"1, false", "2, true"})
+  void s4TheLossOfAZoneWithTwoDataMembersNeedsTwoConfirmations(int acks, boolean failsOver) {
+    World world = new World(SimulationSettings.calm(2, 4, 1, acks), Mutation.NONE, Trace.silent());
+    Simulation simulation = Simulation.founded(world);
+    ClusterState before = world.history().inForce().orElseThrow();
+    assertThat(before.inSync().copies()).hasSize(3);
+    List<Member> zone =
+        List.of(world.member(before.primary()), world.member(before.inSync().members().getFirst()));
+
+    zone.forEach(world::crash);
+    simulation.pass(30 * Scheduler.SECOND);
+    assertThat(world.members().stream().anyMatch(it -> it.server().serves())).isEqualTo(failsOver);
+
+    world.bootIfDown(zone.getLast());
+    assertThat(simulation.awaitPrimary())
+        .as("the third standby is enough")
+        .isLessThan(Duration.ofSeconds(30));
   }
 
   private static Duration failover(long run, Duration roundTrip) {

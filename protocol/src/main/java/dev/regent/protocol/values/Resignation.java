@@ -10,9 +10,21 @@ import java.util.Optional;
  *
  * @param finalPosition the end of its WAL; empty after a crash, when it is unknown
  * @param target the member that should take over; empty if there is none
+ * @param afterSlowShutdown whether a planned shutdown has ended without a final position, usually
+ *     because it took too long. The safety rules treat that as a crash. Witnesses do not store it,
+ *     and versions before 0.7.0 do not send it
  */
 public record Resignation(
-    Epoch epoch, MemberId primary, Optional<Position> finalPosition, Optional<MemberId> target) {
+    Epoch epoch,
+    MemberId primary,
+    Optional<Position> finalPosition,
+    Optional<MemberId> target,
+    boolean afterSlowShutdown) {
+  public Resignation(
+      Epoch epoch, MemberId primary, Optional<Position> finalPosition, Optional<MemberId> target) {
+    this(epoch, primary, finalPosition, target, false);
+  }
+
   /**
    * Creates an early resignation: PostgreSQL is shutting down and sending its remaining WAL to the
    * target.
