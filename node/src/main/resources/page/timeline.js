@@ -99,7 +99,7 @@ function rows(entries) {
 }
 
 function draw() {
-  const entries = [...items.values()].sort((a, b) => b.at - a.at);
+  const entries = [...items.values()].sort((a, b) => b.at - a.at || a.fromEnd - b.fromEnd);
   const all = rows(entries);
   arrange(list, all.slice(0, shown));
   older.hidden = all.length <= shown;
@@ -111,9 +111,11 @@ function draw() {
 async function refresh(origin) {
   const answer = await fetch(`${origin}/regent/histories`, {signal: AbortSignal.timeout(5000)});
   const {entries, silent} = await answer.json();
-  entries.forEach(entry => {
+  let at = Infinity; // The node places an entry of a clock that was ahead before entries with earlier times.
+  [...entries].reverse().forEach((entry, fromEnd) => {
     const key = `${entry.member} ${entry.number}`;
-    if (!items.has(key)) items.set(key, {at: Date.parse(entry.at), entry, element: item(entry)});
+    at = Math.min(at, Date.parse(entry.at));
+    items.set(key, {entry, element: items.get(key)?.element ?? item(entry), at, fromEnd});
   });
   say(find('missing'), silent.length ? `Entries are missing from unreachable members: ${silent.join(', ')}.` : '');
   draw();

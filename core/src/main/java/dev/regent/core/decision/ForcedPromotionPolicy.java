@@ -32,8 +32,10 @@ final class ForcedPromotionPolicy {
       OperatorCommand.ForcePromotion command, CommandReply reply, DecisionContext context) {
     Phase phase = reply.phase();
     if (phase instanceof Writable writable
-        && writable.clusterState().epoch().generation() >= command.generation()) {
-      // The command is repeated because its answer was lost.
+        && writable.clusterState().epoch().generation() >= command.generation()
+        && !hasLostMajority(phase, writable.clusterState(), command.off(), context)) {
+      // The command is repeated because its answer was lost. The generation alone does not prove
+      // that, because an earlier promotion may have been forced with a clock that was ahead.
       return reply.accept("%s is being promoted", context.me());
     }
     ClusterState last = context.facts().clusterState().orElse(null);

@@ -238,6 +238,20 @@ class ForcedPromotionPolicyTest {
   }
 
   @Test
+  void aPrimaryCanBeForcedAgainAfterAGenerationFromAClockThatWasAhead() {
+    ClusterState ahead = clusterState(50_000_001, 4, MASTER, ONLY_SLAVE);
+    TestNode node =
+        TestNode.primary(Fixtures.pair(MASTER), ahead).later(Fixtures.LEASE.plusMillis(1));
+
+    node.on(ofThePrimary(SLAVE, ARBITER));
+    assertThat(node.effects()).contains(new Effect.Kill());
+    node.on(new Event.Stopped(Optional.empty())).on(new Event.Started(at(2, "0/6000000")));
+    node.later(Fixtures.LEASE.multipliedBy(2)).on(ofThePrimary(SLAVE, ARBITER));
+
+    assertThat(node.phase(Promoting.class).clusterState().epoch().generation()).isEqualTo(51);
+  }
+
+  @Test
   void aForcedPromotionOfAServingPrimaryIsRejected() {
     TestNode node = TestNode.primary(Fixtures.pair(MASTER), PAIR).on(ofThePrimary(SLAVE, ARBITER));
     assertThat(answer(node))

@@ -330,6 +330,16 @@ class ServerFaultPolicyTest {
   }
 
   @Test
+  void aJumpOfTheClockDoesNotEndTheLimitOfSwitchovers() {
+    TestNode node =
+        primaryWithADamagedFile(
+            new Event.DamageSwitchoverFound(Duration.ofMinutes(5)),
+            new Event.DamageSwitchoverFound(Duration.ofDays(30)));
+
+    assertThat(step(node.answered(SLAVE, reported(standby())))).isEqualTo(Step.RATE_LIMITED);
+  }
+
+  @Test
   void damageCausesAtMostOneSwitchoverPerHour() {
     TestNode successor = standby().on(new Event.ExaminationRequested(MASTER));
     assertThat(successor.effects()).contains(new Effect.RecordDamageSwitchover());

@@ -46,8 +46,8 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
   private static final int SUFFIX_BYTES = 4;
   private static final int SERIAL_BITS = 127;
 
-  /** Certificates are valid from one day before their creation, because clocks may differ. */
-  private static final Duration BACKDATING = Duration.ofDays(1);
+  /** A certificate that was issued with a clock that was ahead must work after its correction. */
+  private static final Instant VALID_FROM = Instant.parse("2000-01-01T00:00:00Z");
 
   private static final Duration CA_VALIDITY = Duration.ofDays(20 * 365);
 
@@ -165,7 +165,7 @@ public record Authority(X509Certificate certificate, PrivateKey key) {
         new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(SERIAL_BITS, new SecureRandom()),
-            Date.from(now.minus(BACKDATING)),
+            Date.from(VALID_FROM),
             Date.from(now.plus(validity)),
             subject,
             key);

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
@@ -71,5 +72,15 @@ class AuthorityTest {
             SubjectKeyIdentifier.fromExtensions(
                     new JcaX509CertificateHolder(authority.certificate()).getExtensions())
                 .getKeyIdentifier());
+  }
+
+  @Test
+  void certificatesFromAClockThatWasAheadAreValidAfterItsCorrection() throws Exception {
+    Instant ahead = Instant.now().plus(Duration.ofDays(30));
+    Authority authority = Authority.create(ahead);
+    authority.issue(folder, SLAVE, "10.0.0.2", ahead);
+
+    authority.certificate().checkValidity();
+    assertThat(Credentials.read(folder).isFor("10.0.0.2")).isTrue();
   }
 }

@@ -296,9 +296,7 @@ public record Facts(
       case Event.PoolerSeen e -> withPoolers(poolers.seen(e.pooler(), e.paused(), now));
       case Event.WalFetched e -> withData(data.at(e.result().end(), false));
       case Event.DamageSwitchoverFound e ->
-          withHealth(
-              health.withFault(
-                  health.fault().withSwitchedOverAt(Optional.of(now.plus(e.age().negated())))));
+          withHealth(health.withFault(health.fault().switchoverFound(now.plus(e.age().negated()))));
       case Event.WalFound e -> withData(data.withOnDisk(Optional.of(e.end())));
       case Event.Followed e -> this;
       case Event.Checkpointed e -> this;

@@ -88,6 +88,11 @@ public record ServerFault(
     return NONE.withReportsOnly(reportsOnly).withSwitchedOverAt(switchedOverAt);
   }
 
+  /** The stored time comes from the wall clock, so it cannot end a limit that this node knows. */
+  ServerFault switchoverFound(Moment stored) {
+    return withSwitchedOverAt(Optional.of(Moment.later(stored, switchedOverAt.orElse(stored))));
+  }
+
   /** Notes that the server has exited or has just started. */
   ServerFault serverRestarted() {
     return found.isEmpty() ? this : withSince(Optional.empty()).withRestarted(true);

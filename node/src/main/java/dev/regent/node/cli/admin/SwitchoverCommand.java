@@ -127,7 +127,12 @@ public final class SwitchoverCommand extends ResultCommand {
     if (at != null) {
       Instant begin = Usage.time(spec, "--at", at);
       say("waiting until %s; Ctrl-C cancels it".formatted(begin));
-      StartTime.await(begin);
+      if (!StartTime.await(begin, Instant::now)) {
+        return notDone(
+            ("no switchover was started, because the clock has jumped past %s, or this machine was"
+                    + " suspended. Check the clock, and run the command again")
+                .formatted(begin));
+      }
     }
     NodeClient node = new NodeClient(settings);
     Optional<ClusterStatus> first = node.status();

@@ -5,6 +5,7 @@ import dev.regent.node.runtime.Deadline;
 import dev.regent.node.settings.NodeSettings;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -49,9 +50,16 @@ public final class Cancellation {
 
   /** Returns the newest history entry since the command that has this fact. */
   public Optional<JsonNode> entryWith(String fact) {
-    return HistoryClient.ofMembers(settings).read().entries().reversed().stream()
+    return newest(HistoryClient.ofMembers(settings).read().entries(), fact, since);
+  }
+
+  /** An entry from the future was written before its member's clock was corrected. */
+  static Optional<JsonNode> newest(List<JsonNode> entries, String fact, Instant since) {
+    Instant until = Instant.now().plus(HistoryOrder.TOLERANCE);
+    return entries.reversed().stream()
         .filter(entry -> entry.path("facts").has(fact))
-        .filter(entry -> Instant.parse(entry.path("at").asText()).isAfter(since))
+        .filter(entry -> HistoryOrder.timeOf(entry).isAfter(since))
+        .filter(entry -> HistoryOrder.timeOf(entry).isBefore(until))
         .findFirst();
   }
 }

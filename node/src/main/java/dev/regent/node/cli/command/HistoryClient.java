@@ -14,9 +14,7 @@ import dev.regent.protocol.text.PlainJson;
 import java.io.IOException;
 import java.net.URLConnection;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,18 +66,17 @@ public final class HistoryClient {
     MemberClient<JsonNode> client = members.client("history", deadline, JsonNode.class);
     Map<String, CompletableFuture<Answer<JsonNode>>> answers = new LinkedHashMap<>();
     addresses.forEach((member, address) -> answers.put(member, client.ask(address)));
-    List<JsonNode> entries = new ArrayList<>();
+    List<List<JsonNode>> histories = new ArrayList<>();
     List<String> silent = new ArrayList<>();
     answers.forEach(
         (member, answer) -> {
           switch (answer.join()) {
             case Answer.Received<JsonNode>(String text, JsonNode document) ->
-                document.forEach(entries::add);
+                histories.add(document.valueStream().toList());
             case Answer.Missing<JsonNode> none -> silent.add(member);
           }
         });
-    entries.sort(Comparator.comparing(entry -> Instant.parse(entry.path("at").asText())));
-    return new TimeLine(entries, silent);
+    return new TimeLine(HistoryOrder.merged(histories), silent);
   }
 
   /** Passes each member's new entries to the consumer, reconnecting as needed. Never returns. */

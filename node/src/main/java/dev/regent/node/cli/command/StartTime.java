@@ -8,6 +8,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.function.Supplier;
 
 /** Parses and waits for a command's start time, using the local clock. */
 public final class StartTime {
@@ -16,6 +17,9 @@ public final class StartTime {
    * the clock were adjusted or the host suspended.
    */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  /** After a longer delay, the maintenance window may be over, or the clock may be wrong. */
+  private static final Duration MAX_DELAY = Duration.ofMinutes(1);
 
   private StartTime() {}
 
@@ -50,8 +54,9 @@ public final class StartTime {
     }
   }
 
-  /** Blocks until the given time. */
-  public static void await(Instant time) throws InterruptedException {
-    Deadline.none().await(POLL_INTERVAL, () -> !Instant.now().isBefore(time));
+  /** Blocks until the clock shows the given time. Returns false if it has jumped past that time. */
+  public static boolean await(Instant time, Supplier<Instant> clock) throws InterruptedException {
+    Deadline.none().await(POLL_INTERVAL, () -> !clock.get().isBefore(time));
+    return clock.get().isBefore(time.plus(MAX_DELAY));
   }
 }

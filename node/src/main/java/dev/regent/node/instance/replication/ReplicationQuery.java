@@ -59,7 +59,7 @@ public final class ReplicationQuery {
       """
       case when not in_recovery and pg_current_wal_flush_lsn() - standby.replay_lsn > 262144
         then (select case when count(*) = 0 then 'none'
-            when bool_and((query_start >= pg_conf_load_time()) is true) then 'new' else 'old' end
+            when bool_and((query_start between pg_conf_load_time() and clock_timestamp()) is true) then 'new' else 'old' end
           from pg_stat_get_activity(null) where wait_event = 'SyncRep') end""";
 
   /**

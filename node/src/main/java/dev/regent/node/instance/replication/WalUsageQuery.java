@@ -42,14 +42,16 @@ public record WalUsageQuery(PersistentSession session, BooleanSupplier archivesA
 
   /**
    * A promotion queues all local segments again, with markers that are not empty. The archive
-   * usually has those segments, so they count as waiting only after some minutes.
+   * usually has those segments, so they count as waiting only after some minutes. A failure lasts
+   * while its file waits, because the times of the last failure and success may be from a wrong
+   * clock.
    */
   private static final String ARCHIVE =
       """
       select coalesce(extract(epoch from last_archived_time), 0)::float8 as last, archived_count, failed_count,
-          coalesce(last_failed_time > coalesce(last_archived_time, '-infinity'), false) as failing,
+          (pg_stat_file('pg_wal/archive_status/' || last_failed_wal || '.ready', true)).size is not null as failing,
           (select count(*) from pg_ls_archive_statusdir() where name ~ '^[0-9A-F]{24}[.]ready$'
-            and (size = 0 or modification < now() - interval '5 minutes')) as waiting,
+            and (size = 0 or modification not between now() - interval '5 minutes' and now() + interval '1 min')) as waiting,
           coalesce(%s, 0) as backup
         from pg_stat_archiver where current_setting('archive_mode') = 'always'
           or current_setting('archive_mode') = 'on' and not pg_is_in_recovery()"""

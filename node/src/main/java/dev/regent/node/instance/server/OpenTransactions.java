@@ -29,9 +29,10 @@ public final class OpenTransactions {
   private static final String LONG_TRANSACTIONS =
       """
       select count(*) over (), format('process %s (%s in %s, open for %s s)', pid, usename, datname,
-          round(extract(epoch from clock_timestamp() - xact_start), 1))
+          round(greatest(0, extract(epoch from clock_timestamp() - xact_start)), 1))
         from pg_stat_activity
-       where backend_type = 'client backend' and xact_start <= clock_timestamp() - interval '1 s'
+       where backend_type = 'client backend'
+         and xact_start not between clock_timestamp() - interval '1 s' and clock_timestamp()
          and pid <> pg_backend_pid() and usename not in ('regent', 'replicator', 'rewind', 'regent_pooler')
        order by xact_start limit 5""";
 

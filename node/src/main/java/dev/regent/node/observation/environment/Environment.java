@@ -81,7 +81,7 @@ public final class Environment implements Timings.Listener {
 
   private void save() {
     if (isUnsaved.getAndSet(false)) {
-      file.ifPresent(it -> it.write(stalls()));
+      file.ifPresent(it -> it.write(log.all()));
     }
   }
 

@@ -54,6 +54,10 @@ public record Stall(Kind kind, long atMillis, long millis, long count) {
         && atMillis / HOUR_MILLIS == other.atMillis / HOUR_MILLIS;
   }
 
+  Stall earlierBy(long offsetMillis) {
+    return new Stall(kind, atMillis - offsetMillis, millis, count);
+  }
+
   Stall plus(Stall other) {
     Stall longest = other.millis > millis ? other : this;
     return new Stall(kind, longest.atMillis, longest.millis, count + other.count);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -32,14 +33,40 @@ final class StallLog {
   }
 
   void addAll(List<Stall> more) {
-    Instant oldest = clock.get().minus(RETENTION);
+    Instant now = clock.get();
     stalls.updateAndGet(
         before -> {
           List<Stall> all = new ArrayList<>(before);
           more.forEach(stall -> merge(all, stall));
+          Instant oldest = beforeJumps(all, now).minus(RETENTION);
           all.removeIf(stall -> stall.at().isBefore(oldest));
-          return List.copyOf(all.subList(Math.max(0, all.size() - MAX_ENTRIES), all.size()));
+          return corrected(all.subList(Math.max(0, all.size() - MAX_ENTRIES), all.size()), now);
         });
+  }
+
+  /** A recent jump may be the error of a time source, so it does not count for the retention. */
+  private static Instant beforeJumps(List<Stall> all, Instant now) {
+    return all.stream()
+        .filter(it -> it.kind() == Stall.Kind.CLOCK_JUMP && it.at().isAfter(now.minus(RETENTION)))
+        .map(it -> it.at().minusMillis(it.millis()))
+        .reduce(now, (one, other) -> one.isBefore(other) ? one : other);
+  }
+
+  /** Removes a jump of the clock that has been undone, and moves the stalls after it back. */
+  private static List<Stall> corrected(List<Stall> all, Instant now) {
+    Optional<Stall> undone =
+        all.stream()
+            .filter(it -> it.kind() == Stall.Kind.CLOCK_JUMP && it.at().isAfter(now))
+            .filter(it -> !it.at().minusMillis(it.millis()).isAfter(now))
+            .findFirst();
+    if (undone.isEmpty()) {
+      return List.copyOf(all);
+    }
+    Stall jump = undone.get();
+    return all.stream()
+        .filter(it -> !it.equals(jump))
+        .map(it -> it.at().isBefore(jump.at()) ? it : it.earlierBy(jump.millis()))
+        .toList();
   }
 
   private static void merge(List<Stall> all, Stall stall) {
@@ -52,11 +79,18 @@ final class StallLog {
     all.add(stall);
   }
 
+  /** Returns all entries, including those that a jump of the clock has put out of sight. */
+  List<Stall> all() {
+    Instant now = clock.get();
+    return requireNonNull(stalls.updateAndGet(before -> corrected(before, now)));
+  }
+
   /** Returns the stalls of this period, which ends now. */
   List<Stall> within(Duration period) {
-    Instant oldest = clock.get().minus(period);
-    return requireNonNull(stalls.get()).stream()
-        .filter(stall -> !stall.at().isBefore(oldest))
+    List<Stall> all = all();
+    Instant now = clock.get();
+    return all.stream()
+        .filter(stall -> !stall.at().isBefore(now.minus(period)) && !stall.at().isAfter(now))
         .toList();
   }
 }

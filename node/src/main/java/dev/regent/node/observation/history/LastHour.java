@@ -44,6 +44,7 @@ public final class LastHour {
   }
 
   synchronized void add(ClusterStatus status, long at) {
+    points.removeIf(point -> point.at > at); // The clock has been set back.
     points.addLast(new Point(at, status.members().stream().map(Row::of).toList()));
     while (points.getFirst().at < at - HOUR_MILLIS) {
       points.removeFirst();

@@ -21,11 +21,18 @@ public final class SwitchoverMark extends Mark {
     set(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
   }
 
-  /** Returns the time since then; empty if the file is missing or damaged. */
+  /**
+   * Returns the time since then; empty if the file is missing or damaged. A time from a clock that
+   * was ahead is replaced by the present, so that the limit applies, but only once.
+   */
   public Optional<Duration> age() {
     try {
-      // The clock of the member that wrote the file may be ahead.
-      return text().map(it -> Duration.between(Instant.parse(it), Instant.now()).abs());
+      Optional<Duration> age = text().map(it -> Duration.between(Instant.parse(it), Instant.now()));
+      if (age.filter(Duration::isNegative).isEmpty()) {
+        return age;
+      }
+      setNow();
+      return Optional.of(Duration.ZERO);
     } catch (IOException | DateTimeParseException e) {
       return Optional.empty();
     }

@@ -73,7 +73,8 @@ public record SupervisorRole(Sessions sessions, PersistentSession session) {
       "select pg_terminate_backend(pid) from pg_stat_activity where application_name = '%s'"
               .formatted(Sessions.APPLICATION_NAME)
           + " and client_port = -1 and state = 'idle'"
-          + " and backend_start < now() - interval '3 s'" // Short sessions are left to finish.
+          // Short sessions are left to finish.
+          + " and backend_start not between now() - interval '3 s' and clock_timestamp()"
           + " and pid <> pg_backend_pid() and (usename is distinct from 'regent' and exists(%s)"
               .formatted(USABLE)
           + " or datname <> 'postgres' and exists(%s))".formatted(OPEN);

@@ -3,6 +3,7 @@ package dev.regent.node.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import org.junit.jupiter.api.Test;
@@ -31,5 +32,14 @@ class StartTimeTest {
         .hasMessageContaining("is not a valid time");
     assertThatThrownBy(() -> StartTime.parse("2026-12-20T11:59", NOW))
         .hasMessageContaining("in the past");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PT1S, true", "P30D, false"})
+  void aClockThatJumpsPastTheTimeStartsNothing(Duration late, boolean starts)
+      throws InterruptedException {
+    Instant time = NOW.toInstant();
+
+    assertThat(StartTime.await(time, () -> time.plus(late))).isEqualTo(starts);
   }
 }

@@ -118,4 +118,34 @@ class EnvironmentTest {
             "regent_lease_lapses_total 3.0");
     assertThat(environment.nearMisses()).isEqualTo(new NearMisses(1, 3, 500, 500, 500, 500));
   }
+
+  @Test
+  void aJumpOfTheClockThatIsCorrectedLosesNoStallAndLeavesNone() {
+    Instant begin = now;
+    measured(Kind.PAUSE, 2100);
+    now = begin.plus(Duration.ofDays(30));
+    measured(Kind.CLOCK_JUMP, Duration.ofDays(30).toMillis());
+    now = now.plusSeconds(10);
+    measured(Kind.LAPSE, 1500);
+    now = begin.plusSeconds(60);
+
+    assertThat(environment.stalls())
+        .containsExactly(
+            new Stall(Kind.PAUSE, begin.toEpochMilli(), 2100, 1),
+            new Stall(Kind.LAPSE, begin.plusSeconds(10).toEpochMilli(), 1500, 1));
+    now = begin.plus(Duration.ofDays(30)).plusSeconds(60);
+    assertThat(environment.stalls()).isEmpty();
+  }
+
+  @Test
+  void aClockThatIsBehindAtTheStartLosesNoStall() {
+    Instant begin = now;
+    measured(Kind.CLOCK_JUMP, 5000);
+    now = Instant.EPOCH;
+    measured(Kind.PAUSE, 2100);
+    now = begin;
+
+    assertThat(environment.stalls())
+        .containsExactly(new Stall(Kind.CLOCK_JUMP, begin.toEpochMilli(), 5000, 1));
+  }
 }

@@ -29,4 +29,15 @@ class LastHourTest {
 
     assertThat(hour.points().getFirst().members().get(1).replay()).isEqualTo(replay);
   }
+
+  @Test
+  void pointsOfAClockThatWasAheadAreDroppedAfterItsCorrection() {
+    LastHour hour = new LastHour();
+    hour.add(Statuses.status(Statuses.primary(true)), Duration.ofDays(30).toMillis());
+    for (int minute = 0; minute < 90; minute++) {
+      hour.add(Statuses.status(Statuses.primary(true)), Duration.ofMinutes(minute).toMillis());
+    }
+
+    assertThat(hour.points()).hasSize(61);
+  }
 }

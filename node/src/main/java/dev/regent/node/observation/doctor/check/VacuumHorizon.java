@@ -17,7 +17,8 @@ public record VacuumHorizon(Queries postgres) implements Check {
   /**
    * Selects the sessions, prepared transactions and slots that hold an old xmin. An xmin counts as
    * old if its age exceeds a million transactions. If the holder is more than an hour old, an age
-   * of over a thousand transactions is enough.
+   * of over a thousand transactions is enough. A time in the future is from a wrong clock, and
+   * counts as old.
    *
    * <p>The query leaves out:
    *
@@ -38,7 +39,8 @@ public record VacuumHorizon(Queries postgres) implements Check {
               greatest(age(backend_xmin), age(backend_xid))
             from pg_stat_activity where leader_pid is null and backend_type <> 'autovacuum worker'
               and pid not in (select pid from pg_stat_progress_vacuum)
-              and coalesce(xact_start, backend_start) < now() - interval '1 minute'
+              and coalesce(xact_start, backend_start)
+                not between now() - interval '1 minute' and clock_timestamp()
           union all
           select format('prepared transaction %L', gid),
               format('find out from the application how it should end, then run COMMIT PREPARED %L'
@@ -55,7 +57,8 @@ public record VacuumHorizon(Queries postgres) implements Check {
               (to_jsonb(slot)->>'inactive_since')::timestamptz, greatest(age(xmin), age(catalog_xmin))
             from pg_replication_slots slot where to_jsonb(slot)->>'synced' is distinct from 'true'
         ) holders (holder, remedy, since, transactions)
-        where (transactions > 1000000 or transactions > 1000 and since < now() - interval '1 hour')
+        where (transactions > 1000000 or transactions > 1000
+            and since not between now() - interval '1 hour' and clock_timestamp())
           and (not pg_is_in_recovery() or current_setting('hot_standby_feedback')::bool)
         order by transactions desc, holder""";
 

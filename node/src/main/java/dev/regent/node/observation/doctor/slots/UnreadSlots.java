@@ -20,7 +20,8 @@ public record UnreadSlots(Queries postgres) implements Check {
       select slot_name from pg_replication_slots slot,
           (select case when not pg_is_in_recovery() then pg_current_wal_lsn() end as lsn) written
         where slot_type = 'logical' and not active and not temporary and lsn - restart_lsn <= 100 << 20
-          and coalesce((to_jsonb(slot)->>'inactive_since')::timestamptz < now() - interval '1 hour',
+          and coalesce((to_jsonb(slot)->>'inactive_since')::timestamptz
+              not between now() - interval '1 hour' and clock_timestamp(),
             lsn - confirmed_flush_lsn > 16 << 20)
         order by slot_name""";
 

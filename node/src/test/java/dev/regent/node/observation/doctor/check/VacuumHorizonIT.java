@@ -3,6 +3,7 @@ package dev.regent.node.observation.doctor.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.instance.TestMember;
+import dev.regent.node.observation.doctor.Queries;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.values.WalUsage;
 import dev.regent.protocol.status.Finding;
@@ -36,6 +37,20 @@ class VacuumHorizonIT {
       assertThat(new VacuumHorizon(one.postgres.diagnostics()::ask).findings())
           .as("all are recent")
           .isEmpty();
+
+      Queries afterACorrection =
+          query ->
+              one.postgres
+                  .diagnostics()
+                  .ask(
+                      query
+                          .replaceAll("> 1000\\b", "> 5")
+                          .replaceAll("(now|clock_timestamp)\\(\\)", "($0 - interval '30 days')"));
+      assertThat(new VacuumHorizon(afterACorrection).findings())
+          .as("all have begun while the clock was ahead")
+          .singleElement()
+          .asString()
+          .contains("of role app", "order 7");
 
       VacuumHorizon check =
           new VacuumHorizon(
