@@ -95,7 +95,8 @@ area_random-power-cuts() { test_classes random-power-cuts "-Doperations.seeds=$s
 # A damage takes about 12 seconds, and a seed of the restores about 100.
 area_random-faults() {
   test_classes random-faults "-Ddamage.seed=$seed" "-Ddamage.count=$((minutes * 2))" "-Dadministrator.seed=$seed" \
-    "-Dadministrator.minutes=$(((minutes + 4) / 5))" "-Drestores.seeds=$(seq -s , "$seed" $((seed + minutes / 8)))" "$@"
+    "-Dadministrator.minutes=$(((minutes + 4) / 5))" "-Drestores.seeds=$(seq -s , "$seed" $((seed + minutes / 8)))" \
+    "-Dmistakes.seed=$seed" "$@"
 }
 
 area_newest-backrest() {

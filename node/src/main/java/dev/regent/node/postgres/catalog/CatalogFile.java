@@ -9,10 +9,12 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -50,7 +52,27 @@ public final class CatalogFile {
    * @param catalog the catalog's object identifier, which is the same in every system
    */
   public static void read(Path folder, int catalog, Consumer<ByteBuffer> rows) throws IOException {
-    readWhole(folder, fileOf(folder, catalog), (header, row) -> rows.accept(row));
+    readWhole(
+        folder, fileOf(folder, catalog), page -> read(page, (header, row) -> rows.accept(row)));
+  }
+
+  /** Like {@link #read(Path, int, Consumer)}, but includes the dead rows that are still on disk. */
+  public static void readAllVersions(Path folder, int catalog, Consumer<ByteBuffer> rows)
+      throws IOException {
+    readWhole(
+        folder,
+        fileOf(folder, catalog),
+        page -> readAllVersions(page, (item, row) -> rows.accept(row)));
+  }
+
+  /** Passes each live or dead row of a page to the consumer, together with its item number. */
+  public static void readAllVersions(ByteBuffer page, BiConsumer<Integer, ByteBuffer> rows) {
+    forEachItem(page, (item, header, row) -> rows.accept(item, row));
+  }
+
+  /** Returns when the first file of a catalog was last written. */
+  public static FileTime lastModified(Path folder, int catalog) throws IOException {
+    return Files.getLastModifiedTime(folder.resolve(fileOf(folder, catalog)));
   }
 
   /** Receives a row and the text columns that follow its fixed-length columns. */
@@ -72,29 +94,33 @@ public final class CatalogFile {
     readWhole(
         folder,
         fileOf(folder, catalog),
-        (header, row) -> rows.accept(row, texts(header, row, column, offset, count)));
+        page ->
+            read(
+                page,
+                (header, row) -> rows.accept(row, texts(header, row, column, offset, count))));
   }
 
   private interface Row {
     void accept(ByteBuffer header, ByteBuffer row);
   }
 
-  private static void readWhole(Path folder, String file, Row rows) throws IOException {
+  private static void readWhole(Path folder, String file, Consumer<ByteBuffer> pages)
+      throws IOException {
     Path first = folder.resolve(file);
     Path part = first;
     // PostgreSQL splits a large table into files of 1 GB.
     for (int next = 1; next == 1 || Files.exists(part); next++) {
-      read(part, rows);
+      readPages(part, pages);
       part = first.resolveSibling("%s.%d".formatted(first.getFileName(), next));
     }
   }
 
-  private static void read(Path file, Row rows) throws IOException {
+  private static void readPages(Path file, Consumer<ByteBuffer> pages) throws IOException {
     byte[] bytes = new byte[PAGE_SIZE];
     ByteBuffer page = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), READ_SIZE)) {
       while (in.readNBytes(bytes, 0, PAGE_SIZE) == PAGE_SIZE) {
-        read(page, rows);
+        pages.accept(page);
       }
     } catch (IndexOutOfBoundsException e) {
       throw new PostgresException(file + " has a damaged page: a row is incomplete", e);
@@ -162,15 +188,30 @@ public final class CatalogFile {
   }
 
   private static void read(ByteBuffer page, Row rows) {
+    forEachItem(
+        page,
+        (item, header, row) -> {
+          if (isLive(header)) {
+            rows.accept(header, row);
+          }
+        });
+  }
+
+  private interface Item {
+    void accept(int number, ByteBuffer header, ByteBuffer row);
+  }
+
+  private static void forEachItem(ByteBuffer page, Item rows) {
     int end = Math.min(Short.toUnsignedInt(page.getShort(12)), PAGE_SIZE);
     for (int item = PAGE_HEADER; item + 4 <= end; item += 4) {
       int pointer = page.getInt(item);
       int start = pointer & 0x7fff;
       int length = pointer >>> 17;
       boolean normal = ((pointer >>> 15) & 3) == NORMAL && start + length <= PAGE_SIZE;
-      if (normal && isLive(page, start)) {
+      if (normal) {
         int header = page.get(start + 22);
         rows.accept(
+            (item - PAGE_HEADER) / 4 + 1,
             page.slice(start, header).order(ByteOrder.nativeOrder()),
             page.slice(start + header, length - header).order(ByteOrder.nativeOrder()));
       }
@@ -181,10 +222,10 @@ public final class CatalogFile {
    * Whether a row is live, according to its hint bits: its insert was not aborted, and it was
    * neither deleted nor updated.
    */
-  private static boolean isLive(ByteBuffer page, int row) {
-    int hints = page.getShort(row + 20);
+  private static boolean isLive(ByteBuffer header) {
+    int hints = header.getShort(20);
     boolean inserted = (hints & 0x0300) != 0x0200;
-    boolean deleted = page.getInt(row + 4) != 0 && (hints & 0x0880) == 0;
+    boolean deleted = header.getInt(4) != 0 && (hints & 0x0880) == 0;
     return inserted && !deleted;
   }
 

@@ -40,6 +40,9 @@ public final class BackupException extends IOException {
         // These are pgBackRest's codes for a protocol, connection, lock and service error.
         "ERROR: \\[(039|049|050|101)]|HostConnectError|ServiceError"),
 
+    /** Replay needed the content of a page that the restore has left empty. */
+    INVALID_PAGES("references to invalid pages"),
+
     /** The backup has copied no file for too long. */
     STALLED,
 

@@ -206,6 +206,13 @@ public final class Catalog {
     return new CurrentHistory(archive, Instant.now(), own);
   }
 
+  /** Whether the WAL of an earlier database system also has this position. */
+  public boolean hasInOtherSystem(Lsn position) {
+    return windows.stream()
+        .filter(it -> !it.period().system().equals(periods.getLast().system()))
+        .anyMatch(it -> it.covers(position));
+  }
+
   private void requireRestorable(List<Window> candidates) throws BackupException {
     if (candidates.isEmpty()) {
       throw new BackupException(

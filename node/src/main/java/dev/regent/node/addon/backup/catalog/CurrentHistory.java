@@ -14,6 +14,9 @@ import java.util.stream.Collectors;
  * only within it, because they repeat on abandoned timelines and in other database systems.
  */
 public final class CurrentHistory {
+  /** How many segments {@link #withMargins} adds before a range. */
+  private static final int LEAD_SEGMENTS = 4;
+
   private final WalArchive archive;
   private final Instant now;
 
@@ -49,8 +52,44 @@ public final class CurrentHistory {
     return SystemWal.lastTime(archive, ranges.getLast(), any -> true);
   }
 
+  /** Whether no gap separates the last range from the end of the archive. */
+  public boolean reachesEnd() {
+    return ranges.getLast().until().equals(windows.getLast().period().end());
+  }
+
+  /** Returns the parts of the ranges that have the commits between two times, oldest first. */
+  public List<WalRange> between(Instant from, Optional<Instant> until)
+      throws IOException, InterruptedException {
+    Lsn start = startOf(from);
+    Lsn end = until.isPresent() ? endOf(until.get()) : ranges.getLast().until();
+    return ranges.stream()
+        .map(it -> it.startingAt(start).endingAt(end))
+        .filter(it -> !it.isEmpty())
+        .toList();
+  }
+
+  /**
+   * Extends a part of a range by some archived WAL before it, in which its transactions may have
+   * begun, and by the segment in which its last record may end.
+   */
+  public WalRange withMargins(WalRange part) {
+    Window oldest =
+        windows.stream()
+            .filter(it -> !part.until().isAfter(it.reach()))
+            .min(Comparator.comparing(it -> it.backup().startLsn()))
+            .orElseThrow();
+    Lsn lead = part.segment(Math.max(0, part.first() - LEAD_SEGMENTS)).start();
+    return new WalRange(
+            part.system(),
+            part.path(),
+            Lsn.max(lead, oldest.backup().startLsn()),
+            oldest.reach(),
+            part.segmentSize())
+        .endingAt(part.segment(part.last() + 1).end());
+  }
+
   /** Returns the position after the last transaction end that precedes a time. */
-  public Lsn startOf(Instant time) throws IOException, InterruptedException {
+  private Lsn startOf(Instant time) throws IOException, InterruptedException {
     for (WalRange range : ranges) {
       Crossing crossing = new TargetSearch(archive, range, time, any -> false).run();
       if (crossing.firstExcluded().isPresent() || range.equals(ranges.getLast())) {
@@ -61,7 +100,7 @@ public final class CurrentHistory {
   }
 
   /** Returns a position that follows every transaction end with a time up to the given one. */
-  public Lsn endOf(Instant time) throws IOException, InterruptedException {
+  private Lsn endOf(Instant time) throws IOException, InterruptedException {
     for (WalRange range : ranges.reversed()) {
       Crossing crossing = new TimeTarget(archive, time, now).search(range);
       if (crossing.lastUpToTarget().isPresent() || range.equals(ranges.getFirst())) {
@@ -84,7 +123,7 @@ public final class CurrentHistory {
    */
   public RestorePlan plan(Lsn position) throws IOException, InterruptedException {
     for (Window window : windows.reversed()) {
-      if (!window.wal().from().isAfter(position) && !position.isAfter(window.reach())) {
+      if (window.covers(position)) {
         RestorePlan plan = window.plan(archive, position, Optional.empty());
         // The limit has a margin of a second, within which the recovery itself finds out.
         if (plan.lastRecord().isPresent()

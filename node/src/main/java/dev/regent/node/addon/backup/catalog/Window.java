@@ -28,6 +28,10 @@ record Window(
     return !time.isBefore(from) && !time.isAfter(until);
   }
 
+  boolean covers(Lsn position) {
+    return !wal.from().isAfter(position) && !position.isAfter(reach());
+  }
+
   Lsn reach() {
     return wal.until();
   }

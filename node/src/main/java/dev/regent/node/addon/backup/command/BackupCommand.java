@@ -57,6 +57,7 @@ public final class BackupCommand extends RepositoryCommand {
   public static CommandLine withSubcommands(Supplier<Config> configuration) {
     return new CommandLine(new BackupCommand(configuration))
         .addSubcommand(new ListCommand(configuration))
+        .addSubcommand(new FindCommand(configuration))
         .addSubcommand(new VerifyCommand(configuration))
         .addSubcommand(new InitCommand(configuration))
         .setCaseInsensitiveEnumValuesAllowed(true);

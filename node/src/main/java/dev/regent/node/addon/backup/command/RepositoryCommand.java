@@ -130,6 +130,15 @@ abstract class RepositoryCommand extends ResultCommand {
     return catalog.plan(time.get());
   }
 
+  /** Reads the catalog after the primary has archived its newest WAL, if it can. */
+  Catalog newestCatalog(Repository repository) throws IOException, InterruptedException {
+    var unused =
+        !repository.settings().isReadOnly()
+            && !repository.stanza().backups().isEmpty()
+            && archiveNow(repository);
+    return repository.catalog();
+  }
+
   /**
    * Makes the primary archive its newest WAL. If that fails, prints the reason and returns false.
    */

@@ -11,6 +11,7 @@ import dev.regent.node.addon.backup.restore.RunningRestores;
 import dev.regent.node.cli.command.ExitStatus;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,19 +23,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.TypeConversionException;
 
 /** Restores data as of an earlier time. */
 @Command(
     name = "restore",
     description = {
       "Restores data as of an earlier time (point-in-time recovery).",
-      "With only --time or --latest, it restores the whole cluster: it restores a backup next to the live data, shows the last commit, and switches to the restored data after you confirm.",
-      "Regent chooses the backup, the timeline and the PostgreSQL version. The restore reaches the"
-          + " time or fails, and it never deletes a backup. regent backup list shows the times that"
-          + " can be restored."
+      "With only a target, such as --time or --lsn, it restores the whole cluster: it restores a backup next to the live data, shows the last commit, and switches to the restored data after you confirm.",
+      "Regent chooses the backup, the timeline and the PostgreSQL version. The restore reaches its target or fails, and it never deletes a backup. regent backup list shows the times that can be restored, and regent backup find shows the moment before a mistake."
     },
     mixinStandardHelpOptions = true,
     footer = {
@@ -44,16 +42,7 @@ import picocli.CommandLine.TypeConversionException;
       "Exit status: 0 restored, 1 failed."
     })
 public final class RestoreCommand extends RepositoryCommand {
-  @Option(
-      names = "--time",
-      paramLabel = "TIME",
-      description =
-          "Restore every commit up to this time. It needs a time zone, as in '2026-12-20"
-              + " 15:04:05+01'.")
-  private @Nullable String time;
-
-  @Option(names = "--latest", description = "Restore as far as the WAL archive reaches.")
-  private boolean latest;
+  @Mixin private RestoreTarget target = new RestoreTarget();
 
   @Option(
       names = "--ignore-database",
@@ -130,46 +119,46 @@ public final class RestoreCommand extends RepositoryCommand {
             .count();
     require(
         modes <= 1, "use only one of --database, --keep, --remove, --undo, --finish and --cancel");
-    require(time == null || !latest, "use only one of --time and --latest");
+    require(target.count() <= 1, "use only one of " + RestoreTarget.OPTIONS);
     require(
         ignoredDatabases.isEmpty() || modes == 0,
         "--ignore-database applies only to a restore of the whole cluster");
-    require(
-        !latest || !(remove || undo || finish || cancel),
-        "--remove, --undo, --finish and --cancel cannot be used with --latest");
     if (undo || finish || cancel) {
-      require(time == null, "--undo, --finish and --cancel cannot be used with --time");
+      require(
+          target.count() == 0,
+          "--undo, --finish and --cancel cannot be used with a target, such as --time");
       WholeCluster cluster = new WholeCluster(this, spec, json, yes);
       return undo ? cluster.undo(off) : finish ? cluster.finish() : cluster.cancel();
     }
     if (remove) {
+      require(
+          target.count() == 0 || target.isTime(),
+          "--remove accepts only the --time that --keep has printed");
       return remove();
     }
-    require(time != null || latest, "--time or --latest is required");
+    require(target.count() == 1, RestoreTarget.OPTIONS + " is required");
     if (database != null) {
-      return dump(target(), new Dump(database, tables));
+      return dump(target.parse(), new Dump(database, tables));
     }
     if (keep) {
-      return keep(target());
+      return keep(target.parse());
     }
-    return new WholeCluster(this, spec, json, yes).restore(this::target, ignoredDatabases);
+    return new WholeCluster(this, spec, json, yes).restore(target, ignoredDatabases);
   }
 
-  /** Parses {@code --time}. Returns empty without that option. */
-  private Optional<Instant> target() {
-    try {
-      return Optional.ofNullable(time).map(new TargetTime()::convert);
-    } catch (TypeConversionException e) {
-      throw new ParameterException(spec.commandLine(), "--time: " + e.getMessage(), e);
-    }
+  private RestorePlan planTarget(Repository repository, Optional<Instant> time)
+      throws IOException, InterruptedException {
+    return target.isPosition()
+        ? target.plan(repository, newestCatalog(repository), this::progress)
+        : plan(repository, time);
   }
 
-  private int dump(Optional<Instant> target, Dump dump) throws Exception {
+  private int dump(Optional<Instant> time, Dump dump) throws Exception {
     require(!json, "--json cannot be used with --database, because the output is the dump");
     Repository repository = repository();
     // System.out would hide a write error, such as a full disk.
     FileOutputStream out = new FileOutputStream(FileDescriptor.out);
-    Restored restored = dump.write(repository, plan(repository, target), out, this::progress);
+    Restored restored = dump.write(repository, planTarget(repository, time), out, this::progress);
     progress(restored.summary());
     return ExitStatus.OK;
   }
@@ -177,23 +166,21 @@ public final class RestoreCommand extends RepositoryCommand {
   private int keep(Optional<Instant> wanted) throws Exception {
     Repository repository = repository();
     RunningRestores copies = new RunningRestores(repository.settings());
-    RestorePlan ofLatest = wanted.isPresent() ? null : plan(repository, wanted);
-    Instant target = ofLatest == null ? wanted.orElseThrow() : ofLatest.time();
+    RestorePlan planned = wanted.isPresent() ? null : planTarget(repository, wanted);
+    Instant time = planned == null ? wanted.orElseThrow() : planned.time();
     RunningRestores.Connection copy =
         copies.keep(
             repository,
-            target,
-            () -> ofLatest == null ? plan(repository, wanted) : ofLatest,
+            time,
+            () -> planned == null ? plan(repository, wanted) : planned,
             this::progress);
     printJson(
         new Kept(
-            target.toString(),
-            copies.directory(target).toString(),
+            time.toString(),
+            copies.directory(time).toString(),
             copy.socketDirectory().toString(),
             copy.user()));
-    say(
-        "A read-only PostgreSQL as of %s is running on this member."
-            .formatted(Formats.time(target)));
+    say("A read-only PostgreSQL as of %s is running on this member.".formatted(Formats.time(time)));
     say(
         "Connect as the operating system user %s:\n  %s -h %s -U %s DATABASE"
             .formatted(
@@ -201,14 +188,14 @@ public final class RestoreCommand extends RepositoryCommand {
                 BackupSettings.quoted(copy.binaries().resolve("psql").toString()),
                 BackupSettings.quoted(copy.socketDirectory().toString()),
                 copy.user()));
-    say("Remove it with:\n  regent restore --time '%s' --remove".formatted(Formats.time(target)));
+    say("Remove it with:\n  regent restore --time '%s' --remove".formatted(Formats.time(time)));
     return ExitStatus.OK;
   }
 
   private int remove() throws Exception {
     RunningRestores copies = new RunningRestores(backupSettings());
     List<Path> chosen = new ArrayList<>(copies.all());
-    target().ifPresent(it -> chosen.retainAll(List.of(copies.directory(it))));
+    target.parse().ifPresent(it -> chosen.retainAll(List.of(copies.directory(it))));
 
     for (Path copy : chosen) {
       copies.remove(copy);

@@ -8,9 +8,13 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -26,6 +30,38 @@ final class TargetTime implements ITypeConverter<Instant> {
   /** Abbreviations such as CST are not accepted, because several zones share them. */
   private static final Pattern ZONE =
       Pattern.compile("Z|UTC|GMT|[+-]\\d\\d(:?\\d\\d)?|[A-Z]\\w+/[\\w/+-]+");
+
+  private static final Pattern AGO = Pattern.compile("(\\d{1,6}) ?(s|m|min|h|d)");
+
+  /** Parses an option whose value is a time, or how long ago that time is, such as {@code 2h}. */
+  static Optional<Instant> orAgo(CommandSpec spec, String option, @Nullable String text) {
+    if (text == null) {
+      return Optional.empty();
+    }
+    Matcher ago = AGO.matcher(text.strip());
+    if (ago.matches()) {
+      ChronoUnit unit =
+          switch (ago.group(2)) {
+            case "s" -> ChronoUnit.SECONDS;
+            case "h" -> ChronoUnit.HOURS;
+            case "d" -> ChronoUnit.DAYS;
+            default -> ChronoUnit.MINUTES;
+          };
+      return Optional.of(now().minus(Long.parseLong(ago.group(1)), unit));
+    }
+    try {
+      return Optional.of(new TargetTime().convert(text));
+    } catch (TypeConversionException e) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "%s: %s, or give a duration such as 30m, 2h or 1d".formatted(option, e.getMessage()),
+          e);
+    }
+  }
+
+  static Instant now() {
+    return Instant.now().truncatedTo(ChronoUnit.SECONDS);
+  }
 
   @Override
   public Instant convert(String text) {
@@ -52,6 +88,6 @@ final class TargetTime implements ITypeConverter<Instant> {
   private static TypeConversionException invalid(String text, String problem) {
     return new TypeConversionException(
         "'%s' %s: write it with an offset from UTC, such as '%s'"
-            .formatted(text, problem, Formats.time(Instant.now().truncatedTo(ChronoUnit.SECONDS))));
+            .formatted(text, problem, Formats.time(now())));
   }
 }

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Runs the forms of {@code regent restore} that change the cluster, and prints their results. */
@@ -39,32 +38,41 @@ record WholeCluster(RepositoryCommand command, CommandSpec spec, boolean json, b
 
   /**
    * Restores the cluster. On new machines, this method first tells the node to wait for a restore,
-   * and parses the time only afterwards. Otherwise a mistyped time would leave the node free to
+   * and parses the target only afterwards. Otherwise a mistyped target would leave the node free to
    * create an empty cluster.
    */
-  int restore(Supplier<Optional<Instant>> parsedTime, Set<String> ignoredDatabases)
+  int restore(RestoreTarget target, Set<String> ignoredDatabases)
       throws IOException, InterruptedException {
     BackupSettings settings = command.backupSettings();
     NewClusterRestore newCluster = new NewClusterRestore(settings, this);
     if (newCluster.applies()) {
       newCluster.begin();
-      Optional<Instant> time = parsedTime.get();
+      Optional<Instant> time = target.parse();
       Repository repository = Repository.of(settings);
       StagedRestore staged =
           newCluster.run(
               repository,
-              new RestoreRequest(
-                  time, () -> command.plan(repository.catalog(), time), ignoredDatabases));
+              target.isPosition()
+                  ? RestoreRequest.of(
+                      target.plan(repository, repository.catalog(), this::tell), ignoredDatabases)
+                  : new RestoreRequest(
+                      time, () -> command.plan(repository.catalog(), time), ignoredDatabases));
       return done(
           new Staged(staged, false),
           "Start all members. They create the cluster with the data as of %s."
               .formatted(staged.formattedTime()));
     }
-    Optional<Instant> time = parsedTime.get();
+    Optional<Instant> time = target.parse();
     Repository repository = Repository.of(settings);
     ClusterRestore.Result result =
         new ClusterRestore(repository, this)
-            .run(new RestoreRequest(time, () -> command.plan(repository, time), ignoredDatabases));
+            .run(
+                target.isPosition()
+                    ? RestoreRequest.of(
+                        target.plan(repository, command.newestCatalog(repository), this::tell),
+                        ignoredDatabases)
+                    : new RestoreRequest(
+                        time, () -> command.plan(repository, time), ignoredDatabases));
     int status =
         done(
             new Switched(

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.find.NameStore;
 import dev.regent.node.addon.backup.member.BackupProblems.Activity;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
@@ -177,6 +178,7 @@ public final class BackupExtension implements MemberExtension {
 
   @Override
   public List<Plan> backgroundJobs() {
+    Job names = new Job("storing the names of tables", new NameStore(settings)::update);
     Job apply = new Job("applying the backup settings", this::applySettings);
     Job read = new Job("reading the backup repository", this::readRepository);
     Job schedule = new Job("running the backup schedule", this::runSchedule);
@@ -186,6 +188,12 @@ public final class BackupExtension implements MemberExtension {
         ? List.of(onEveryMember)
         : List.of(
             onEveryMember,
+            new Plan(
+                "table-names",
+                names,
+                Duration.ofMinutes(1),
+                Duration.ofHours(1),
+                () -> settings.repository().isPresent()),
             new Plan("repository-watch", read, TICK, Duration.ofHours(1), this::takesBackups),
             // A large backup takes days. BackupReport reports an overdue one much earlier.
             new Plan("backup-schedule", schedule, TICK, Duration.ofDays(7), this::takesBackups));

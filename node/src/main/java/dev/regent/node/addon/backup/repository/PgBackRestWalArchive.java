@@ -81,7 +81,7 @@ final class PgBackRestWalArchive implements WalArchive {
    * decide which database system's archive to use. This machine may have no data directory of that
    * system, so a minimal control file is written to the scratch directory.
    */
-  private Path fetch(ArchivedSystem system, String name, Scratch scratch)
+  Path fetch(ArchivedSystem system, String name, Scratch scratch)
       throws IOException, InterruptedException {
     Files.createDirectory(scratch.path.resolve("global"));
     Files.write(

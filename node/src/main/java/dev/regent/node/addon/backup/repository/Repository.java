@@ -185,6 +185,12 @@ public final class Repository {
     return new Catalog(info, list(info), wal);
   }
 
+  /** Downloads a file of the archive into an unused scratch directory. */
+  public Path fetch(ArchivedSystem system, String name, Scratch scratch)
+      throws IOException, InterruptedException {
+    return wal.fetch(system, name, scratch);
+  }
+
   private Map<ArchivedSystem, WalFiles> list(Stanza info) throws IOException, InterruptedException {
     Map<ArchivedSystem, WalFiles> files = new HashMap<>();
     if (info.exists()) {
@@ -237,6 +243,17 @@ public final class Repository {
       locations.put(each.path("oid").asText(), Path.of(each.path("destination").asText()));
     }
     return locations;
+  }
+
+  /** Returns the OID of each database in a backup, by its name. */
+  public Map<String, String> databases(Backup backup) throws IOException, InterruptedException {
+    Map<String, String> oids = new HashMap<>();
+    info(
+        "--set=" + backup.label(),
+        it ->
+            it.path("database-ref")
+                .forEach(db -> oids.put(db.path("name").asText(), db.path("oid").asText())));
+    return oids;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -30,21 +32,52 @@ public record Dump(String database, List<String> tables) {
   public Restored write(
       Repository repository, RestorePlan plan, OutputStream out, Consumer<String> progress)
       throws IOException, InterruptedException {
-    Restore restore = new Restore(repository, progress);
+    Optional<OneDatabase> only = OneDatabase.of(repository, plan.backup(), database);
+    try {
+      Optional<Restored> restored = write(repository, plan, only, out, progress);
+      if (restored.isPresent()) {
+        return restored.get();
+      }
+      progress.accept(
+          "Another database had this name in the backup, so all databases are restored.");
+    } catch (BackupException e) {
+      if (only.isEmpty() || !Kind.INVALID_PAGES.matches(e)) {
+        throw e;
+      }
+      // This happens with full_page_writes off.
+      progress.accept(
+          "The WAL cannot be replayed without the other databases, so they are restored too.");
+    }
+    return write(repository, plan, Optional.empty(), out, progress).orElseThrow();
+  }
+
+  /** Returns empty, and writes nothing, if the restore has omitted the database. */
+  private Optional<Restored> write(
+      Repository repository,
+      RestorePlan plan,
+      Optional<OneDatabase> only,
+      OutputStream out,
+      Consumer<String> progress)
+      throws IOException, InterruptedException {
+    Restore restore = new Restore(repository, progress, only);
     try (Scratch scratch = new Scratch(repository.settings().folder())) {
       Restored restored = restore.run(plan, Destination.in(scratch.path));
-      for (UnusableDatabase unusable : restored.unusableDatabases()) {
-        if (unusable.name().equals(database)) {
-          throw new BackupException(unusable.describe());
-        }
-      }
       try (SideServer server =
           SideServer.startWithoutPreparedTransactions(
               restore.binaries(plan.backup()), restored.directory())) {
         server.awaitReady(() -> {});
-        copy(server.client(), plan.backup().system().major(), out);
+        SideClient client = server.client();
+        if (only.isPresent() && only.get().isReplaced(client)) {
+          return Optional.empty();
+        }
+        for (UnusableDatabase unusable : restored.unusableDatabases()) {
+          if (unusable.name().equals(database)) {
+            throw new BackupException(unusable.describe());
+          }
+        }
+        copy(client, plan.backup().system().major(), out);
       }
-      return restored;
+      return Optional.of(restored);
     }
   }
 

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -48,6 +49,7 @@ public final class Restore {
   private final PostgresSettings postgres;
   private final Repository repository;
   private final Consumer<String> progress;
+  private final Optional<OneDatabase> only;
 
   /**
    * Where a restore goes.
@@ -75,6 +77,11 @@ public final class Restore {
    * other threads.
    */
   public Restore(Repository repository, Consumer<String> progress) {
+    this(repository, progress, Optional.empty());
+  }
+
+  Restore(Repository repository, Consumer<String> progress, Optional<OneDatabase> only) {
+    this.only = only;
     this.postgres = repository.settings().node().postgres();
     this.repository = repository;
     this.progress = progress;
@@ -83,7 +90,10 @@ public final class Restore {
   /** Fails if PostgreSQL's programs or disk space are missing. Changes nothing. */
   void check(RestorePlan plan, Destination destination) throws IOException, InterruptedException {
     var unused = binaries(plan.backup());
-    destination.disks().require(plan.backup().bytes() + walSpace(plan) + RESERVE);
+    long omitted = only.map(OneDatabase::omittedBytes).orElse(0L);
+    destination
+        .disks()
+        .require(Math.max(0, plan.backup().bytes() - omitted) + walSpace(plan) + RESERVE);
   }
 
   /**
@@ -111,6 +121,15 @@ public final class Restore {
    */
   public Restored run(RestorePlan plan, Destination destination)
       throws IOException, InterruptedException {
+    progress.accept(
+        plan.lastCommit()
+            .map(
+                time ->
+                    "The last commit that will be restored is from %s."
+                        .formatted(Formats.time(time)))
+            .orElse(
+                "The restore will have no commit after backup %s."
+                    .formatted(plan.backup().label())));
     RestorePriority priority = new RestorePriority(repository.settings().folder());
     try (Scratch scratch = priority.beginRestore()) {
       priority.awaitEndOfTests(progress);
@@ -174,8 +193,12 @@ public final class Restore {
       Backup backup, Destination destination, Scratch scratch, Watchdog watchdog)
       throws IOException, InterruptedException {
     progress.accept(
-        "Restoring backup %s (PostgreSQL %d, %s)."
-            .formatted(backup.label(), backup.system().major(), Bytes.format(backup.bytes())));
+        "Restoring backup %s (PostgreSQL %d, %s)%s."
+            .formatted(
+                backup.label(),
+                backup.system().major(),
+                Bytes.format(backup.bytes()),
+                only.isPresent() ? " without the other databases" : ""));
     Files.createDirectories(destination.directory().resolveSibling(""));
     OwnerOnly.makeFolder(destination.directory());
     List<String> arguments =
@@ -193,6 +216,7 @@ public final class Restore {
                 // With any other recovery type, pgBackRest rejects a backup from which the newest
                 // timeline cannot be reached.
                 "--type=immediate"));
+    only.map(OneDatabase::options).ifPresent(arguments::addAll);
     if (!repository.settings().options().containsKey("process-max")) {
       arguments.add(
           "--process-max=" + Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 8));

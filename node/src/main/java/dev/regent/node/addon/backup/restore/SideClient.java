@@ -60,6 +60,20 @@ record SideClient(Path binaries, Path directory, String user) {
     return psql("-XAtqc", "set search_path = pg_catalog", "-c", query, database);
   }
 
+  /**
+   * Queries a shared catalog. An administrator may have dropped or closed any standard database.
+   */
+  List<String> queryAnyDatabase(String query) throws IOException, InterruptedException {
+    for (String database : List.of(HostAuthentication.MEMBERS_DATABASE, "postgres")) {
+      try {
+        return query(database, query);
+      } catch (BackupException e) {
+        // The error of the last attempt is reported.
+      }
+    }
+    return query("template1", query);
+  }
+
   /** Runs {@code psql}, and returns the lines of its output. */
   List<String> psql(String... arguments) throws IOException, InterruptedException {
     List<String> lines = new CopyOnWriteArrayList<>();

@@ -1,7 +1,6 @@
 package dev.regent.node.addon.backup.restore;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
-import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.protocol.text.PlainText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +29,7 @@ public record UnusableDatabase(String name, String reason) {
   /** Connects to every database of a running copy. */
   static List<UnusableDatabase> find(SideClient client) throws IOException, InterruptedException {
     List<UnusableDatabase> unusable = new ArrayList<>();
-    for (String row : databases(client)) {
+    for (String row : client.queryAnyDatabase(DATABASES)) {
       String hex = row.substring(0, row.indexOf('|'));
       String name = new String(HexFormat.of().parseHex(hex), StandardCharsets.UTF_8);
       if (row.endsWith("|t")) {
@@ -44,19 +43,6 @@ public record UnusableDatabase(String name, String reason) {
       }
     }
     return unusable;
-  }
-
-  /** An administrator may have dropped or closed any of the standard databases. */
-  private static List<String> databases(SideClient client)
-      throws IOException, InterruptedException {
-    for (String database : List.of(HostAuthentication.MEMBERS_DATABASE, "postgres")) {
-      try {
-        return client.query(database, DATABASES);
-      } catch (BackupException e) {
-        // The error of the last attempt is reported.
-      }
-    }
-    return client.query("template1", DATABASES);
   }
 
   /** Returns a message without a final period. */

@@ -156,7 +156,7 @@ public final class ClusterRestore {
     if (!dialog.confirm("Disconnect all clients and switch to the restored database?")) {
       throw new BackupException(
           ("not confirmed, so the cluster was not changed. The restored database is kept on this"
-                  + " member: repeat the command with --time '%s' --yes to switch to it, or run regent restore"
+                  + " member: run regent restore --time '%s' --yes to switch to it, or run regent restore"
                   + " --cancel to delete it")
               .formatted(staged.formattedTime()));
     }

@@ -23,6 +23,11 @@ public record RestoreRequest(
     RestorePlan plan() throws IOException, InterruptedException;
   }
 
+  /** Requests a restore that is already planned. The plan's time identifies it. */
+  public static RestoreRequest of(RestorePlan plan, Set<String> ignoredDatabases) {
+    return new RestoreRequest(Optional.of(plan.time()), () -> plan, ignoredDatabases);
+  }
+
   /** Whether an earlier command has done this restore. The latest time may have advanced since. */
   boolean isMetBy(StagedRestore staged) {
     return time.map(Instant::toString).equals(Optional.of(staged.time()));
@@ -37,8 +42,8 @@ public record RestoreRequest(
             .toList();
     if (!problems.isEmpty()) {
       throw new BackupException(
-          ("%s. The cluster was not changed. To continue without such a database, repeat the command"
-                  + " with --time '%s' --ignore-database NAME. To delete the restored copy, run"
+          ("%s. The cluster was not changed. To continue without such a database, run regent restore"
+                  + " --time '%s' --ignore-database NAME. To delete the restored copy, run"
                   + " regent restore --cancel")
               .formatted(String.join("; ", problems), staged.formattedTime()));
     }

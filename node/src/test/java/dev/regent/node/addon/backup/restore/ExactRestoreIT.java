@@ -57,6 +57,33 @@ class ExactRestoreIT {
   }
 
   @Test
+  void aDumpRestoresTheOtherDatabasesOnlyIfTheNameHasPassedToOneOfThem() throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+      one.commit("create database shop oid 70000");
+      one.commit("create database other oid 70001");
+      one.commit("shop", "create table sale as select 1 as id");
+      one.commit("other", "create table sale as select 2 as id");
+      one.backUp();
+      Instant changed = one.commit("other", "insert into sale values (3)");
+      one.commit("alter database shop rename to former");
+      Instant swapped = one.commit("alter database other rename to shop");
+      one.archiveNow();
+      RestorePlan plan = one.repository.catalog().plan(changed);
+
+      Path data =
+          new Restore(
+                  one.repository, line -> {}, OneDatabase.of(one.repository, plan.backup(), "shop"))
+              .run(plan, Destination.in(folder.resolve("copy")))
+              .directory();
+      assertThat(Files.readAllBytes(data.resolve("base/70001/1255"))).containsOnly(0);
+      assertThat(Files.readAllBytes(data.resolve("base/70000/1255"))).contains(1);
+      assertThat(one.numbers(changed, "shop")).containsExactly("1");
+      assertThat(one.numbers(changed, "postgres")).isEmpty();
+      assertThat(one.numbers(swapped, "shop")).containsExactly("2", "3");
+    }
+  }
+
+  @Test
   void aDatabaseThatWasJustMovedLeavesNoDirectoryBehind() throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
       one.commit(

@@ -1,0 +1,224 @@
+package dev.regent.node.addon.backup.find;
+
+import dev.regent.node.addon.backup.catalog.WalRange;
+import dev.regent.node.addon.backup.find.DumpLine.RelationFile;
+import dev.regent.node.addon.backup.find.Event.Kind;
+import dev.regent.node.addon.backup.find.Names.Entry;
+import dev.regent.node.addon.backup.find.OpenTransactions.Work;
+import dev.regent.protocol.values.Lsn;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+
+/** Turns the records of one range of WAL into the changes that destroyed data. */
+final class Mistakes implements WalDump.Visitor {
+  static final List<String> MANAGERS =
+      List.of("Heap", "Heap2", "Transaction", "Storage", "Database", "XLOG");
+
+  /**
+   * How a commit lists a dropped relation: the kind of its statistics, the database and the OID.
+   */
+  private static final String DROPPED_RELATION = "2/";
+
+  private final WalRange range;
+  private final Names names;
+  private final Findings findings;
+  private final CatalogChanges catalogs;
+  private final DatabaseDrops databases = new DatabaseDrops();
+  private final OpenTransactions open = new OpenTransactions();
+
+  /** Reports the commits within the range. Earlier records only supply names and counts. */
+  Mistakes(WalRange range, Names names, Findings findings) {
+    this.range = range;
+    this.names = names;
+    this.findings = findings;
+    this.catalogs = new CatalogChanges(names, range.system().major());
+  }
+
+  /** Whether all counts include every row in the WAL that was read. */
+  boolean isExact() {
+    return !open.hasForgotten();
+  }
+
+  @Override
+  public void visit(DumpLine line, Batches files) throws IOException {
+    databases.read(line);
+    if (line.isOf("Transaction ")) {
+      if (line.isCommit()) {
+        commit(line);
+      } else if (line.isAbort()) {
+        var unused = open.end(line);
+      }
+    } else if (line.isRestorePoint()) {
+      TargetLookup.restorePoint(line, files)
+          .filter(it -> isInRange(line))
+          .ifPresent(findings::addRestorePoint);
+    } else if (line.isOf("Storage ")) {
+      // The path of another fork has a suffix, such as _init.
+      if (line.does("CREATE ") && line.argument().matches(".*/\\d+")) {
+        open.of(line.transaction(), DumpLine.file(line.argument())).isCreated = true;
+      }
+    } else if (line.hasBlock()) {
+      RelationFile file = line.file();
+      if (file.database() != NameStore.SHARED && !findings.wantsDatabase(file.database())) {
+        return;
+      }
+      catalogs.read(line, file, files);
+      if (line.isOf("Heap ") && !CatalogRow.isBuiltIn(file.number())) {
+        if (line.does("DELETE")) {
+          open.of(line.transaction(), file).deleted++;
+        } else if (line.does("UPDATE") || line.does("HOT_UPDATE")) {
+          open.of(line.transaction(), file).updated++;
+        }
+      }
+    }
+  }
+
+  private boolean isInRange(DumpLine line) {
+    return !range.from().isAfter(line.position()) && range.until().isAfter(line.position());
+  }
+
+  private void commit(DumpLine line) {
+    Map<RelationFile, Work> work = open.end(line);
+    Optional<DatabaseDrops.Drop> drop = databases.end(line.transaction());
+    if (!isInRange(line)) {
+      return;
+    }
+    drop.filter(it -> findings.wantsDatabase(it.database()))
+        .ifPresent(it -> add(line, Kind.DROP_DATABASE, it.database(), List.of(), 0, it.position()));
+    if (!work.isEmpty()) {
+      countRows(line, Kind.DELETE, work, it -> it.deleted);
+      countRows(line, Kind.UPDATE, work, it -> it.updated);
+    }
+    if (line.text().indexOf(';', line.description()) >= 0) {
+      removedTables(line, work);
+    }
+  }
+
+  /** The rows of one table, or of the partitions of one table. */
+  private record Count(int relation, long rows) {}
+
+  private void countRows(
+      DumpLine line, Kind kind, Map<RelationFile, Work> work, ToLongFunction<Work> rows) {
+    Map<RelationFile, Count> counts = new HashMap<>();
+    work.forEach(
+        (file, done) -> {
+          int database = file.database();
+          if (rows.applyAsLong(done) == 0 || !findings.wants(database, file.number())) {
+            return;
+          }
+          int table =
+              names
+                  .get(database, file.number())
+                  .flatMap(it -> findings.listedAs(database, it))
+                  .map(it -> it.oid)
+                  .orElse(file.number());
+          counts.merge(
+              new RelationFile(database, table),
+              new Count(file.number(), rows.applyAsLong(done)),
+              (one, other) -> new Count(table, one.rows() + other.rows()));
+        });
+    counts.forEach(
+        (table, count) -> {
+          if (findings.admits(kind, count.rows())) {
+            add(
+                line,
+                kind,
+                table.database(),
+                List.of(count.relation()),
+                count.rows(),
+                line.position());
+          }
+        });
+  }
+
+  /**
+   * A commit lists the relations that it dropped, and the files that it deleted. A table that lost
+   * its file without being dropped was truncated or rewritten. Temporary tables list no files.
+   */
+  private void removedTables(DumpLine line, Map<RelationFile, Work> work) {
+    Set<RelationFile> dropped = new LinkedHashSet<>();
+    List<RelationFile> unknownDrops = new ArrayList<>();
+    line.forEachItem(
+        "; dropped stats:",
+        item -> {
+          if (item.startsWith(DROPPED_RELATION) && !isCreated(work, DumpLine.file(item))) {
+            RelationFile oid = DumpLine.file(item);
+            Optional<Entry> known = names.get(oid.database(), oid.number());
+            if (known.isEmpty()) {
+              unknownDrops.add(oid);
+            } else if (known.get().oid == oid.number()) {
+              dropped.add(oid);
+            }
+          }
+        });
+    Set<RelationFile> emptied = new LinkedHashSet<>();
+    line.forEachItem(
+        "; rels:",
+        path -> {
+          RelationFile file = DumpLine.file(path);
+          if (isCreated(work, file) || CatalogRow.isBuiltIn(file.number())) {
+            return;
+          }
+          Optional<Entry> known = names.get(file.database(), file.number());
+          if (known.isEmpty() && !unknownDrops.isEmpty()) {
+            dropped.addAll(unknownDrops);
+          } else if (known.filter(Entry::isMaterializedView).isEmpty()) {
+            emptied.add(known.map(it -> new RelationFile(file.database(), it.oid)).orElse(file));
+          }
+        });
+    emptied.removeAll(dropped);
+    list(line, Kind.DROP_TABLE, dropped);
+    list(line, Kind.TRUNCATE_OR_REWRITE, emptied);
+  }
+
+  private static boolean isCreated(Map<RelationFile, Work> work, RelationFile file) {
+    Work done = work.get(file);
+    return done != null && done.isCreated;
+  }
+
+  /** Reports the wanted tables, except for partitions whose parent is reported too. */
+  private void list(DumpLine line, Kind kind, Set<RelationFile> relations) {
+    List<RelationFile> wanted =
+        relations.stream().filter(it -> findings.wants(it.database(), it.number())).toList();
+    Set<RelationFile> all = Set.copyOf(wanted);
+    List<Integer> tables =
+        wanted.stream()
+            .filter(it -> !hasAncestorIn(all, it))
+            .map(RelationFile::number)
+            .sorted(Integer::compareUnsigned)
+            .toList();
+    if (!tables.isEmpty()) {
+      add(line, kind, wanted.getFirst().database(), tables, 0, line.position());
+    }
+  }
+
+  private boolean hasAncestorIn(Set<RelationFile> tables, RelationFile table) {
+    int database = table.database();
+    return names.get(database, table.number()).stream()
+        .flatMap(it -> names.lineage(database, it).stream().skip(1))
+        .anyMatch(
+            it -> it.oid != table.number() && tables.contains(new RelationFile(database, it.oid)));
+  }
+
+  private void add(
+      DumpLine commit, Kind kind, int database, List<Integer> tables, long rows, Lsn position) {
+    List<Integer> first = tables.stream().limit(Findings.MAX_NAMES).toList();
+    findings.add(
+        new Change(
+            kind,
+            commit.time(),
+            commit.endedTransaction(),
+            database,
+            first,
+            tables.size() - first.size(),
+            rows,
+            position));
+  }
+}

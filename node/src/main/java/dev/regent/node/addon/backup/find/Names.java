@@ -1,0 +1,168 @@
+package dev.regent.node.addon.backup.find;
+
+import dev.regent.node.runtime.BoundedMap;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The tables and databases that a search knows. OIDs and file numbers come from one counter, so a
+ * relation is looked up by either. Not thread-safe.
+ */
+final class Names {
+  /** The most OIDs and file numbers that are known at a time. Others are shown as numbers. */
+  private static final int MAX_NUMBERS = 60_000;
+
+  private static final int MAX_FORMER_NAMES = 8;
+  private static final int MAX_DEPTH = 16;
+
+  private final BoundedMap<Long, Entry> entries = new BoundedMap<>(MAX_NUMBERS);
+  private final Set<Integer> loaded = new HashSet<>();
+  private final Source source;
+
+  /** Supplies what is known about a database before the WAL is read. */
+  interface Source {
+    /**
+     * Passes on the rows of a database's catalogs.
+     *
+     * @param current receives the rows that a running server has confirmed, after all others
+     */
+    void read(int database, Names names, Consumer<CatalogRow> past, Consumer<CatalogRow> current);
+  }
+
+  /** A relation, a schema or a database. */
+  static final class Entry {
+    final int oid;
+    private List<String> names = List.of();
+    private char kind = '-';
+    private int schema;
+    private int parent;
+
+    /** Whether the name and the parent are the present ones, which older rows must not replace. */
+    private boolean isCurrent;
+
+    private Entry(int oid) {
+      this.oid = oid;
+    }
+
+    /** Whether this is a user's table, partitioned table or materialized view. */
+    boolean isTable() {
+      return "rpm".indexOf(kind) >= 0 && !CatalogRow.isBuiltIn(oid);
+    }
+
+    boolean isMaterializedView() {
+      return kind == 'm';
+    }
+
+    String name() {
+      return names.getFirst();
+    }
+  }
+
+  Names(Source source) {
+    this.source = source;
+  }
+
+  /** Returns the relation with this OID or file number, or the schema or database with this OID. */
+  Optional<Entry> get(int database, int number) {
+    load(database);
+    return Optional.ofNullable(entries.get(key(database, number)));
+  }
+
+  private void load(int database) {
+    if (loaded.add(database)) {
+      source.read(database, this, row -> add(database, row), row -> add(database, row, true));
+    }
+  }
+
+  /** Adds a row from the past. */
+  void add(int database, CatalogRow row) {
+    load(database);
+    add(database, row, false);
+  }
+
+  private void add(int database, CatalogRow row, boolean isCurrent) {
+    Entry known = entries.get(key(database, row.oid()));
+    if (row.catalog() == CatalogRow.PARENTS) {
+      if (known != null && (isCurrent || !known.isCurrent)) {
+        known.parent = row.owner();
+      }
+      return;
+    }
+    Entry entry = known != null && known.oid == row.oid() ? known : new Entry(row.oid());
+    boolean replaces = isCurrent || !entry.isCurrent;
+    Stream<String> name = Stream.of(row.name());
+    entry.names =
+        (replaces
+                ? Stream.concat(name, entry.names.stream())
+                : Stream.concat(entry.names.stream(), name))
+            .distinct()
+            .limit(MAX_FORMER_NAMES)
+            .toList();
+    if (replaces) {
+      entry.kind = row.kind();
+      entry.schema = row.owner();
+      entry.parent = isCurrent ? 0 : entry.parent;
+      entry.isCurrent = isCurrent;
+    }
+    entries.putLast(key(database, row.oid()), entry);
+    if (row.file() != 0) {
+      entries.putLast(key(database, row.file()), entry);
+    }
+  }
+
+  /** Combines two numbers. The multiplication keeps their hash codes apart. */
+  private static long key(int database, int number) {
+    return (database * 0x9E3779B9L) << 32 | Integer.toUnsignedLong(number);
+  }
+
+  /** Returns the OID of the catalog that has this file; for a user's relation, its own OID. */
+  int oidOfFile(int database, int file) {
+    return CatalogRow.isBuiltIn(file) ? file : get(database, file).map(it -> it.oid).orElse(file);
+  }
+
+  /** Returns a table and its known ancestors, beginning with the table. */
+  List<Entry> lineage(int database, Entry table) {
+    List<Entry> lineage = new ArrayList<>(List.of(table));
+    while (lineage.size() < MAX_DEPTH && lineage.getLast().parent != 0) {
+      Optional<Entry> parent = get(database, lineage.getLast().parent);
+      if (parent.isEmpty()) {
+        break;
+      }
+      lineage.add(parent.get());
+    }
+    return lineage;
+  }
+
+  /** Whether the table has or had this name, with or without its schema. */
+  boolean isNamed(int database, Entry table, String wanted) {
+    List<String> schemas =
+        get(database, table.schema).map(it -> it.names).orElse(List.of("public"));
+    return table.names.contains(wanted)
+        || table.names.stream()
+            .anyMatch(name -> schemas.stream().anyMatch(it -> wanted.equals(it + "." + name)));
+  }
+
+  /** Returns the table's name, with its schema unless that is {@code public}. */
+  String qualified(int database, Entry table) {
+    return get(database, table.schema)
+            .map(Entry::name)
+            .filter(schema -> !schema.equals("public"))
+            .map(schema -> schema + ".")
+            .orElse("")
+        + table.name();
+  }
+
+  Optional<String> database(int oid) {
+    return get(NameStore.SHARED, oid).map(Entry::name);
+  }
+
+  /** Whether the database has or had this name, or its name is unknown. */
+  boolean mayBeDatabase(int oid, String wanted) {
+    return get(NameStore.SHARED, oid).map(it -> it.names.contains(wanted)).orElse(true);
+  }
+}
