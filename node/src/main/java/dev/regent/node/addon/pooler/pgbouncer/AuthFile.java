@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -56,11 +56,11 @@ final class AuthFile {
    *
    * @return whether there is such a PgBouncer
    */
-  boolean takeOver(boolean followsRoles, EffectiveSettings effective) throws IOException {
+  boolean takeOver(boolean followsRoles, OperatorSettings operator) throws IOException {
     Map<String, String> known = new HashMap<>();
     try (Console console = Console.open(settings.socket(), TIMEOUT)) {
       // Older versions of Regent have removed names. An entry would disable a user's auth_query.
-      if (!effective.mayQueryUsers()) {
+      if (!operator.mayQueryUsers()) {
         console.show("USERS", TIMEOUT).forEach(row -> known.put(row.getOrDefault("name", ""), ""));
       }
     } catch (IOException e) {
@@ -89,13 +89,9 @@ final class AuthFile {
     entries = known;
   }
 
-  /**
-   * Returns the text of the file.
-   *
-   * @param needsNoRole whether the operator's settings give a use to this name if it is not a role
-   */
-  String render(
-      Map<String, String> files, EffectiveSettings effective, Predicate<String> needsNoRole) {
+  /** Returns the text of the file. */
+  String render(Map<String, String> files, EffectiveSettings effective, OperatorSettings operator) {
+    Set<String> serverUsers = operator.serverUsers();
     Roles known = roles.current();
     Map<String, String> next = new TreeMap<>();
     known
@@ -111,8 +107,14 @@ final class AuthFile {
           Optional<Roles.Role> role = known.get(name);
           boolean applies =
               role.isPresent()
-                  ? applies(name, role.get(), password, effective)
-                  : !known.isComplete() || needsNoRole.test(name);
+                  ? applies(
+                      name,
+                      role.get(),
+                      password,
+                      effective.usesVerifiers() && !serverUsers.contains(name))
+                  : !known.isComplete()
+                      || effective.isConsoleUser(name)
+                      || operator.hasOtherLogins();
           if (applies && !name.equals(POOLER)) {
             // An empty entry would admit an empty password. Methods such as trust need only a name.
             next.put(name, password.isEmpty() ? next.getOrDefault(name, locked(name)) : password);
@@ -132,9 +134,8 @@ final class AuthFile {
    * Whether a role's password file is used. The verifier is preferred, because with a plain
    * password PgBouncer's only thread computes as many SCRAM iterations as the role has chosen.
    */
-  private boolean applies(
-      String name, Roles.Role role, String password, EffectiveSettings effective) {
-    if (!role.isAllowed() || (effective.usesVerifiers() && !role.verifier().isEmpty())) {
+  private boolean applies(String name, Roles.Role role, String password, boolean prefersVerifier) {
+    if (!role.isAllowed() || (prefersVerifier && !role.verifier().isEmpty())) {
       return false;
     }
     return ScramVerifier.isVerifier(password)

@@ -87,12 +87,6 @@ record EffectiveSettings(Map<String, String> values) {
     return get("auth_type").matches("(?i)scram-sha-256|md5");
   }
 
-  /** Whether the operator lets PgBouncer query the passwords of users that are not in its file. */
-  boolean mayQueryUsers() {
-    return values.containsKey("auth_user")
-        || values.values().stream().anyMatch(options -> options.contains("auth_user"));
-  }
-
   /** Whether the operator admits this name to the admin console. */
   boolean isConsoleUser(String name) {
     return Stream.of("admin_users", "stats_users")

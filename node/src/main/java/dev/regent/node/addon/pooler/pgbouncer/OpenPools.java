@@ -134,16 +134,16 @@ final class OpenPools {
     if (last != null && last.role().equals(role) && last.password().equals(password)) {
       return;
     }
-    if (!logins.effective().usesVerifiers() || role.verifier().isEmpty()) {
+    if (role.verifier().isEmpty()) {
       logins
           .isRejectedByPrimary(pool.role(), pool.database())
           .ifPresent(isRejected -> tests.put(pool.role(), new Test(role, password, isRejected)));
-    } else if (loaded.equals(role.verifier())) {
+    } else if (!ScramVerifier.fits(role.verifier(), password)) {
+      tests.put(pool.role(), new Test(role, password, true));
+    } else if (loaded.equals(role.verifier()) || loaded.equals(password)) {
       // PgBouncer logs in to the server with the keys of the latest client login. Without this
       // login, clients that stay connected across a password change would get no new connection.
-      if (ScramVerifier.fits(role.verifier(), password)) {
-        logins.logInToPooler(pool.role(), pool.alias());
-      }
+      logins.logInToPooler(pool.role(), pool.alias());
       tests.put(pool.role(), new Test(role, password, false));
     }
   }

@@ -35,6 +35,8 @@ record OperatorSettings(
   private static final Pattern HEADING = Pattern.compile("\\[\\s*([^\\]]*?)\\s*].*");
   private static final Pattern INCLUDE = Pattern.compile("%include\\s+(.+)");
 
+  private static final Pattern SERVER_USER = Pattern.compile("\\b(?:auth_)?user *= *'?([^\\s']+)");
+
   /** The same limit as PgBouncer's. */
   private static final int MAX_INCLUDE_DEPTH = 10;
 
@@ -86,6 +88,23 @@ record OperatorSettings(
             .flatMap(Optional::stream)
             .anyMatch(it -> !it.followsPrimary())
         || databases.stream().anyMatch(PoolEntry::hasFixedUser);
+  }
+
+  /** Whether PgBouncer may query the passwords of users that are not in its file. */
+  boolean mayQueryUsers() {
+    return text().contains("auth_user");
+  }
+
+  /** Returns the roles as which PgBouncer logs in without a client's keys, so with a password. */
+  Set<String> serverUsers() {
+    return SERVER_USER.matcher(text()).results().map(it -> it.group(1)).collect(Collectors.toSet());
+  }
+
+  /** Returns the lines of all sections, without comments. */
+  private String text() {
+    return Stream.concat((main + otherSections).lines(), databases.stream().map(PoolEntry::options))
+        .filter(line -> !line.startsWith(";") && !line.startsWith("#"))
+        .collect(Collectors.joining("\n"));
   }
 
   private static final class Reader {

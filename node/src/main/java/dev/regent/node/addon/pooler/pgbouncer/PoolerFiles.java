@@ -75,7 +75,7 @@ final class PoolerFiles {
   boolean takeOver() throws IOException {
     EffectiveSettings wanted = EffectiveSettings.of(configuration(operator, overridesResetQuery));
     tracksFloatDigits &= wanted.asRunning(settings).trackedParameters().contains(FLOAT_DIGITS);
-    return users.takeOver(followsRoles(), wanted);
+    return users.takeOver(followsRoles(), operator);
   }
 
   /** Whether the pooler has the password with which it reads the primary's roles. */
@@ -241,11 +241,7 @@ final class PoolerFiles {
     if (isEdited) {
       users.keepEditedNames();
     }
-    String userList =
-        users.render(
-            readPasswords().byRole(),
-            next,
-            name -> next.isConsoleUser(name) || operator.hasOtherLogins());
+    String userList = users.render(readPasswords().byRole(), next, operator);
     List<String> state =
         List.of(
             configuration,

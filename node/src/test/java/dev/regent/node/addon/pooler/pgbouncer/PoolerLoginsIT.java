@@ -229,8 +229,9 @@ class PoolerLoginsIT {
   }
 
   @Test
-  void aClientStaysConnectedWhenThePasswordAndItsFileChange() throws Exception {
-    create("shop", "", true);
+  void aClientStaysConnectedIfItsNewPasswordIsInAFile() throws Exception {
+    // Without a file at first, the pooler's only login is the one with the new password.
+    create("shop", "", false);
     startPooler();
     String url = "jdbc:postgresql://127.0.0.1:%d/%s".formatted(settings.port(), DATABASE);
     try (Connection client = DriverManager.getConnection(url, "shop", "first");
@@ -245,6 +246,23 @@ class PoolerLoginsIT {
 
       assertThat(statement.execute("select 1")).isTrue();
     }
+  }
+
+  @Test
+  void filesStillServeAFixedRoleAndUsersThatExistOnlyInPgBouncer() throws Exception {
+    create("shared", "", true);
+    writeFile("guest", "first");
+    writeFile("monitor", "first");
+    Files.writeString(
+        folder.resolve("pgbouncer.ini"),
+        "stats_users = monitor\n[databases]\nfixed = dbname=postgres user=shared\n");
+    startPooler();
+
+    assertThat(ScramLogin.succeeds(settings.port(), "fixed", "guest", "first")).isTrue();
+    assertThat(ScramLogin.succeeds(settings.port(), "pgbouncer", "monitor", "first")).isTrue();
+    assertThat(viaPooler("shared")).containsExactly("first");
+    sql("alter role shared password 'second'");
+    awaitPooler("shared", List.of("second"));
   }
 
   @Test
