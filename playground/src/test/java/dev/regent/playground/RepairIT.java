@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.playground.cluster.Member;
+import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import java.nio.file.Files;
@@ -125,7 +126,17 @@ final class RepairIT {
     Files.delete(
         cluster.file(primary, "data/global/2671")); // Every login reads this index of pg_database.
 
-    cluster.processes().start();
+    cluster.member("arbiter").start();
+    primary.start();
+    cluster.await(
+        "the old primary waits for its standby, without a limit",
+        now ->
+            now.row(primary.name())
+                .flatMap(MemberRow::waitingFor)
+                .filter(
+                    it -> it.text().endsWith("its own logins fail") && it.leftMillis().isEmpty())
+                .isPresent());
+    standby.start();
 
     cluster.await(
         "the old primary is cloned",

@@ -1,13 +1,19 @@
 package dev.regent.core.decision;
 
 import dev.regent.core.decision.state.DecisionContext;
+import dev.regent.core.decision.state.Event;
 import dev.regent.core.decision.state.Phase.Primary;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.ServerFault;
 import dev.regent.core.decision.state.ServerFault.Verdict;
 import dev.regent.core.values.Health.Extent;
+import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.ClusterState;
+import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * S20: a member whose PostgreSQL rejects all logins never makes another member unelectable. No
@@ -16,10 +22,34 @@ import java.time.Duration;
 public final class FailingLoginsPolicy {
   private FailingLoginsPolicy() {}
 
-  /** Whether this member must leave the election to another one, however long that takes. */
+  /**
+   * Whether this member must leave the election to another one, however long that takes. It need
+   * not if all members that could be elected have the same fault.
+   */
   public static boolean preventsElection(ClusterState state, DecisionContext context) {
-    boolean isAlone = state.primary().equals(context.me()) && state.inSync().isEmpty();
-    return fault(context).affects(Extent.SERVER) && !isAlone;
+    ServerFault fault = fault(context);
+    return fault.affects(Extent.SERVER)
+        && rivals(state, context).stream()
+            .anyMatch(it -> fault.verdictOf(it) != Verdict.SAME_DAMAGE);
+  }
+
+  /** Asks the others about their logins after each probe, while the cluster has no primary. */
+  static void compare(Event event, DecisionContext context) {
+    Optional<ClusterState> vacant = context.facts().clusterState().filter(it -> !context.hears(it));
+    if (event instanceof Event.Probed
+        && vacant.isPresent()
+        && preventsElection(vacant.get(), context)) {
+      context.ask(
+          rivals(vacant.get(), context), new Request.ReportStatus(fault(context).suspect()));
+    }
+  }
+
+  /** The other members that could be elected. */
+  private static Set<MemberId> rivals(ClusterState state, DecisionContext context) {
+    Set<MemberId> rivals = new HashSet<>(state.inSync().members());
+    rivals.add(state.primary());
+    rivals.remove(context.me());
+    return rivals;
   }
 
   /**

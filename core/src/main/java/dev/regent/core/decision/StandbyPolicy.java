@@ -203,6 +203,7 @@ public final class StandbyPolicy {
   private static Standby update(Standby before, Event event, DecisionContext context) {
     Standby phase = record(before, event, context);
     FullDiskPolicy.askToLeaveInSyncSet(phase, event, context);
+    FailingLoginsPolicy.compare(event, context);
     if (context.facts().health().fault().hasLostRows() && context.facts().data().readers()) {
       context.emit(new Effect.AdmitReaders(false)); // S20
     }

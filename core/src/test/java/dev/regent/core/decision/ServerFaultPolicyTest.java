@@ -149,6 +149,18 @@ class ServerFaultPolicyTest {
     assertThat(paused.phase(Phase.Primary.class).update()).isEmpty();
   }
 
+  /** Clients may still be able to use other databases, and no intact member needs protection. */
+  @Test
+  void s20AFaultOfTheLoginsOnAllMembersPreventsNoElection() {
+    TestNode node =
+        TestNode.restarted(Fixtures.pair(MASTER), REDUNDANT).later(TIMEOUT).on(NO_LOGINS);
+    assertThat(node.asked())
+        .contains(TestNode.asked(new Request.ReportStatus(Optional.of(Suspect.SERVER)), SLAVE));
+    assertThat(node.answered(SLAVE, reported(standby())).phase()).isInstanceOf(Phase.Standby.class);
+    assertThat(node.answered(SLAVE, reported(standby().on(NO_LOGINS))).phase())
+        .isInstanceOf(Phase.Candidate.class);
+  }
+
   @Test
   void s20AStandbyThatRejectsLoginsRestartsInsteadOfRequestingVotes() {
     TestNode node = standby().on(NO_LOGINS, new Event.GossipObserved(Set.of(MASTER)));
