@@ -104,5 +104,7 @@ configs:
         authentication:
           superuser: {username: postgres, password: peers}
           replication: {username: replicator, password: peers}
+        # Like Regent's, a clone does not wait for a spread checkpoint.
+        basebackup: {checkpoint: fast}
         parameters: {unix_socket_directories: /tmp}
         pg_hba: ['local all all trust', 'host all all all scram-sha-256', 'host replication replicator all scram-sha-256']

@@ -92,6 +92,8 @@ area_random-machines() {
 
 area_random-power-cuts() { test_classes random-power-cuts "-Doperations.seeds=$seed" "-Doperations.seconds=$((minutes * 60))" "$@"; }
 
+area_random-rejoins() { test_classes random-rejoins "-Doperations.seeds=$seed" "-Doperations.seconds=$((minutes * 60))" "$@"; }
+
 # A damage takes about 12 seconds, and a seed of the restores about 100.
 area_random-faults() {
   test_classes random-faults "-Ddamage.seed=$seed" "-Ddamage.count=$((minutes * 2))" "-Dadministrator.seed=$seed" \

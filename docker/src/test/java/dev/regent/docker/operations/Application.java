@@ -63,6 +63,12 @@ final class Application implements AutoCloseable {
     repeat(READ_PORT, RETRY, this::report);
   }
 
+  /** Adds about 1 MB of WAL per second. */
+  void startWritingWal() {
+    String message = "select pg_logical_emit_message(true, '', repeat('x', 128 << 10))";
+    repeat(PROXY_PORT, PACE, client -> client.answer(message).isPresent());
+  }
+
   String password() {
     return password;
   }

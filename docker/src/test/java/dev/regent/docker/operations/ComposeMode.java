@@ -13,11 +13,11 @@ import java.util.function.Consumer;
 
 /** Runs the operations on the containers of {@code docker-compose.yml}. */
 final class ComposeMode implements Mode<Operation> {
-  private final Deployment deployment;
+  final Deployment deployment;
   private final Optional<Release> release;
   private final boolean hasPowerCuts;
 
-  private ComposeMode(ContainerCluster cluster, Optional<Release> release, boolean hasPowerCuts) {
+  ComposeMode(ContainerCluster cluster, Optional<Release> release, boolean hasPowerCuts) {
     this.deployment = new Deployment(cluster);
     this.release = release;
     this.hasPowerCuts = hasPowerCuts;
@@ -35,7 +35,7 @@ final class ComposeMode implements Mode<Operation> {
 
   @Override
   public void start(Consumer<String> journal) {
-    deployment.start(release, hasPowerCuts);
+    deployment.start(release, hasPowerCuts, release.isPresent() ? "" : Deployment.BACKUPS);
     Operator first = new Operator(deployment, new Step<>(Operation.INSPECT, 0, false), journal);
     if (release.isEmpty()) {
       Backups.awaitFirstBackup(first);

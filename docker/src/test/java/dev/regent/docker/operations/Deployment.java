@@ -80,7 +80,7 @@ final class Deployment implements AutoCloseable {
     this.cluster = cluster;
   }
 
-  void start(Optional<Release> release, boolean hasPowerCuts) {
+  void start(Optional<Release> release, boolean hasPowerCuts, String moreSettings) {
     release.ifPresent(Release::build);
     runsFormerRelease = release.isPresent();
     if (hasPowerCuts) {
@@ -89,7 +89,7 @@ final class Deployment implements AutoCloseable {
       cluster.emptyForOperations();
     }
     cluster.useImage(release.map(Release::image).orElse(cluster.image()));
-    ConfigurationFile.add(SETTINGS + (runsFormerRelease ? "" : BACKUPS));
+    ConfigurationFile.add(SETTINGS + moreSettings);
     ConfigurationFile.writePooler("");
     cluster.compose("--profile=pooler", "--profile=proxy", "up", "--wait");
     sql(cluster.primary(), Application.TABLES, "create extension amcheck", Subscriber.PUBLICATION);
