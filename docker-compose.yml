@@ -285,7 +285,7 @@ services:
         while :; do
           for file in "$$from"/*; do
             role=$${file##*/}
-            case $$role in superuser | replicator | rewind | *-passphrase | *-key | *-secret | *-token) continue ;; esac
+            case $$role in superuser | replicator | rewind | *-passphrase | *-key | *-secret | *-token | *-known-hosts) continue ;; esac
             [ ! -f "$$file" ] || cmp -s "$$file" "./$$role" || { cat "$$file" >.new && mv .new "./$$role"; }
           done
           for role in *; do [ -f "$$from/$$role" ] || rm -f "./$$role"; done

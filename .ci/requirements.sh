@@ -135,6 +135,30 @@ require_seaweedfs() {
   conda_packages target/tools/seaweedfs seaweedfs=4.18 && PATH=$PWD/target/tools/seaweedfs/bin:$PATH
 }
 
+# Unlike an installation, this starts no SSH server. Debian 12's sshd is a single program, which also runs on Debian 13.
+# With nss_wrapper, the tests define the server's user in their own files, and need no account on this machine.
+require_openssh() {
+  local root=$PWD/target/tools/openssh libraries
+  if ! [ -x "$root/wrappers/test-sshd" ]; then
+    SUITE=bookworm unpack deb "$root" openssh-server openssh-client libwrap0 libnsl2 libnss-wrapper || return
+    libraries=$(echo "$root"/usr/lib/*-linux-gnu)
+    install -D "$root/usr/bin/ssh-keygen" "$root/wrappers/ssh-keygen"
+    printf '#!/bin/sh\nLD_LIBRARY_PATH="%s" LD_PRELOAD=libnss_wrapper.so exec "%s" "$@"\n' "$libraries" "$root/usr/sbin/sshd" \
+      >"$root/wrappers/test-sshd"
+    chmod +x "$root/wrappers/test-sshd"
+  fi
+  PATH=$root/wrappers:$PATH
+}
+
+# Microsoft's emulator of Azure Storage. Later versions need a newer Node.js than Debian has.
+require_azurite() {
+  local root=$PWD/target/tools/azurite
+  command -v npm >/dev/null || debian_packages npm || return
+  [ -x "$root/node_modules/.bin/azurite-blob" ] ||
+    npm install --prefix "$root" --ignore-scripts --no-audit --no-fund --silent azurite@3.35.0 || return
+  PATH=$PATH:$root/node_modules/.bin
+}
+
 require_applications() { playground/src/test/applications/install all; }
 
 require_debian_tools() {

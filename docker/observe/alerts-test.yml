@@ -128,6 +128,20 @@ tests:
             exp_annotations:
               summary: "shop: No time can be restored from the backup repository, according to pg-1."
 
+  - name: WAL that waits for the second repository raises an alert
+    interval: 1m
+    input_series:
+      - {series: 'regent_backup_second_lag_seconds{cluster="shop", member="pg-1"}', values: "0+60x30"}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: RegentSecondRepositoryBehind
+      - eval_time: 20m
+        alertname: RegentSecondRepositoryBehind
+        exp_alerts:
+          - exp_labels: {cluster: shop, severity: warning, code: SECOND_REPOSITORY_BEHIND}
+            exp_annotations:
+              summary: "shop: The second backup repository lacks the WAL of the last 20m 0s."
+
   - name: a lasting problem raises an alert with its code
     interval: 1m
     input_series:

@@ -103,6 +103,12 @@ groups:
         annotations:
           summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}No time can be restored from the backup repository, according to {{ or $labels.member $labels.instance }}."
 
+      - alert: RegentSecondRepositoryBehind
+        expr: max by (cluster) (regent_backup_second_lag_seconds) > 900
+        labels: {severity: warning, code: SECOND_REPOSITORY_BEHIND}
+        annotations:
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}The second backup repository lacks the WAL of the last {{ $value | humanizeDuration }}."
+
       - alert: RegentCertificateExpires
         expr: regent_certificate_expiration_timestamp_seconds - time() < 30 * 86400
         labels: {severity: warning, code: CERTIFICATE_EXPIRING}

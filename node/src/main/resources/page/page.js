@@ -48,7 +48,9 @@ function change(row, line) {
 function backupLine(status) {
   const line = status.backupSummary ?? (status.backups && {title: 'Backups', text: status.backups.text, tone: 'unknown'});
   const last = status.members.map(member => member.lastBackup).filter(time => time).sort().at(-1);
-  return line && last ? {...line, text: `${line.text}; last backup ${last.replace('T', ' ').replace('Z', '+00')}`} : line;
+  const lastText = last ? `; last backup ${last.replace('T', ' ').replace('Z', '+00')}` : '';
+  const secondText = status.backups?.second ? `. Second repository: ${status.backups.second.text}` : '';
+  return line && {...line, text: line.text + lastText + secondText};
 }
 
 function show(status, origin) {

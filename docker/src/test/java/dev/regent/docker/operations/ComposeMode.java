@@ -35,10 +35,11 @@ final class ComposeMode implements Mode<Operation> {
 
   @Override
   public void start(Consumer<String> journal) {
-    deployment.start(release, hasPowerCuts, release.isPresent() ? "" : Deployment.BACKUPS);
+    deployment.start(release, hasPowerCuts, release.isPresent() ? "" : Repositories.SETTINGS);
     Operator first = new Operator(deployment, new Step<>(Operation.INSPECT, 0, false), journal);
     if (release.isEmpty()) {
       Backups.awaitFirstBackup(first);
+      Repositories.awaitSecond(first);
     }
     new Outcomes(first).checks().values().forEach(Runnable::run);
   }
@@ -50,6 +51,14 @@ final class ComposeMode implements Mode<Operation> {
     parts.put("procedure", () -> step.operation().run(operator));
     parts.putAll(new Outcomes(operator).checks());
     return parts;
+  }
+
+  @Override
+  public void finish(Consumer<String> journal) {
+    if (!deployment.runsFormerRelease) {
+      Repositories.verifyClaims(
+          new Operator(deployment, new Step<>(Operation.INSPECT, 0, false), journal));
+    }
   }
 
   @Override

@@ -43,8 +43,6 @@ final class Deployment implements AutoCloseable {
   /** The option for the administrators' socket. Not every build of psql looks there. */
   static final String SOCKET = "--host=/run/postgresql";
 
-  static final String BACKUPS = "regent.backup.repository = \"/var/lib/pgbackrest\"\n";
-
   /** The role of {@code pg-slave-new}. */
   enum Third {
     ABSENT,

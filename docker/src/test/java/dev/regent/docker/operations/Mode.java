@@ -21,6 +21,9 @@ interface Mode<O extends Mode.Kind> extends AutoCloseable {
   /** Returns the step's procedure and then its checks, by name. */
   Map<String, Runnable> parts(Step<O> step, Consumer<String> journal);
 
+  /** Runs the checks that are too slow to follow every step. */
+  default void finish(Consumer<String> journal) {}
+
   /** Saves the members' logs, and writes their state to the journal. */
   void keepEvidence(Path log, PrintStream journal);
 

@@ -36,6 +36,7 @@ enum Operation implements Mode.Kind {
   VERIFY(Backups::verify, "backup"),
   RESTORE_TABLE(Backups::restoreTable, "restore"),
   RESTORE(Backups::restoreCluster, "restore"),
+  REPOSITORY_OUTAGE(Repositories::strike),
   UPDATE(Upgrades::updateRegent),
   UPGRADE(Upgrades::upgradePostgres, "upgrade"),
   ROLLBACK(Upgrades::rollBack),

@@ -45,7 +45,7 @@ record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
   /** Runs the steps. After a failure, shortens them and prints the command that replays them. */
   void verify(List<Step<O>> steps) {
     Mode<O> mode = modes.get();
-    List<Failure> failures = execute(mode, steps, DURATION);
+    List<Failure> failures = execute(mode, steps, DURATION, true);
     if (failures.isEmpty()) {
       return;
     }
@@ -57,7 +57,7 @@ record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
         Shrinker.shrink(
             steps.subList(0, failure.number()),
             fewer ->
-                attempt.execute(modes.get(), fewer, Optional.empty()).stream()
+                attempt.execute(modes.get(), fewer, Optional.empty(), false).stream()
                     .anyMatch(
                         it -> it.number() == fewer.size() && it.check().equals(failure.check())),
             () -> Instant.now().isBefore(end));
@@ -77,7 +77,8 @@ record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
         failure.cause());
   }
 
-  private List<Failure> execute(Mode<O> mode, List<Step<O>> steps, Optional<Duration> duration) {
+  private List<Failure> execute(
+      Mode<O> mode, List<Step<O>> steps, Optional<Duration> duration, boolean finishes) {
     try (mode;
         PrintStream file = new PrintStream(journal().toFile(), StandardCharsets.UTF_8)) {
       Consumer<String> journal =
@@ -115,6 +116,15 @@ record Run<O extends Mode.Kind>(Supplier<Mode<O>> modes, String name) {
           if (!CONTINUES || number == steps.size() || (!mode.recover(journal) && isRepeated)) {
             break;
           }
+        }
+      }
+      if (finishes && failures.isEmpty()) {
+        try {
+          mode.finish(journal);
+        } catch (AssertionError | RuntimeException e) {
+          progress("FAILED at the end: " + e);
+          mode.keepEvidence(Output.file("operations", name + "-end.log"), file);
+          throw e;
         }
       }
       return failures;

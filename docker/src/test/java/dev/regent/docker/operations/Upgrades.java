@@ -28,10 +28,11 @@ final class Upgrades {
     if (deployment.runsFormerRelease) {
       deployment.runsFormerRelease = false;
       operator.cluster.compose("up", "--detach", "--no-deps", "pooler-passwords", "pooler");
-      ConfigurationFile.add(Deployment.BACKUPS);
+      ConfigurationFile.add(Repositories.SETTINGS);
       operator.regent(ARBITER, "reload");
       operator.regent(ARBITER, "restart --pending");
       Backups.awaitFirstBackup(operator);
+      Repositories.awaitSecond(operator);
     }
   }
 

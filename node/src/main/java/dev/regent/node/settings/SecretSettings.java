@@ -17,7 +17,7 @@ public final class SecretSettings {
   /** These settings are commands, connection strings or options of other programs. */
   private static final Pattern SECRET_KEY =
       Pattern.compile(
-          "(?is)regent|postgres(\\.settings)?|backup(\\.options.*)?|hooks(?!\\.deadline$).*"
+          "(?is)regent|postgres(\\.settings)?|backup(\\.second)?(\\.options.*)?|hooks(?!\\.deadline$).*"
               + "|postgres\\.settings\\..*(_command|conninfo|%s)".formatted(KnownSecrets.NAME));
 
   /** The parameters of extensions and applications, except for some that hold no secret. */
@@ -38,7 +38,8 @@ public final class SecretSettings {
 
   private static final Pattern PLAIN_REPOSITORY =
       Pattern.compile(
-          "[a-z]*|([a-z0-9-]+:)?/[^:@=\\n]*|s3://[\\w./-]+([?&](endpoint|region)=[\\w.:\\[\\]-]+)*+");
+          "[a-z]*|([a-z0-9-]+:)?/[^:@=\\n]*|s3://[\\w./-]+([?&](endpoint|region)=[\\w.:\\[\\]-]+)*+"
+              + "|sftp://[\\w.-]+@[\\w.:\\[\\]-]+/[\\w./-]*|azure://[a-z0-9]+/[a-z0-9-]+[\\w./-]*(\\?endpoint=[\\w.:\\[\\]-]+)?");
 
   /** Matches a part of a key that consists of words, such as repo1-s3-key or DateStyle. */
   private static final Pattern WORDS =
@@ -63,7 +64,7 @@ public final class SecretSettings {
   /** Whether no message, command output or process argument may contain this value. */
   public static boolean mayHoldSecret(String key, String value) {
     String name = key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : key;
-    if (name.equals("backup.repository")) {
+    if (name.matches("backup(\\.second)?\\.repository")) {
       return !PLAIN_REPOSITORY.matcher(value).matches();
     }
     return SECRET_KEY.matcher(name).matches()

@@ -1,5 +1,6 @@
 package dev.regent.protocol.status;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Optional;
 
 /**
@@ -11,6 +12,7 @@ import java.util.Optional;
  *     point-in-time recovery is impossible
  * @param verifiedAt when a restore test last passed
  * @param restoreMillis how long the restore took in that test
+ * @param second the same for the second repository. The JSON has this key only if there is one
  */
 public record BackupStatus(
     String text,
@@ -18,4 +20,31 @@ public record BackupStatus(
     Optional<String> restorableUntil,
     int gaps,
     Optional<String> verifiedAt,
-    Optional<Long> restoreMillis) {}
+    Optional<Long> restoreMillis,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BackupStatus> second) {
+  /** The status of a repository that the member has not been able to read. */
+  public static final BackupStatus UNREAD =
+      new BackupStatus(
+          "the repository has not been read",
+          Optional.empty(),
+          Optional.empty(),
+          0,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+
+  /** Fills in the field that earlier versions do not send. */
+  public BackupStatus {
+    second = second == null ? Optional.empty() : second;
+  }
+
+  public BackupStatus withText(String other) {
+    return new BackupStatus(
+        other, restorableFrom, restorableUntil, gaps, verifiedAt, restoreMillis, second);
+  }
+
+  public BackupStatus withSecond(BackupStatus other) {
+    return new BackupStatus(
+        text, restorableFrom, restorableUntil, gaps, verifiedAt, restoreMillis, Optional.of(other));
+  }
+}

@@ -4,6 +4,7 @@ import dev.regent.node.cli.command.FindingText;
 import dev.regent.node.cli.command.Table;
 import dev.regent.node.disk.Bytes;
 import dev.regent.node.observation.status.SlotLimit;
+import dev.regent.protocol.status.BackupStatus;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.ClusterStatus.RecordedState;
 import dev.regent.protocol.status.ClusterStatus.SummaryLine;
@@ -75,6 +76,10 @@ final class StatusTable {
         .map(StatusTable::line)
         .or(() -> status.backups().map(backups -> line("Backups", backups.text())))
         .ifPresent(text::append);
+    status
+        .backups()
+        .flatMap(BackupStatus::second)
+        .ifPresent(second -> text.append(line("Backups", "second repository: " + second.text())));
     if (!status.findings().isEmpty()) {
       text.append(line("Problems", rootCauses() + "; see below"));
     }

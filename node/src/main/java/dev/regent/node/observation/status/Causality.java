@@ -42,6 +42,9 @@ import static dev.regent.protocol.status.ProblemCode.QUORUM_AT_RISK;
 import static dev.regent.protocol.status.ProblemCode.REPLAY_BLOCKED;
 import static dev.regent.protocol.status.ProblemCode.REPLICATION_LAG;
 import static dev.regent.protocol.status.ProblemCode.REPLICATION_LIMIT_REACHED;
+import static dev.regent.protocol.status.ProblemCode.SECOND_REPOSITORY_BEHIND;
+import static dev.regent.protocol.status.ProblemCode.SECOND_REPOSITORY_UNAVAILABLE;
+import static dev.regent.protocol.status.ProblemCode.SECOND_REPOSITORY_UNRELIABLE;
 import static dev.regent.protocol.status.ProblemCode.STANDBY_NOT_IN_SYNC;
 import static dev.regent.protocol.status.ProblemCode.STANDBY_NOT_STREAMING;
 import static dev.regent.protocol.status.ProblemCode.TOO_FEW_SYNC_STANDBYS;
@@ -189,6 +192,10 @@ record Causality(ClusterStatus status) {
               Set.of(BACKUP_REPOSITORY_UNAVAILABLE, BACKUP_REPOSITORY_FOREIGN),
               Scope.ANY,
               Set.of(ARCHIVING_FAILED, ARCHIVING_BEHIND, BACKUP_FAILED, BACKUP_OVERDUE)),
+          new Row(
+              Set.of(SECOND_REPOSITORY_UNAVAILABLE),
+              Scope.ANY,
+              Set.of(SECOND_REPOSITORY_BEHIND, SECOND_REPOSITORY_UNRELIABLE)),
           new Row(
               Set.of(BACKUP_FAILED, BACKUP_IN_FUTURE, ARCHIVING_FAILED),
               Scope.ANY,

@@ -29,7 +29,12 @@ public final class SettingKeys {
 
   /** The blocks in which the operator chooses the keys. */
   private static final List<String> OPEN_BLOCKS =
-      List.of(POSTGRES, WrittenSettings.DELAY, WrittenSettings.UPSTREAM, "backup.options.");
+      List.of(
+          POSTGRES,
+          WrittenSettings.DELAY,
+          WrittenSettings.UPSTREAM,
+          "backup.options.",
+          "backup.second.options.");
 
   private static final Set<String> LISTS = Set.of("postgres.clients", "postgres.hba");
 

@@ -601,6 +601,7 @@ class FaultsTest {
             Optional.empty(),
             0,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     Incident incident =
         new Incident()

@@ -98,6 +98,7 @@ public final class Incident {
             time,
             0,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return change(P, it -> it.backups(Optional.of(backups)).lastBackup(time.orElseThrow()));
   }

@@ -56,7 +56,7 @@ public record TimelineHistory(NavigableMap<Integer, Lsn> starts) {
    * Returns the timeline whose file recovery reads for this segment. A segment in which a timeline
    * starts belongs to the new timeline, whose file also contains the earlier records.
    */
-  int timelineOfSegment(long number, int segmentSize) {
+  public int timelineOfSegment(long number, int segmentSize) {
     for (Map.Entry<Integer, Lsn> each : starts.descendingMap().entrySet()) {
       if (each.getValue().value() / segmentSize <= number) {
         return each.getKey();

@@ -67,11 +67,11 @@ public final class WalFiles {
     ranges.values().removeIf(Map::isEmpty);
   }
 
-  boolean has(int timeline, long number) {
+  public boolean has(int timeline, long number) {
     return firstMissing(timeline, number) > number;
   }
 
-  boolean hasHistory(int timeline) {
+  public boolean hasHistory(int timeline) {
     return histories.contains(timeline);
   }
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     description = {
       "Takes a backup now, or lists and tests the existing backups.",
       "The files are read on this member, so run it on a standby to spare the primary. If the"
-          + " repository is on an arbiter, they are always read on the primary. Backups"
+          + " repository is the second one or on an arbiter, they are always read on the primary. Backups"
           + " outside the recovery window (regent.backup.retention) are deleted afterwards,"
           + " unless the last restore test failed."
     },

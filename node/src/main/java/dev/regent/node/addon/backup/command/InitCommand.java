@@ -38,11 +38,12 @@ final class InitCommand extends RepositoryCommand {
     MemberRow primary = LiveCluster.primary(LiveCluster.status(repository));
     var unused =
         new PrimaryTask(PrimaryTask.INIT, "")
+            .in(repository.settings())
             .runOn(primary, MemberHttp.ofOperator(repository.settings().node()), this::progress);
     printJson(new Initialized(repository.toString()));
     say(
-        "The cluster uses the repository %s. If it needs a new backup, wait for the schedule or run regent backup."
-            .formatted(repository));
+        "The cluster uses the repository %s. If it needs a new backup, wait for the schedule or run regent backup%s."
+            .formatted(repository, repository.settings().isSecond() ? " --repository second" : ""));
     return ExitStatus.OK;
   }
 

@@ -20,9 +20,18 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /** A command that uses the backup repository from a data member. */
 abstract class RepositoryCommand extends ResultCommand {
+  @Option(
+      names = "--repository",
+      paramLabel = "WHICH",
+      description =
+          "first (the default), or second for regent.backup.second.repository. Regent never uses the other one instead.")
+  private @Nullable String chosen;
+
   RepositoryCommand(Supplier<Config> configuration) {
     super(configuration);
   }
@@ -41,7 +50,29 @@ abstract class RepositoryCommand extends ResultCommand {
       throw new BackupException("run this command as the user that runs the node, not as root");
     }
     new AddressFile(settings.node().witnessDirectory()).restore();
-    return settings;
+    return !choosesSecond()
+        ? settings
+        : settings
+            .second()
+            .orElseThrow(
+                () ->
+                    new BackupException(
+                        "no second repository is configured: set regent.backup.second.repository on every member (docs/backup/second-repository.md)"));
+  }
+
+  /**
+   * The option may also precede a subcommand, as in {@code regent backup --repository second list}.
+   */
+  private boolean choosesSecond() {
+    if (chosen == null) {
+      return spec.parent() != null
+          && spec.parent().userObject() instanceof RepositoryCommand parent
+          && parent.choosesSecond();
+    }
+    if (!chosen.matches("first|second")) {
+      throw usageError("--repository must be first or second");
+    }
+    return chosen.equals("second");
   }
 
   Repository repository() throws IOException {
@@ -88,6 +119,9 @@ abstract class RepositoryCommand extends ResultCommand {
   RestorePlan plan(Repository repository, Optional<Instant> time)
       throws IOException, InterruptedException {
     Catalog catalog = repository.catalog();
+    if (catalog.backups().isEmpty() && repository.settings().second().isPresent()) {
+      progress("To restore from the second repository, add --repository second.");
+    }
     // If the clock was set back, WAL that is not archived yet may have earlier times than the
     // archive.
     Instant now = Instant.now();

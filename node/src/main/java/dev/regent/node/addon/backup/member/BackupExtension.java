@@ -2,20 +2,15 @@ package dev.regent.node.addon.backup.member;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.find.NameStore;
-import dev.regent.node.addon.backup.member.BackupProblems.Activity;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.DatabaseHost;
-import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.PgBackRestNetwork;
 import dev.regent.node.addon.backup.repository.PgBackRestOptions;
-import dev.regent.node.addon.backup.repository.PrimaryTask;
 import dev.regent.node.addon.backup.repository.Repository;
-import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addon.backup.restore.Capacity;
 import dev.regent.node.addon.backup.rollback.UndoCheck;
 import dev.regent.node.api.Check;
@@ -35,38 +30,38 @@ import dev.regent.node.settings.SettingsException;
 import dev.regent.node.settings.WrittenSettings;
 import dev.regent.protocol.messages.MemberStatus;
 import dev.regent.protocol.messages.OperatorCommand;
-import dev.regent.protocol.status.Finding;
-import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Member;
 import dev.regent.protocol.values.MemberId;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Connects the backup work to a running member. */
 public final class BackupExtension implements MemberExtension {
   private static final String PREFIX = "backup.";
-  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration TICK = RepositoryJobs.TICK;
 
   /** The first version 2.x of pgBackRest that accepts a bucket name with a dot. */
   private static final int DOTTED_BUCKETS_SINCE = 58;
 
   private final MemberContext member;
-  private final BackupProblems problems = new BackupProblems();
-  private final PgBackRestServer server = new PgBackRestServer(problems);
-  private final RepositoryWatch watch;
-  private final ScheduledWork work;
+  private final RepositoryJobs first;
+  private final RepositoryJobs second;
+  private final WalRelay relay;
+  private final PgBackRestServer server;
   private final BackupReport report;
+  private final SecondReport secondReport;
   private final KeptFiles keptFiles;
 
   /**
@@ -77,23 +72,24 @@ public final class BackupExtension implements MemberExtension {
 
   private volatile BackupSettings settings;
 
-  /** Empty on an arbiter, and unless Regent takes backups. */
-  private volatile Optional<Repository> repository = Optional.empty();
-
   /** The {@link #connectionInputs} at the time that pgBackRest's configuration was written. */
   private List<String> openedFor = List.of();
 
   private BackupExtension(MemberContext member) {
     this.member = member;
-    this.watch =
-        new RepositoryWatch(problems, member.settings().postgres().dataDirectory(), member::server);
-    this.work = new ScheduledWork(member, watch, problems);
-    this.report = new BackupReport(watch, problems);
+    Semaphore restoreTest = new Semaphore(1);
+    BackupProblems ofSecond = new BackupProblems();
+    this.first = new RepositoryJobs(member, new BackupProblems(), Optional.empty(), restoreTest);
+    this.relay = new WalRelay(ofSecond, member::status, first::ifAvailable);
+    this.second = new RepositoryJobs(member, ofSecond, Optional.of(relay), restoreTest);
+    this.server = new PgBackRestServer(first.problems);
+    this.report = new BackupReport(first.watch, first.problems);
+    this.secondReport = new SecondReport(second.watch, ofSecond, relay);
     this.keptFiles = new KeptFiles(member.settings().postgres().dataDirectory());
     keptFiles.onChange(member::record);
     this.written = member.settingsInForce();
     this.settings = read(written, member);
-    openRepository(); // PostgreSQL may need the configuration file as soon as it starts.
+    openRepositories(); // PostgreSQL may need the configuration file as soon as it starts.
   }
 
   /**
@@ -116,7 +112,8 @@ public final class BackupExtension implements MemberExtension {
             });
     return BackupSection.read(
         ConfigFactory.parseMap(values)
-            .withFallback(ConfigFactory.parseString("regent.backup.options {}")),
+            .withFallback(
+                ConfigFactory.parseString("regent.backup { options {}, second.options {} }")),
         member.settings());
   }
 
@@ -136,8 +133,10 @@ public final class BackupExtension implements MemberExtension {
     BackupSettings next = BackupSection.read(configuration, member.settings());
     if (next.repository().isPresent() && member.server().isPresent()) {
       try {
-        var unused = new PgBackRestOptions(next).ofClient(next.repository().get());
-        requireUsableBucketName(next);
+        for (BackupSettings each : next.all()) {
+          var unused = new PgBackRestOptions(each).ofClient(each.repository().orElseThrow());
+          requireUsableBucketName(each);
+        }
       } catch (IOException e) {
         throw new SettingsException(Failures.describe(e));
       } catch (InterruptedException e) {
@@ -154,7 +153,8 @@ public final class BackupExtension implements MemberExtension {
         && settings.option("repo1-s3-verify-tls").isEmpty()
         && !new PgBackRest(List.of(settings.program())).isAtLeast(DOTTED_BUCKETS_SINCE)) {
       throw new BackupException(
-          "regent.backup.repository: this version of pgBackRest cannot use a bucket name with a dot:"
+          (settings.isSecond() ? "regent.backup.second" : "regent.backup")
+              + ".repository: this version of pgBackRest cannot use a bucket name with a dot:"
               + " install pgBackRest 2.58 or later on every member, or use another bucket");
     }
   }
@@ -162,9 +162,13 @@ public final class BackupExtension implements MemberExtension {
   @Override
   public List<Check> checks() {
     return List.of(
-        new IgnoredOptions(() -> repository),
+        new IgnoredOptions(first::repository),
         () ->
-            watch
+            new IgnoredOptions(second::repository)
+                .findings().stream().map(SecondReport::adapt).toList(),
+        () ->
+            first
+                .watch
                 .view()
                 .flatMap(
                     it ->
@@ -180,32 +184,28 @@ public final class BackupExtension implements MemberExtension {
   public List<Plan> backgroundJobs() {
     Job names = new Job("storing the names of tables", new NameStore(settings)::update);
     Job apply = new Job("applying the backup settings", this::applySettings);
-    Job read = new Job("reading the backup repository", this::readRepository);
-    Job schedule = new Job("running the backup schedule", this::runSchedule);
-    Plan onEveryMember =
-        new Plan("backup-settings", apply, TICK, Duration.ofMinutes(15), this::mayHaveChanged);
-    return member.server().isEmpty()
-        ? List.of(onEveryMember)
-        : List.of(
-            onEveryMember,
-            new Plan(
-                "table-names",
-                names,
-                Duration.ofMinutes(1),
-                Duration.ofHours(1),
-                () -> settings.repository().isPresent()),
-            new Plan("repository-watch", read, TICK, Duration.ofHours(1), this::takesBackups),
-            // A large backup takes days. BackupReport reports an overdue one much earlier.
-            new Plan("backup-schedule", schedule, TICK, Duration.ofDays(7), this::takesBackups));
+    Job send = new Job("sending WAL to the second backup repository", this::relayWal);
+    List<Plan> plans = new ArrayList<>();
+    plans.add(
+        new Plan("backup-settings", apply, TICK, Duration.ofMinutes(15), this::mayHaveChanged));
+    if (member.server().isPresent()) {
+      plans.add(
+          new Plan(
+              "table-names",
+              names,
+              Duration.ofMinutes(1),
+              Duration.ofHours(1),
+              () -> settings.repository().isPresent()));
+      plans.addAll(first.plans(""));
+      plans.addAll(second.plans(BackupSettings.SECOND));
+      plans.add(new Plan("wal-relay", send, TICK, Duration.ofHours(1), second::isOpen));
+    }
+    return plans;
   }
 
   @SuppressWarnings("ReferenceEquality") // Each reload creates a new object.
   private boolean mayHaveChanged() {
     return member.settingsInForce() != written || settings.repository().isPresent();
-  }
-
-  private boolean takesBackups() {
-    return repository.isPresent();
   }
 
   @SuppressWarnings("ReferenceEquality") // Even an unchanged reload must reread the secrets.
@@ -215,13 +215,20 @@ public final class BackupExtension implements MemberExtension {
       BackupSettings next = read(now, member);
       written = now;
       if (!next.equals(settings)) {
-        problems.clear();
-        watch.forget();
+        first.forget();
+        second.forget();
+        secondReport.forget();
       }
       settings = next;
-      openRepository();
-    } else if (repository.isEmpty() || !connectionInputs().equals(openedFor)) {
-      openRepository();
+      openRepositories();
+    } else if (!connectionInputs().equals(openedFor)) {
+      openRepositories();
+    }
+    if (!first.isOpen()) {
+      first.open(Optional.of(settings));
+    }
+    if (!second.isOpen()) {
+      second.open(settings.second());
     }
     new EditedConfiguration(settings.folder()).moveReplacedTo(keptFiles);
     List<MemberId> clients = member.memberList().names(Member.Role.DATA);
@@ -242,35 +249,16 @@ public final class BackupExtension implements MemberExtension {
         .toList();
   }
 
-  private void openRepository() {
+  private void openRepositories() {
     openedFor = connectionInputs();
-    try {
-      repository =
-          settings.takesBackups() && member.server().isPresent()
-              ? Optional.of(Repository.ofNode(settings))
-              : Optional.empty();
-    } catch (IOException e) {
-      repository = Optional.empty();
-      problems.report(
-          Activity.READING,
-          Finding.warning(
-              ProblemCode.BACKUP_REPOSITORY_UNAVAILABLE,
-              "pgBackRest's configuration cannot be generated: " + Failures.describe(e),
-              "correct that file or its permissions, or free disk space"));
-    }
+    first.open(Optional.of(settings));
+    second.open(settings.second());
   }
 
-  private void readRepository() throws InterruptedException {
-    Optional<Repository> current = repository;
+  private void relayWal() throws InterruptedException {
+    Optional<Repository> current = second.repository();
     if (current.isPresent()) {
-      watch.poll(current.get(), member.status());
-    }
-  }
-
-  private void runSchedule() throws Exception {
-    Optional<Repository> current = repository;
-    if (current.isPresent()) {
-      work.run(current.get());
+      relay.run(current.get(), second.watch.usableStanza());
     }
   }
 
@@ -282,38 +270,19 @@ public final class BackupExtension implements MemberExtension {
     return List.of(
         BackupRoutes.of(
             () -> DatabaseHost.of(postgres, server.port()), () -> Capacity.of(settings, installed)),
-        new PrimaryTaskRoutes(this::runForStandby).routes());
-  }
-
-  private Optional<String> runForStandby(PrimaryTask task, Consumer<String> progress)
-      throws IOException, InterruptedException {
-    Optional<Repository> current = repository;
-    if (current.isEmpty() || !member.serves()) {
-      throw new BackupException(
-          "this member does not accept clients, or has no backup repository: see regent status");
-    }
-    LiveCluster cluster = LiveCluster.onPrimary(current.get());
-    RepositoryWriter writer = RepositoryWriter.onPrimary(current.get());
-    switch (task.kind()) {
-      case PrimaryTask.ARCHIVE -> cluster.archiveNow();
-      case PrimaryTask.EXPIRE -> writer.expire(progress);
-      case PrimaryTask.ANNOTATE -> writer.annotate(task.argument(), progress);
-      case PrimaryTask.INIT -> watch.startAgain(current.get(), member.status());
-      default -> {
-        Backup backup = cluster.backUp(task.kind(), progress);
-        if (task.expires()) {
-          writer.expire(progress);
-        }
-        return Optional.of(backup.label());
-      }
-    }
-    return Optional.empty();
+        new PrimaryTaskRoutes(
+                (task, progress) -> (task.isForSecond() ? second : first).run(task, progress))
+            .routes());
   }
 
   @Override
   public MemberStatus describe(MemberStatus status) {
     BackupSettings now = settings;
-    return now.repository().isEmpty() ? status : report.describe(status, now);
+    MemberStatus described = now.repository().isEmpty() ? status : report.describe(status, now);
+    return now.second()
+        .filter(BackupSettings::takesBackups)
+        .map(it -> secondReport.describe(described, it))
+        .orElse(described);
   }
 
   @Override
@@ -329,6 +298,7 @@ public final class BackupExtension implements MemberExtension {
 
   @Override
   public void registerMetrics(PrometheusRegistry registry) {
-    report.registerMetrics(registry);
+    report.registerMetrics(registry, "regent_backup_");
+    secondReport.registerMetrics(registry, () -> second.isOpen() && member.serves());
   }
 }

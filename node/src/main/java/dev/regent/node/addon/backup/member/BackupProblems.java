@@ -12,6 +12,7 @@ final class BackupProblems {
     SERVER,
     READING,
     STANZA,
+    RELAY,
     BACKUP,
     EXPIRY,
     VERIFICATION

@@ -27,7 +27,7 @@ import java.util.function.Function;
  */
 record BackupReport(RepositoryWatch watch, BackupProblems problems) {
   /** The most time that the schedule gets for the first backup of a new database system. */
-  private static final Duration FIRST_BACKUP_GRACE = Duration.ofHours(1);
+  static final Duration FIRST_BACKUP_GRACE = Duration.ofHours(1);
 
   /**
    * Adds this member's backup problems to its status. Only the primary also adds problems with the
@@ -117,38 +117,39 @@ record BackupReport(RepositoryWatch watch, BackupProblems problems) {
         ranges.reversed().stream().findFirst().map(range -> range.until().toString()),
         gaps,
         passed.map(test -> test.time().toString()),
-        passed.map(test -> test.took().toMillis()));
+        passed.map(test -> test.took().toMillis()),
+        Optional.empty());
   }
 
-  void registerMetrics(PrometheusRegistry registry) {
+  void registerMetrics(PrometheusRegistry registry, String prefix) {
     gauge(
         registry,
-        "regent_backup_restorable_from_timestamp_seconds",
+        prefix + "restorable_from_timestamp_seconds",
         "The earliest time that can be restored.",
         status -> status.restorableFrom().map(BackupReport::seconds));
     gauge(
         registry,
-        "regent_backup_restorable_until_timestamp_seconds",
+        prefix + "restorable_until_timestamp_seconds",
         "The latest time that can be restored from the repository alone.",
         status -> status.restorableUntil().map(BackupReport::seconds));
     gauge(
         registry,
-        "regent_backup_gaps",
+        prefix + "gaps",
         "The number of gaps between the earliest and the latest time that can be restored.",
         status -> Optional.of((double) status.gaps()));
     gauge(
         registry,
-        "regent_backup_verified_timestamp_seconds",
+        prefix + "verified_timestamp_seconds",
         "When a restore test last passed; 0 before the first.",
         status -> Optional.of(status.verifiedAt().map(BackupReport::seconds).orElse(0.0)));
     gauge(
         registry,
-        "regent_backup_restore_duration_seconds",
+        prefix + "restore_duration_seconds",
         "How long the restore took in the last test that passed.",
         status -> status.restoreMillis().map(millis -> millis / 1000.0));
   }
 
-  private void gauge(
+  void gauge(
       PrometheusRegistry registry,
       String name,
       String help,
@@ -166,7 +167,7 @@ record BackupReport(RepositoryWatch watch, BackupProblems problems) {
         .register(registry);
   }
 
-  private static double seconds(String time) {
+  static double seconds(String time) {
     return Instant.parse(time).toEpochMilli() / 1000.0;
   }
 }

@@ -46,7 +46,11 @@ record EditedConfiguration(Path folder) implements Check {
 
   private List<GeneratedFile> files() {
     return Stream.of(
-            BackupSettings.NODE_FILE, BackupSettings.COMMAND_FILE, BackupSettings.SERVER_FILE)
+            BackupSettings.NODE_FILE,
+            BackupSettings.COMMAND_FILE,
+            BackupSettings.SERVER_FILE,
+            BackupSettings.SECOND + BackupSettings.NODE_FILE,
+            BackupSettings.SECOND + BackupSettings.COMMAND_FILE)
         .map(name -> new GeneratedFile(folder.resolve(name)))
         .toList();
   }

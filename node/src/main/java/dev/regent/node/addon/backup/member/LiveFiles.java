@@ -59,6 +59,19 @@ record LiveFiles(Path data) {
     return true;
   }
 
+  /**
+   * Returns the number of the segment after the last one that this timeline has completed; 0 if no
+   * file shows it.
+   */
+  long completeSegments(int timeline, int segmentSize) {
+    return Stream.concat(segments(READY), segments(DONE))
+        .map(name -> WalSegment.named(name, segmentSize))
+        .filter(it -> it.timeline() == timeline)
+        .mapToLong(it -> it.number() + 1)
+        .max()
+        .orElse(0);
+  }
+
   /** Older timelines are ignored, because a standby marks the WAL that it receives as archived. */
   private Stream<WalSegment> archived(int timeline, int segmentSize) {
     return segments(DONE)

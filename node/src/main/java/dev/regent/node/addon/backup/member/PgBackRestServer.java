@@ -3,8 +3,8 @@ package dev.regent.node.addon.backup.member;
 import dev.regent.node.addon.backup.member.BackupProblems.Activity;
 import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.BackupSettings;
-import dev.regent.node.addon.backup.repository.BackupSettings.Location;
 import dev.regent.node.addon.backup.repository.PgBackRest;
+import dev.regent.node.addon.backup.repository.PgBackRestNetwork;
 import dev.regent.node.addon.backup.repository.PgBackRestOptions;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.certificates.Credentials;
@@ -87,14 +87,9 @@ final class PgBackRestServer implements AutoCloseable {
   private static boolean isNeeded(BackupSettings settings) {
     Member me = settings.node().me();
     return settings.node().tls().enabled()
-        && settings
-            .repository()
-            .filter(
-                location ->
-                    location instanceof Location.OnMember remote
-                        ? remote.member().equals(me.name())
-                        : me.role() == Member.Role.DATA && !settings.isReadOnly())
-            .isPresent();
+        && (me.role() == Member.Role.DATA
+            ? settings.takesBackups() && !settings.isOnArbiter()
+            : PgBackRestNetwork.holdsRepository(settings, me));
   }
 
   private void start(BackupSettings settings, List<String> clients)

@@ -57,7 +57,7 @@ final class PrimaryTaskRoutes {
             query.getOrDefault("kind", ""),
             Boolean.parseBoolean(query.get("expires")),
             query.getOrDefault("argument", ""));
-    if (task.id().isEmpty() || !PrimaryTask.KINDS.contains(task.kind())) {
+    if (task.id().isEmpty() || !PrimaryTask.KINDS.contains(task.action())) {
       return JsonResponse.declined(
           StatusCodes.BAD_REQUEST,
           "the request needs an id, and one of the kinds " + String.join(", ", PrimaryTask.KINDS),

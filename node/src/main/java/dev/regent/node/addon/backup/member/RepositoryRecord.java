@@ -24,28 +24,29 @@ import org.slf4j.LoggerFactory;
 final class RepositoryRecord {
   private static final Logger LOG = LoggerFactory.getLogger(RepositoryRecord.class);
 
-  private static final String SETTING = "regent.backup_repository";
-  private static final String QUERY =
-      ("select max(split_part(each, '=', 2)) from pg_db_role_setting, unnest(setconfig) each"
-              + " where pg_get_userbyid(setrole) = 'regent' and starts_with(each, '%s=')")
-          .formatted(SETTING);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final Supplier<ServerContext> server;
+  private final String setting;
 
   /** The setting's value at the last successful read; null before that. */
   private @Nullable String value;
 
-  RepositoryRecord(Supplier<ServerContext> server) {
+  RepositoryRecord(Supplier<ServerContext> server, boolean isSecond) {
+    this.setting = isSecond ? "regent.backup_second_repository" : "regent.backup_repository";
     this.server = server;
   }
 
   /** Reads the record again. Returns whether it is known, possibly from an earlier read. */
   boolean refresh() throws InterruptedException {
+    String query =
+        ("select max(split_part(each, '=', 2)) from pg_db_role_setting, unnest(setconfig) each"
+                + " where pg_get_userbyid(setrole) = 'regent' and starts_with(each, '%s=')")
+            .formatted(setting);
     try {
-      value = server.get().maintenanceSession().ask(QUERY, Session.Reader::text);
+      value = server.get().maintenanceSession().ask(query, Session.Reader::text);
     } catch (SQLException | IOException e) {
-      LOG.debug("cannot read {}", SETTING, e);
+      LOG.debug("cannot read {}", setting, e);
     }
     return value != null;
   }
@@ -72,7 +73,7 @@ final class RepositoryRecord {
     // not.
     try (Session session = server.get().sessions().open(TIMEOUT)) {
       String statement =
-          "alter role regent set %s = '%s'".formatted(SETTING, next.replace("'", ""));
+          "alter role regent set %s = '%s'".formatted(setting, next.replace("'", ""));
       server.get().ownTransactions().run(session, List.of(statement));
       value = next;
     } catch (SQLException | IOException e) {

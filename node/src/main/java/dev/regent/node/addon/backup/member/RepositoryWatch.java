@@ -45,6 +45,9 @@ final class RepositoryWatch {
   private final StanzaKeeper keeper;
   private final LiveFiles live;
 
+  /** What fills the second repository; empty for the first, to which PostgreSQL archives. */
+  private final Optional<WalRelay> relay;
+
   /**
    * Schedules the reads of the repository. The interval is short after a change on this member,
    * such as a promotion, and then grows to {@link #BACKUPS_INTERVAL}.
@@ -90,11 +93,23 @@ final class RepositoryWatch {
   record Waiting(String segment, Instant since) {}
 
   /** Creates the watch. The server is needed only to read, which an arbiter never does. */
-  RepositoryWatch(BackupProblems problems, Path data, Supplier<Optional<ServerContext>> server) {
+  RepositoryWatch(
+      BackupProblems problems,
+      Path data,
+      Supplier<Optional<ServerContext>> server,
+      Optional<WalRelay> relay) {
+    this.relay = relay;
     this.problems = problems;
     this.keeper =
-        new StanzaKeeper(problems, new RepositoryRecord(() -> server.get().orElseThrow()));
+        new StanzaKeeper(
+            problems, new RepositoryRecord(() -> server.get().orElseThrow(), relay.isPresent()));
     this.live = new LiveFiles(data);
+  }
+
+  /** Returns the stanza if it was readable at the last attempt, and accepts this member's WAL. */
+  Optional<Stanza> usableStanza() {
+    return view.filter(it -> it.isOwn() && !problems.has(Activity.READING))
+        .map(it -> it.catalog().stanza());
   }
 
   /** Returns the last view; empty if the repository has not been read. */
@@ -145,7 +160,9 @@ final class RepositoryWatch {
       changeGrace.renew();
       polling.reset();
     }
-    if (polling.mayTry()) {
+    if (relay.filter(WalRelay::hasJustCaughtUp).isPresent()) {
+      read(repository, status, true);
+    } else if (polling.mayTry()) {
       polling.postpone();
       read(repository, status, nextListing.hasPassed());
     }
@@ -157,13 +174,13 @@ final class RepositoryWatch {
     boolean isPrimary = status.role().equals("primary");
     waiting =
         live.oldestWaiting()
-            .filter(name -> isPrimary)
+            .filter(name -> isPrimary && relay.isEmpty())
             .map(
                 name ->
                     waiting
                         .filter(it -> it.segment().equals(name))
                         .orElse(new Waiting(name, Instant.now().truncatedTo(ChronoUnit.SECONDS))));
-    long discard = live.lastDiscard();
+    long discard = relay.isEmpty() ? live.lastDiscard() : 0;
     try {
       if (repository.settings().discardsWal()) {
         // The limit may have been set after the stop file was written, which would disable it.
@@ -233,12 +250,21 @@ final class RepositoryWatch {
     }
     int size = stanza.segmentSize();
     Optional<Lsn> archivedUntil =
-        isSource ? live.archivedUntil(status.timeline(), size) : Optional.empty();
+        !isSource
+            ? Optional.empty()
+            : relay.isPresent()
+                ? relay.get().sentUntil()
+                : live.archivedUntil(status.timeline(), size);
     Catalog catalog = repository.catalog(stanza);
     nextListing.renew();
     Optional<Lsn> reach = catalog.reach();
+    boolean lacksWal = archivedUntil.flatMap(until -> reach.filter(until::isAfter)).isPresent();
+    if (lacksWal) {
+      relay.ifPresent(WalRelay::requestListing);
+    }
     // With a limit on the waiting WAL, repeated segments could make pgBackRest discard new ones.
-    if (archivedUntil.flatMap(until -> reach.filter(until::isAfter)).isPresent()
+    if (lacksWal
+        && relay.isEmpty()
         && !reach.equals(repeatedFrom)
         && !repository.settings().discardsWal()
         && stanza.current().equals(Optional.of(stanza.backups().getLast().system()))

@@ -1,6 +1,5 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.core.report.Remedies;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
@@ -31,6 +30,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +49,12 @@ final class ScheduledWork {
   private final MemberContext member;
   private final RepositoryWatch watch;
   private final BackupProblems problems;
+
+  /**
+   * Keeps the two repositories from being tested at once, which would need twice the disk space.
+   */
+  private final Semaphore restoreTest;
+
   private final Backoff backups = new Backoff(Duration.ofSeconds(10), Duration.ofHours(1));
   private final Backoff verifications = new Backoff(Duration.ofMinutes(10), Duration.ofHours(12));
 
@@ -76,7 +82,9 @@ final class ScheduledWork {
   /** The monotonic time of {@link #dueSince}. */
   private long dueSinceNanos;
 
-  ScheduledWork(MemberContext member, RepositoryWatch watch, BackupProblems problems) {
+  ScheduledWork(
+      MemberContext member, RepositoryWatch watch, BackupProblems problems, Semaphore restoreTest) {
+    this.restoreTest = restoreTest;
     this.member = member;
     this.watch = watch;
     this.problems = problems;
@@ -89,7 +97,9 @@ final class ScheduledWork {
       return;
     }
     Catalog catalog = view.get().catalog();
-    if (!member.status().role().equals("primary") && nextQuestion.hasPassed()) {
+    if (!member.status().role().equals("primary")
+        && !repository.settings().isSecond()
+        && nextQuestion.hasPassed()) {
       nextQuestion.renew();
       toReplace = clusterStatus().flatMap(BackupFindings::backupToReplace);
     }
@@ -118,8 +128,12 @@ final class ScheduledWork {
       waiting.reset();
       verifications.reset();
       problems.clear(Activity.VERIFICATION);
-    } else if (verifications.mayTry() && waiting.mayTry()) {
-      verifyIfChosen(repository);
+    } else if (verifications.mayTry() && waiting.mayTry() && restoreTest.tryAcquire()) {
+      try {
+        verifyIfChosen(repository);
+      } finally {
+        restoreTest.release();
+      }
     }
   }
 
@@ -128,7 +142,8 @@ final class ScheduledWork {
     waiting.postpone();
     ClusterStatus cluster = member.clusterStatus().toCompletableFuture().get();
     // Without TLS, a standby cannot reach the primary's pgBackRest.
-    boolean standbysCan = member.settings().tls().enabled() && !repository.settings().isOnArbiter();
+    boolean standbysCan =
+        member.settings().tls().enabled() && !repository.settings().requiresPrimary();
     boolean isChosen =
         Schedule.takesBackup(member.settings().me().name().name(), cluster, standbysCan, dueFor());
     Optional<View> view = isChosen ? current(repository) : Optional.empty();
@@ -181,7 +196,7 @@ final class ScheduledWork {
     String advice =
         failure instanceof IOException e && BackupException.Kind.STALLED.matches(e)
             ? "the backup hung, and Regent repeats it. If it hangs again, check the repository's storage, and whether a checkpoint on the primary ends"
-            : Remedies.forRepository(Failures.describe(failure));
+            : RepositoryRemedies.of(Failures.describe(failure));
     return "%s. Then run %s on this member".formatted(advice, command);
   }
 

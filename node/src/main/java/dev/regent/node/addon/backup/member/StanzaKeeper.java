@@ -1,6 +1,5 @@
 package dev.regent.node.addon.backup.member;
 
-import dev.regent.core.report.Remedies;
 import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.Stanza;
@@ -118,7 +117,9 @@ final class StanzaKeeper {
   Stanza use(Repository repository, Stanza found, ArchivedSystem own, MemberStatus status)
       throws IOException, InterruptedException {
     removeStopFile(repository);
-    preventSecondCopies(repository, found.rejectsSecondCopies(own));
+    if (!repository.settings().isSecond()) { // The relay never sends a segment that is archived.
+      preventSecondCopies(repository, found.rejectsSecondCopies(own));
+    }
     Stanza stanza = prepare(repository, found, own, status) ? repository.stanza() : found;
     if (status.role().equals("primary") && stanza.current().equals(Optional.of(own))) {
       record.write(repository, stanza);
@@ -204,7 +205,7 @@ final class StanzaKeeper {
 
   /** Reports a failed access to the repository, with the advice that follows from the error. */
   static Finding unavailable(String error) {
-    return unavailable(error, Remedies.forRepository(error));
+    return unavailable(error, RepositoryRemedies.of(error));
   }
 
   private static Finding unavailable(String problem, String remedy) {

@@ -8,8 +8,6 @@ import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.Section;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.protocol.values.Member;
-import dev.regent.protocol.values.MemberId;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.ArrayList;
@@ -17,19 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Reads the block {@code regent.backup}, and derives PostgreSQL's archiving parameters from it. */
 public final class BackupSection {
   private static final String REPOSITORY = "repository";
-  private static final String PATH = "/[^\\p{Cntrl}?]*";
-  private static final Pattern ON_MEMBER =
-      Pattern.compile("(?<member>[a-z][a-z0-9-]{0,39}):(?!//)(?<path>%s)".formatted(PATH));
-  private static final Pattern BUCKET =
-      Pattern.compile(
-          "s3://(?<name>[\\w.-]+)(?<path>%s)?(\\?(?<query>%s(&%2$s)*+))?"
-              .formatted(PATH, "(endpoint|region)=[\\w.:\\[\\]-]+"));
+  private static final String SECOND = "second";
   private static final String TIME = "([01]\\d|2[0-3]):[0-5]\\d";
   private static final List<String> DERIVED =
       List.of("archive_command", "archive_library", "restore_command");
@@ -74,10 +64,11 @@ public final class BackupSection {
             "stanza",
             "|[A-Za-z0-9][\\w.-]*",
             "a name of letters, digits, '.', '_' and '-' is expected");
-    BackupSettings settings =
+
+    BackupSettings first =
         new BackupSettings(
             node,
-            location(section.text(REPOSITORY).strip()),
+            Locations.read(section),
             section.flag("read-only"),
             stanza.isEmpty() ? node.cluster() : stanza,
             retentionDays(),
@@ -85,11 +76,57 @@ public final class BackupSection {
             section.text(
                 "pgbackrest", ".*\\S.*", "the path or name of the pgbackrest program is expected"),
             section.integer("port", 0, 65_535),
-            options());
-    if (settings.repository().orElse(null) instanceof Location.OnMember remote) {
-      check(remote, settings);
+            options(),
+            false,
+            Optional.empty());
+    BackupSettings settings =
+        first.withSecond(new BackupSection(section.section(SECOND)).second(first));
+    checkArbiter(settings);
+    if (settings.port() == 0 && settings.all().stream().anyMatch(BackupSettings::isOnArbiter)) {
+      section.reportError("port", "a repository on an arbiter requires a fixed port");
     }
     return settings;
+  }
+
+  /** Reads the block {@code regent.backup.second}. */
+  private Optional<BackupSettings> second(BackupSettings first) {
+    Map<String, String> options = new HashMap<>(first.options());
+    options.keySet().removeIf(name -> !BackupSettings.isInherited(name));
+    options.putAll(options());
+    for (String name : List.of("archive-async", "archive-push-queue-max")) {
+      if (options.containsKey(name)) {
+        section.reportError(
+            "options",
+            name,
+            "PostgreSQL does not wait for the second repository: remove this option");
+      }
+    }
+    BackupSettings second =
+        new BackupSettings(
+            first.node(),
+            Locations.read(section),
+            first.isReadOnly(),
+            first.stanza(),
+            retentionDays(),
+            schedule(),
+            first.program(),
+            first.port(),
+            options,
+            true,
+            Optional.empty());
+    section.rejectUnknownKeys();
+    if (second.repository().isEmpty()) {
+      return Optional.empty();
+    } else if (first.repository().isEmpty()) {
+      section.reportError(
+          REPOSITORY, "a second repository requires a first one: set regent.backup.repository");
+    } else if (Locations.overlap(first.repository().get(), second.repository().get())) {
+      section.reportError(
+          REPOSITORY,
+          "the two repositories must not share a directory or an arbiter: choose another location");
+    }
+    checkArbiter(second);
+    return Optional.of(second);
   }
 
   /** Returns the PostgreSQL parameters that the repository needs and the operator has not set. */
@@ -122,9 +159,11 @@ public final class BackupSection {
     parameters.put("archive_mode", "on");
     // An asynchronous upload includes every waiting file, and would replace a history file in the
     // archive by an empty one. History files, whose names alone end in "y", are therefore uploaded
-    // one by one. PostgreSQL archives them before any segment.
+    // one by one. PostgreSQL archives them before any segment. Backup history files, which end in
+    // "p", can be empty after a crash, and that would stop an asynchronous upload of version
+    // 2.59.0.
     String histories =
-        settings.archivesInParallel() ? " $(case %f in *y) echo --no-archive-async; esac)" : "";
+        settings.archivesInParallel() ? " $(case %f in *[yp]) echo --no-archive-async; esac)" : "";
     parameters.put("archive_command", command + " archive-push %p" + histories);
     parameters.put("restore_command", command + " archive-get %f \"%p\"");
     // An adopted database may have archive_library set, and PostgreSQL would then use that library
@@ -137,7 +176,10 @@ public final class BackupSection {
     return parameters;
   }
 
-  private void check(Location.OnMember remote, BackupSettings settings) {
+  private void checkArbiter(BackupSettings settings) {
+    if (!(settings.repository().orElse(null) instanceof Location.OnMember remote)) {
+      return;
+    }
     if (!settings.node().memberList().names(Member.Role.ARBITER).contains(remote.member())) {
       section.reportError(
           REPOSITORY,
@@ -150,49 +192,7 @@ public final class BackupSection {
           "pgBackRest cannot use a path with a space on an arbiter: choose another path");
     } else if (!settings.node().tls().enabled()) {
       section.reportError(REPOSITORY, "a repository on an arbiter requires tls.enabled = true");
-    } else if (settings.port() == 0) {
-      section.reportError("port", "a repository on an arbiter requires a fixed port");
     }
-  }
-
-  private Optional<Location> location(String text) {
-    Matcher member = ON_MEMBER.matcher(text);
-    Matcher bucket = BUCKET.matcher(text);
-    if (text.matches(PATH)) {
-      return Optional.of(new Location.Directory(Path.of(text).normalize()));
-    } else if (bucket.matches()) {
-      return Optional.of(bucket(bucket));
-    } else if (member.matches()) {
-      return Optional.of(
-          new Location.OnMember(
-              new MemberId(member.group("member")), Path.of(member.group("path")).normalize()));
-    } else if (text.matches("(?s).*//.*@.*")) {
-      section.reportError(
-          REPOSITORY,
-          "the URL must not contain keys: write \"s3://BUCKET/PATH\", and put the keys into the"
-              + " files s3-key and s3-secret in regent.postgres.secrets");
-    } else if (!text.isEmpty()) {
-      section.reportError(
-          REPOSITORY,
-          "one of \"/DIRECTORY\", \"ARBITER:/DIRECTORY\" and"
-              + " \"s3://BUCKET/PATH?endpoint=HOST:PORT&region=REGION\" is expected");
-    }
-    return Optional.empty();
-  }
-
-  private static Location bucket(Matcher url) {
-    Map<String, String> query = new HashMap<>();
-    if (url.group("query") != null) {
-      for (String parameter : url.group("query").split("&", -1)) {
-        String[] parts = parameter.split("=", 2);
-        query.put(parts[0], parts[1]);
-      }
-    }
-    return new Location.Bucket(
-        url.group("name"),
-        Path.of(Optional.ofNullable(url.group("path")).orElse("/")).normalize().toString(),
-        Optional.ofNullable(query.get("endpoint")),
-        query.getOrDefault("region", "us-east-1"));
   }
 
   private int retentionDays() {
@@ -231,7 +231,12 @@ public final class BackupSection {
         (name, value) -> {
           if (!name.matches("[a-z][a-z0-9-]*") || value.lines().count() > 1) {
             section.reportError("options", name, "this is not a valid pgBackRest option");
-          } else if (name.matches("stanza|config.*|lock-path|pg\\d.*|repo([2-9]|1\\d).*")) {
+          } else if (name.matches("repo([2-9]|1\\d).*")) {
+            section.reportError(
+                "options",
+                name,
+                "pgBackRest's further repositories are not supported: set regent.backup.second.repository, and write its options as repo1-* in regent.backup.second.options");
+          } else if (name.matches("stanza|config.*|lock-path|pg\\d.*")) {
             section.reportError("options", name, "Regent sets this pgBackRest option: remove it");
           }
         });

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Settings of the backups that Regent takes with pgBackRest.
@@ -23,6 +25,10 @@ import java.util.Optional;
  * @param program the path or name of the {@code pgbackrest} program
  * @param port the port of this member's pgBackRest server; 0 for any free port
  * @param options the operator's pgBackRest options, which override the generated ones
+ * @param isSecond whether these are the settings of the second repository. It has its own
+ *     pgBackRest configuration, in which it is {@code repo1}, and its own locks
+ * @param second the settings of the second repository; empty if there is none, or if this is that
+ *     repository
  */
 public record BackupSettings(
     NodeSettings node,
@@ -33,7 +39,9 @@ public record BackupSettings(
     Schedule schedule,
     String program,
     int port,
-    Map<String, String> options) {
+    Map<String, String> options,
+    boolean isSecond,
+    Optional<BackupSettings> second) {
 
   /** The generated configuration of the node and of {@code archive_command}. */
   public static final String NODE_FILE = "pgbackrest.conf";
@@ -44,6 +52,15 @@ public record BackupSettings(
   /** The generated configuration of pgBackRest's TLS server. */
   public static final String SERVER_FILE = "server.conf";
 
+  /** The prefix of the second repository's files, both the generated ones and its secrets. */
+  public static final String SECOND = "second-";
+
+  /** The options that describe the first repository, or how PostgreSQL archives to it. */
+  private static final Pattern FIRST_ONLY =
+      Pattern.compile("(repo|retention-|archive-|lock-path).*");
+
+  private static final String VARIABLE_PREFIX = "PGBACKREST_";
+
   /** The default of {@code regent.postgres.backup-overdue-after}. */
   private static final Duration DEFAULT_OVERDUE = Duration.ofDays(8);
 
@@ -51,10 +68,41 @@ public record BackupSettings(
     options = Map.copyOf(options);
   }
 
+  BackupSettings withSecond(Optional<BackupSettings> other) {
+    return new BackupSettings(
+        node,
+        repository,
+        isReadOnly,
+        stanza,
+        retentionDays,
+        schedule,
+        program,
+        port,
+        options,
+        isSecond,
+        other);
+  }
+
+  /** Returns these settings, and those of the second repository if there is one. */
+  public List<BackupSettings> all() {
+    return Stream.concat(Stream.of(this), second.stream()).toList();
+  }
+
+  /** Returns the name that a file has for this repository. */
+  public String fileName(String name) {
+    return isSecond ? SECOND + name : name;
+  }
+
   /**
-   * Whether an arbiter holds the repository. Only the primary can then take backups, because
-   * pgBackRest cannot use a remote database and a remote repository host in one command.
+   * Whether only the primary can take backups. pgBackRest cannot use a remote database and an
+   * arbiter's repository in one command. A standby's backup to the second repository would hold the
+   * lock of the first, because the primary's pgBackRest server has only one lock directory.
    */
+  public boolean requiresPrimary() {
+    return isOnArbiter() || isSecond;
+  }
+
+  /** Whether an arbiter holds the repository. */
   public boolean isOnArbiter() {
     return repository.filter(Location.OnMember.class::isInstance).isPresent();
   }
@@ -66,13 +114,31 @@ public record BackupSettings(
 
   /** Returns the operator's value of a pgBackRest option. The environment takes precedence. */
   public Optional<String> option(String name) {
-    String variable = "PGBACKREST_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
-    return Optional.ofNullable(System.getenv().getOrDefault(variable, options.get(name)));
+    String variable = VARIABLE_PREFIX + name.toUpperCase(Locale.ROOT).replace('-', '_');
+    return Optional.ofNullable(System.getenv(variable))
+        .filter(value -> !withholds(variable))
+        .or(() -> Optional.ofNullable(options.get(name)));
   }
 
-  /** Whether pgBackRest uploads several WAL segments at a time. */
+  /** Whether pgBackRest must not see this variable, which would override the generated file. */
+  boolean withholds(String variable) {
+    return isSecond
+        && variable.startsWith(VARIABLE_PREFIX)
+        && !isInherited(
+            variable
+                .substring(VARIABLE_PREFIX.length())
+                .toLowerCase(Locale.ROOT)
+                .replace('_', '-'));
+  }
+
+  /** Whether an option of the first repository also applies to the second. */
+  static boolean isInherited(String option) {
+    return !FIRST_ONLY.matcher(option).matches();
+  }
+
+  /** Whether several WAL segments are uploaded at a time. */
   boolean archivesInParallel() {
-    return option("archive-async").equals(Optional.of("y"));
+    return isSecond || option("archive-async").equals(Optional.of("y"));
   }
 
   /** Whether pgBackRest discards WAL that it cannot archive, before the disk is full. */
@@ -122,6 +188,30 @@ public record BackupSettings(
         return "s3://" + name + path;
       }
     }
+
+    /** A directory on an SFTP server. */
+    record Sftp(String user, String host, int port, String path) implements Location {
+      public static final int DEFAULT_PORT = 22;
+
+      @Override
+      public String toString() {
+        return "sftp://%s@%s%s%s"
+            .formatted(user, host, port == DEFAULT_PORT ? "" : ":" + port, path);
+      }
+    }
+
+    /**
+     * A container in Azure Blob Storage.
+     *
+     * @param endpoint the service's {@code host[:port]}; empty for Azure's public cloud
+     */
+    record Azure(String account, String container, String path, Optional<String> endpoint)
+        implements Location {
+      @Override
+      public String toString() {
+        return "azure://" + account + "/" + container + path;
+      }
+    }
   }
 
   /**
@@ -165,12 +255,16 @@ public record BackupSettings(
 
   /** Returns the file that makes pgBackRest refuse to write to the stanza, while it exists. */
   public Path stopFile() {
-    return folder().resolve("locks").resolve(stanza + ".stop");
+    return locks().resolve(stanza + ".stop");
+  }
+
+  Path locks() {
+    return folder().resolve(fileName("locks"));
   }
 
   /** Returns the pgBackRest configuration file that the node generates. */
   public Path configurationFile() {
-    return folder().resolve(NODE_FILE);
+    return folder().resolve(fileName(NODE_FILE));
   }
 
   /** Quotes a word for the shell, unless it consists of harmless characters. */

@@ -17,6 +17,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Reads the output of {@code pgbackrest info --output=json}. It passes on one backup at a time,
@@ -28,6 +29,10 @@ final class InfoReader implements Output {
 
   /** The status code for a repository that pgBackRest cannot read. */
   private static final int UNREADABLE = 99;
+
+  /** Matches an error that quotes a line of a file, which is binary if the passphrase is wrong. */
+  private static final Pattern UNDECRYPTED =
+      Pattern.compile("(FormatError: [^\\n]*? at line \\d+): [^\\n]*");
 
   private final Consumer<JsonNode> backups;
   private volatile JsonNode stanza = MissingNode.getInstance();
@@ -83,7 +88,10 @@ final class InfoReader implements Output {
   /** Returns why the repository cannot be read; empty if it can. */
   Optional<String> failure() {
     return stanza.at("/repo/0/status/code").asInt(UNREADABLE) == UNREADABLE
-        ? Optional.of(stanza.at("/repo/0/status/message").asText(failure))
+        ? Optional.of(
+            UNDECRYPTED
+                .matcher(stanza.at("/repo/0/status/message").asText(failure))
+                .replaceAll("$1, as with a wrong or missing passphrase"))
         : Optional.empty();
   }
 }

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 /**
  * Runs the pgBackRest commands that need the cluster's primary. On a standby, pgBackRest reaches
  * the primary through the primary's pgBackRest server. Every backup takes a lock on the primary, so
- * only one backup runs in the cluster at a time. If the repository is on an arbiter, a standby asks
- * the primary's node to run the commands instead.
+ * only one backup runs in the cluster at a time. If the repository is the second one or on an
+ * arbiter, a standby asks the primary's node to run the commands instead.
  */
 public final class LiveCluster {
   /**
@@ -85,7 +85,7 @@ public final class LiveCluster {
     if (primary.member().equals(settings.node().me().name().name())) {
       return onPrimary(repository);
     }
-    if (settings.isOnArbiter()) {
+    if (settings.requiresPrimary()) {
       return new LiveCluster(repository, List.of(), Optional.of(primary));
     }
     Answer<DatabaseHost> answer =
@@ -192,8 +192,9 @@ public final class LiveCluster {
 
   private PrimaryTask.State askPrimary(PrimaryTask task, Consumer<String> progress)
       throws BackupException, InterruptedException {
-    return task.runOn(
-        delegate.orElseThrow(), MemberHttp.ofOperator(repository.settings().node()), progress);
+    return task.in(repository.settings())
+        .runOn(
+            delegate.orElseThrow(), MemberHttp.ofOperator(repository.settings().node()), progress);
   }
 
   private void copy(List<String> arguments, String zone, Consumer<String> progress)

@@ -30,8 +30,10 @@ import java.util.stream.Stream;
  *
  * @param words the program, and the options that select its configuration and the stanza
  * @param environment additional environment variables
+ * @param withheld the variables of this process that pgBackRest must not see
  */
-public record PgBackRest(List<String> words, Map<String, String> environment) {
+public record PgBackRest(
+    List<String> words, Map<String, String> environment, List<String> withheld) {
   /** The timeout of a command that copies no data. */
   private static final Duration SHORT = Duration.ofMinutes(10);
 
@@ -56,17 +58,18 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
   public PgBackRest {
     words = List.copyOf(words);
     environment = Map.copyOf(environment);
+    withheld = List.copyOf(withheld);
   }
 
   public PgBackRest(List<String> words) {
-    this(words, Map.of());
+    this(words, Map.of(), List.of());
   }
 
   /** Returns an instance whose commands also have this environment variable. */
   PgBackRest with(String variable, String value) {
     Map<String, String> more = new HashMap<>(environment);
     more.put(variable, value);
-    return new PgBackRest(words, more);
+    return new PgBackRest(words, more, withheld);
   }
 
   /** Whether the program's version is 2.{@code minor} or later. */
@@ -151,9 +154,12 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
 
   /** Returns a shell command that runs pgBackRest with these arguments. */
   public String shellCommand(List<String> arguments) {
-    return Stream.concat(words.stream(), arguments.stream())
-        .map(BackupSettings::quoted)
-        .collect(Collectors.joining(" "));
+    return withheld.stream()
+            .map(name -> "env -u " + BackupSettings.quoted(name) + " ")
+            .collect(Collectors.joining())
+        + Stream.concat(words.stream(), arguments.stream())
+            .map(BackupSettings::quoted)
+            .collect(Collectors.joining(" "));
   }
 
   /**
@@ -200,6 +206,7 @@ public record PgBackRest(List<String> words, Map<String, String> environment) {
     all.addAll(logging);
     all.addAll(arguments);
     return BackupProgram.of(all, "TERM")
+        .environment(variables -> withheld.forEach(variables::remove))
         .with(environment)
         .output(in -> output.read(afterEarlyMessages(in, errors)))
         .errors(in -> in.transferTo(errors))

@@ -31,10 +31,19 @@ public final class PgBackRestNetwork {
     return others.stream()
         .filter(
             other ->
-                backup.repository().orElse(null) instanceof BackupSettings.Location.OnMember remote
-                    ? remote.member().equals(other.name())
-                    : other.role() == Member.Role.DATA)
+                other.role() == Member.Role.DATA
+                    ? !backup.isOnArbiter()
+                    : holdsRepository(backup, other))
         .toList();
+  }
+
+  /** Whether the member is an arbiter that holds the first or the second repository. */
+  public static boolean holdsRepository(BackupSettings backup, Member member) {
+    return backup.all().stream()
+        .anyMatch(
+            it ->
+                it.repository().orElse(null) instanceof BackupSettings.Location.OnMember remote
+                    && remote.member().equals(member.name()));
   }
 
   /**
@@ -75,7 +84,7 @@ public final class PgBackRestNetwork {
         : "";
   }
 
-  private static String withoutBrackets(String host) {
+  static String withoutBrackets(String host) {
     return host.replaceAll("[\\[\\]]", "");
   }
 }

@@ -25,7 +25,8 @@ import java.util.function.Consumer;
  * together.
  *
  * @param id identifies the task, so that a repeated request does not start it again
- * @param kind one of {@link #KINDS}
+ * @param kind one of {@link #KINDS}, with a prefix for the second repository. A primary that does
+ *     not know the second repository therefore rejects the task
  * @param expires whether backups outside the recovery window are deleted after a backup
  * @param argument the test result that {@link #ANNOTATE} stores
  */
@@ -65,6 +66,22 @@ public record PrimaryTask(String id, String kind, boolean expires, String argume
 
   public PrimaryTask(String kind, String argument) {
     this(UUID.randomUUID().toString(), kind, false, argument);
+  }
+
+  /** Returns the same task for the repository of these settings. */
+  public PrimaryTask in(BackupSettings settings) {
+    return settings.isSecond()
+        ? new PrimaryTask(id, BackupSettings.SECOND + kind, expires, argument)
+        : this;
+  }
+
+  public boolean isForSecond() {
+    return kind.startsWith(BackupSettings.SECOND);
+  }
+
+  /** Returns the kind without the prefix of the second repository. */
+  public String action() {
+    return isForSecond() ? kind.substring(BackupSettings.SECOND.length()) : kind;
   }
 
   /** Starts the task on the primary, and waits until it has succeeded. */

@@ -53,7 +53,11 @@ public final class Repository {
   private Repository(
       String description, List<String> words, String stanza, BackupSettings settings) {
     this.description = description;
-    this.pgBackRest = new PgBackRest(words);
+    this.pgBackRest =
+        new PgBackRest(
+            words,
+            Map.of(),
+            System.getenv().keySet().stream().filter(settings::withholds).toList());
     this.stanza = stanza;
     this.settings = settings;
     this.wal = new PgBackRestWalArchive(pgBackRest, settings.folder());
@@ -68,7 +72,8 @@ public final class Repository {
    */
   public static Repository of(BackupSettings settings) throws IOException {
     return settings.repository().isPresent()
-        ? configureManaged(settings, makeFolder(settings).resolve(BackupSettings.COMMAND_FILE))
+        ? configureManaged(
+            settings, makeFolder(settings).resolve(settings.fileName(BackupSettings.COMMAND_FILE)))
         : handWritten(settings);
   }
 
@@ -147,12 +152,19 @@ public final class Repository {
       pgBackRest.run(List.of("info", "--output=json", option), info);
     } catch (BackupException e) {
       throw new BackupException(
-          unreadable() + PgBackRest.oneLine(String.valueOf(e.getMessage())), e);
+          unreadable() + PgBackRest.oneLine(String.valueOf(e.getMessage())) + alternative(), e);
     }
     if (info.failure().isPresent()) {
-      throw BackupException.reported(unreadable(), PgBackRest.oneLine(info.failure().get()));
+      throw BackupException.reported(
+          unreadable(), PgBackRest.oneLine(info.failure().get()) + alternative());
     }
     return info.stanza();
+  }
+
+  private String alternative() {
+    return settings.second().isPresent()
+        ? " (to restore from the second repository, add --repository second)"
+        : "";
   }
 
   private String unreadable() {
@@ -189,6 +201,12 @@ public final class Repository {
   public Path fetch(ArchivedSystem system, String name, Scratch scratch)
       throws IOException, InterruptedException {
     return wal.fetch(system, name, scratch);
+  }
+
+  /** Lists the archived files of one database system. */
+  public WalFiles files(Stanza info, ArchivedSystem system)
+      throws IOException, InterruptedException {
+    return list(info).getOrDefault(system, new WalFiles());
   }
 
   private Map<ArchivedSystem, WalFiles> list(Stanza info) throws IOException, InterruptedException {

@@ -128,7 +128,9 @@ public record RepositoryWriter(Repository repository, Supplier<Optional<ClusterS
       return false;
     }
     try {
-      var unused = task.runOn(primary.get(), MemberHttp.ofOperator(node), progress);
+      var unused =
+          task.in(repository.settings())
+              .runOn(primary.get(), MemberHttp.ofOperator(node), progress);
       return true;
     } catch (BackupException e) {
       if (Kind.PRIMARY_UNANSWERED.matches(e)) {

@@ -24,7 +24,7 @@ record PasswordFiles(Map<String, String> byRole, String rejected) {
    * of every such secret must match, here and in the service pooler-passwords of Compose.
    */
   private static final Pattern MEMBER_SECRETS =
-      Pattern.compile("superuser|replicator|rewind|.*-(passphrase|key|secret|token)");
+      Pattern.compile("superuser|replicator|rewind|.*-(passphrase|key|secret|token|known-hosts)");
 
   /** Reads the files. A file that cannot be used affects only its own role. */
   static PasswordFiles read(Path folder) throws IOException {

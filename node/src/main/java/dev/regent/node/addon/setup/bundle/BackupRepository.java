@@ -71,7 +71,7 @@ public record BackupRepository(String location) {
   /** Whether the data members connect to a pgBackRest server on this member. */
   public boolean isServedBy(Member member) {
     return folder(member).isPresent()
-        || (location.startsWith("s3://") && member.role() == Member.Role.DATA);
+        || (location.contains("://") && member.role() == Member.Role.DATA);
   }
 
   /** Returns the repository's directory if this member writes to it. */

@@ -27,7 +27,8 @@ final class Watched {
         new RepositoryWatch(
             problems,
             on.member.settings.dataDirectory(),
-            () -> Optional.of(on.member.postgres.context()));
+            () -> Optional.of(on.member.postgres.context()),
+            Optional.empty());
   }
 
   /** Returns the status of the primary of a cluster that has also had the given systems. */

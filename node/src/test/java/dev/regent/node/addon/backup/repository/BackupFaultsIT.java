@@ -81,7 +81,9 @@ class BackupFaultsIT {
                   everySecond,
                   usual.program(),
                   0,
-                  Map.of()));
+                  Map.of(),
+                  false,
+                  Optional.empty()));
       long checkpointer = one.processOf("checkpointer");
       Processes.signal("STOP", checkpointer);
       try {

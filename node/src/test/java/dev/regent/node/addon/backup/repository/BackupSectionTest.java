@@ -7,9 +7,12 @@ import com.typesafe.config.Config;
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.settings.SettingsReader;
 import dev.regent.node.settings.WrittenSettings;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,11 +128,95 @@ class BackupSectionTest {
           backup.interval = 1                                                | at least 1m
           backup.start-time = "25:00"                                        | time of day
           backup.options.pg1-path = "/x"                                     | Regent sets
+          backup.options.repo2-path = "/x"                                   | set regent.backup.second.repository
+          backup.second.repository = "/b"                                    | requires a first one
+          backup { repository = "/b", second.repository = "/b/" }            | must not share
+          backup { repository = "arbiter:/a", second.repository = "arbiter:/b" } | must not share
+          backup { repository = "/a", second.repository = "arbiter:/b", port = 0 } | fixed port
+          backup.second.options.archive-push-queue-max = 1GiB                | remove this option
+          backup.second.retension = 9d                                       | did you mean retention
+          backup.repository = "sftp://host/b"                                | sftp://USER@HOST
+          backup.repository = "sftp://me@host:99999/b"                       | sftp://USER@HOST
+          backup.repository = "azure://account"                              | azure://ACCOUNT/CONTAINER
           backup.repositry = "/b"                                            | did you mean repository
           """)
   void aMistakeIsRejectedWithItsRemedy(String line, String message) {
     assertThatThrownBy(() -> BackupSection.withArchiving(config("one", line)))
         .hasMessageContaining(message.replace("\"", ""));
+  }
+
+  @Test
+  void theSecondRepositoryHasItsOwnSecretsAndLocksAndInheritsOnlyGeneralOptions() throws Exception {
+    Path secrets = Files.createDirectories(folder.resolve("one/secrets"));
+    Files.writeString(secrets.resolve("s3-key"), "near-key\n");
+    Files.writeString(secrets.resolve("backup-passphrase"), "near-passphrase\n");
+    Files.writeString(secrets.resolve("second-s3-key"), "far-key\n");
+    BackupSettings first =
+        BackupSection.read(
+            config(
+                "one",
+"""
+backup { repository = "s3://b/p?endpoint=near", second { repository = "s3://b/p?endpoint=far", retention = 90d } }
+backup.options { process-max = 7, archive-async = y, repo1-storage-ca-file = /near.crt }"""));
+    BackupSettings second = first.second().orElseThrow();
+
+    assertThat(generated(first))
+        .contains("near-key", "near-passphrase")
+        .doesNotContain("far", "second-");
+    assertThat(generated(second))
+        .contains(
+            "repo1-s3-key=far-key\n",
+            "repo1-retention-full=90\n",
+            "process-max=7\n",
+            "/second-locks\n")
+        .doesNotContain("near", "archive-async", "cipher");
+    assertThat(
+            Stream.of(
+                    "PGBACKREST_REPO1_S3_KEY",
+                    "PGBACKREST_ARCHIVE_PUSH_QUEUE_MAX",
+                    "PGBACKREST_PROCESS_MAX")
+                .filter(second::withholds))
+        .containsExactly("PGBACKREST_REPO1_S3_KEY", "PGBACKREST_ARCHIVE_PUSH_QUEUE_MAX");
+    assertThat(first.withholds("PGBACKREST_REPO1_S3_KEY")).isFalse();
+  }
+
+  @Test
+  void anAzureAccountWithoutAnEndpointIsInThePublicCloud() throws Exception {
+    assertThat(
+            generated(
+                BackupSection.read(config("one", "backup.repository = \"azure://shop/backups\""))))
+        .contains(
+            "repo1-azure-endpoint=blob.core.windows.net\n",
+            "repo1-azure-uri-style=host\n",
+            "repo1-path=/\n")
+        .doesNotContain("key-type");
+  }
+
+  @Test
+  void anSftpRepositoryNamesItsMissingKeyFile() {
+    String lines = "backup { repository = \"/b\", second.repository = \"sftp://me@[::1]/b\" }";
+
+    assertThatThrownBy(
+            () -> generated(BackupSection.read(config("one", lines)).second().orElseThrow()))
+        .hasMessageContainingAll("sftp://me@[::1]/b", "second-sftp-key");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sftp://me:Zq81xw7Tp@host/b",
+    "azure://shop/backups?sig=Zq81xw7Tp",
+    "s3://key:Zq81xw7Tp@b/p"
+  })
+  void aSecretInALocationIsRejectedAndNotShown(String location) {
+    String lines = "backup { repository = \"/b\", second.repository = \"%s\" }".formatted(location);
+
+    assertThatThrownBy(() -> BackupSection.read(config("one", lines)))
+        .hasMessageContaining("regent.backup.second.repository")
+        .hasMessageNotContaining("Zq81xw7Tp");
+  }
+
+  private static String generated(BackupSettings settings) throws IOException {
+    return new PgBackRestOptions(settings).ofClient(settings.repository().orElseThrow());
   }
 
   private Config config(String member, String lines) {

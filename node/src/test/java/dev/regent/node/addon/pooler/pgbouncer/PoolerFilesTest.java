@@ -71,7 +71,15 @@ class PoolerFilesTest {
   void aPasswordFileWithASecondLineIsNamedAndAffectsNoOtherRole() throws IOException {
     Path passwords = Files.createDirectory(folder.resolve("passwords"));
     Files.writeString(passwords.resolve("app"), "first\nsecond\n");
-    for (String secret : List.of("backup-passphrase", "s3-key", "other-s3-secret")) {
+    for (String secret :
+        List.of(
+            "backup-passphrase",
+            "s3-key",
+            "second-s3-secret",
+            "second-backup-passphrase",
+            "azure-key",
+            "second-sftp-key",
+            "sftp-known-hosts")) {
       Files.writeString(passwords.resolve(secret), "not a role's");
     }
     Files.writeString(passwords.resolve("shop"), "good\n");

@@ -1,0 +1,163 @@
+package dev.regent.node.addon.backup.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.addon.backup.BackedUp;
+import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.member.BackupProblems.Activity;
+import dev.regent.protocol.status.Finding;
+import dev.regent.protocol.status.ProblemCode;
+import dev.regent.protocol.values.Epoch;
+import dev.regent.testing.Area;
+import dev.regent.testing.Await;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fills a second repository while it, the first one or both are unavailable. */
+@NeedsPostgres
+@Area("repositories")
+class WalRelayIT {
+  @TempDir Path folder;
+
+  @Test
+  void theSecondRepositoryCatchesUpFromTheFirstAfterPostgresHasRecycledItsWal() throws Exception {
+    try (BackedUp one = start()) {
+      Relayed second = new Relayed(one);
+      second.backUp();
+      Path hidden = Files.move(folder.resolve("second"), folder.resolve("unmounted"));
+      one.commit("insert into sale values (1)");
+      recycleCurrentSegment(one);
+      second.runOnce();
+
+      assertThat(second.problems.get(Activity.RELAY).map(Finding::problem).orElseThrow())
+          .contains("WAL cannot be sent");
+      assertThat(second.relay.lag()).isPositive();
+      assertThat(second.read().findings())
+          .first()
+          .satisfies(
+              it -> {
+                assertThat(it.code()).isEqualTo(ProblemCode.SECOND_REPOSITORY_UNAVAILABLE);
+                assertThat(it.remedy()).contains("regent backup init --repository second");
+              });
+
+      Files.move(hidden, folder.resolve("second"));
+      Instant time = one.commit("insert into sale values (2)");
+      second.catchUp();
+
+      assertThat(second.relay.lag()).isZero();
+      assertThat(second.read().findings()).isEmpty();
+      assertThat(second.repository.catalog().ranges()).hasSize(1);
+      assertThat(second.rows(time)).containsExactly("1", "2");
+    }
+  }
+
+  @Test
+  void newWalIsSentWhileOlderWalWaitsInAnUnavailableFirstRepository() throws Exception {
+    try (BackedUp one = start()) {
+      new Relayed(one).backUp();
+      Instant time = one.commit("insert into sale values (1)");
+      recycleCurrentSegment(one);
+      Relayed second = new Relayed(one);
+      second.isFirstAvailable = false;
+      second.catchUp();
+
+      assertThat(second.repository.catalog().canRestore(time)).isFalse();
+      assertThat(second.read().findings())
+          .singleElement()
+          .satisfies(
+              it -> {
+                assertThat(it.code()).isEqualTo(ProblemCode.SECOND_REPOSITORY_UNRELIABLE);
+                assertThat(it.command()).contains("regent backup --repository second");
+              });
+
+      second.isFirstAvailable = true;
+      second.runUntil(() -> second.repository.catalog().reachesEnd());
+      assertThat(second.rows(time)).containsExactly("1");
+    }
+  }
+
+  @Test
+  void aSegmentThatNoSourceHasIsListedAsAGap() throws Exception {
+    try (BackedUp one = start()) {
+      Relayed second = new Relayed(one);
+      second.backUp();
+      one.commit("insert into sale values (1)");
+      String lost = recycleCurrentSegment(one);
+      try (Stream<Path> files = Files.walk(folder.resolve("repository/archive"))) {
+        Files.delete(
+            files
+                .filter(it -> it.toFile().getName().startsWith(lost + "-"))
+                .findFirst()
+                .orElseThrow());
+      }
+      second.catchUp();
+      assertThat(second.read().findings())
+          .extracting(Finding::problem)
+          .singleElement()
+          .asString()
+          .contains("second repository: ", "discarded or lost");
+
+      Backup next = second.backUp();
+      assertThat(second.read().findings()).isEmpty();
+      assertThat(second.repository.catalog().ranges()).hasSize(2);
+      assertThat(second.rows(next.stop())).containsExactly("1");
+    }
+  }
+
+  @Test
+  void aPromotionLeavesNoGapAndAnEmptyHistoryFileReplacesNoRealOne() throws Exception {
+    try (BackedUp one = start()) {
+      new Relayed(one).backUp();
+      Path archive;
+      try (Stream<Path> files = Files.list(folder.resolve("second/archive/regent"))) {
+        archive = files.filter(Files::isDirectory).findFirst().orElseThrow();
+      }
+      Path real = Files.writeString(archive.resolve("00000005.history"), "2\t0/1000000\tx\n");
+      one.commit("insert into sale values (1)");
+      one.member.ask("stop", one.member.postgres.server().stop());
+      one.member.ask("start", one.member.postgres.server().start());
+      one.member.promote(new Epoch(6));
+      Instant time = one.commit("insert into sale values (2)");
+      Relayed second = new Relayed(one);
+      second.catchUp();
+
+      assertThat(archive.resolve("00000004.history")).isEmptyFile();
+      assertThat(real).isNotEmptyFile();
+      assertThat(second.repository.catalog().ranges()).hasSize(1);
+      assertThat(second.rows(time)).containsExactly("1", "2");
+    }
+  }
+
+  private BackedUp start() throws Exception {
+    String lines =
+        "backup.second.repository = \"%s\"\npostgres.settings.wal_keep_size = 0"
+            .formatted(folder.resolve("second"));
+    BackedUp one =
+        new BackedUp("one", folder, BackedUp.repositoryAnd(folder, lines)).asFirstPrimary();
+    one.commit("create table sale (id int)");
+    return one;
+  }
+
+  /** Has PostgreSQL archive and remove the current segment, and returns its name. */
+  private static String recycleCurrentSegment(BackedUp one) throws Exception {
+    String name = one.member.superuserText("select pg_walfile_name(pg_current_wal_insert_lsn())");
+    new Await()
+        .until(
+            Duration.ofMinutes(2),
+            () -> {
+              one.archiveNow();
+              one.commit(
+                  "select pg_replication_slot_advance(slot_name, pg_current_wal_lsn()) from pg_replication_slots where restart_lsn is not null");
+              one.commit("checkpoint");
+              return !Files.exists(
+                  one.member.settings.dataDirectory().resolve("pg_wal").resolve(name));
+            });
+    return name;
+  }
+}
