@@ -177,6 +177,7 @@ final class DirectoryOperations implements Directory {
           }
           finalArchiving.run();
           files.foreignFiles().moveUnwritable();
+          files.operatorFiles().save();
           return slots
               .copies()
               .reportingLostSlots(files.data(), primary, () -> rewinding.to(primary, isCurrent));
@@ -195,6 +196,7 @@ final class DirectoryOperations implements Directory {
           Callable<DataDirectory.Present> clone =
               () -> newStandby.from(source, retention, aside, isCurrent);
           try {
+            files.operatorFiles().save();
             finalArchiving.run();
             LogicalSlots.in(files.data());
           } catch (IOException | RuntimeException e) {

@@ -7,6 +7,7 @@ import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.config.Secrets;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.directory.ForeignFiles;
+import dev.regent.node.postgres.directory.OperatorFiles;
 import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.programs.InstalledVersions;
 import dev.regent.node.postgres.programs.SingleUser;
@@ -62,6 +63,10 @@ record Installation(
 
   ForeignFiles foreignFiles() {
     return new ForeignFiles(data(), configuration.keptFiles());
+  }
+
+  OperatorFiles operatorFiles() {
+    return new OperatorFiles(data(), configuration.keptFiles());
   }
 
   /** Returns the current settings. */

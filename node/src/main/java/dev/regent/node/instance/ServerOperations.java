@@ -148,6 +148,7 @@ final class ServerOperations implements Server {
     Position position = runStartup(isCurrent);
     replication.started(position);
     files.folder().side.kept.cloneStarted();
+    files.operatorFiles().keepReplaced();
     confirmed = confirmedWal.read();
     running = new Running(files.folder().binariesVersion(), running.starts() + 1);
     return position;

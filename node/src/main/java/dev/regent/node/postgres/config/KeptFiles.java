@@ -70,6 +70,18 @@ public final class KeptFiles {
         copy);
   }
 
+  /** Keeps the saved copy of a file that a rewind or a clone has deleted or replaced. */
+  public synchronized void moveReplaced(Path saved, Path file) throws IOException {
+    Path copy = Files.move(saved, place(file));
+    Durable.syncFolder(copy.resolveSibling(""));
+    report(
+        ("a rewind or a clone has deleted or replaced %s. The former file is in %s: keep your own"
+                + " files outside the data directory")
+            .formatted(file, copy),
+        file,
+        copy);
+  }
+
   private Path place(Path file) throws IOException {
     Path folder = data.resolveSibling(data.getFileName() + ".kept").resolve("files");
     OwnerOnly.makeFolder(folder.resolveSibling(""));

@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.directory;
 
 import dev.regent.node.disk.DataLocation;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.Mounts;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.values.PostgresException;
@@ -57,7 +58,8 @@ public record Placement(Path data) {
     }
     return unwritable(parent, mounts)
         .or(() -> mounts.inside(directory).map(Placement::mountInside))
-        .or(() -> ofWal(directory, mounts));
+        .or(() -> ofWal(directory, mounts))
+        .or(() -> ofTablespaces(directory));
   }
 
   private Obstacle mountPoint(Path directory) {
@@ -90,6 +92,27 @@ public record Placement(Path data) {
     return wal.startsWith(directory) || !Files.isDirectory(wal)
         ? Optional.empty()
         : unwritable(WalFolder.place(wal), mounts);
+  }
+
+  /** The tablespace of a new copy would be moved and deleted together with the old directory. */
+  private static Optional<Obstacle> ofTablespaces(Path directory) {
+    try {
+      for (Path link : Folders.list(directory.resolve("pg_tblspc"))) {
+        if (Files.isSymbolicLink(link)
+            && Files.exists(link)
+            && link.toRealPath().startsWith(directory)) {
+          return Optional.of(
+              new Obstacle(
+                  "the tablespace at %s is inside the data directory".formatted(link.toRealPath()),
+                  "on the primary, move its tables to a tablespace outside that directory, and drop"
+                      + " it. If this member does not replicate, then remove the link "
+                      + link));
+        }
+      }
+    } catch (IOException e) {
+      // A damaged directory must not prevent its own replacement.
+    }
+    return Optional.empty();
   }
 
   private static Optional<Obstacle> unwritable(Path directory, Mounts mounts) {

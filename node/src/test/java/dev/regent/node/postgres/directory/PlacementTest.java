@@ -86,4 +86,16 @@ class PlacementTest {
     assertThat(data.resolve("rows")).hasContent("cloned");
     assertThat(own).doesNotExist();
   }
+
+  @Test
+  void onlyATablespaceInsideTheDataDirectoryIsAnObstacle() throws IOException {
+    Path links = Files.createDirectory(target.resolve("pg_tblspc"));
+    Files.createSymbolicLink(links.resolve("1"), Files.createDirectory(disk.resolve("pg2")));
+    Files.createSymbolicLink(links.resolve("2"), disk.resolve("unmounted"));
+    assertThat(obstacle(disk, "rw")).isEmpty();
+
+    Files.createSymbolicLink(links.resolve("3"), Files.createDirectory(data.resolve("inside")));
+    assertThat(obstacle(disk, "rw"))
+        .startsWith("the tablespace at %s is inside".formatted(target.resolve("inside")));
+  }
 }
