@@ -54,6 +54,7 @@ final class CommandPolicy {
       case OperatorCommand.Move command ->
           changeMembers(reply, it -> MembershipPolicy.move(command, it, context));
       case OperatorCommand.Reinitialize command -> reinitialize(command.force(), reply, context);
+      case OperatorCommand.CancelClone command -> RejoinPolicy.cancelClone(reply, context);
       case OperatorCommand.CatchUp command -> catchUp(!command.cancel(), reply, context);
       case OperatorCommand.CheckUpgrade command -> checkUpgrade(command, reply, context);
       case OperatorCommand.Upgrade command ->

@@ -85,6 +85,12 @@ final class RejoinPolicy {
    */
   static Phase replace(String reason, DecisionContext context) {
     context.warn("%s: cloning the data again", reason);
+    RejoinAttempts attempts = context.facts().data().rejoinAttempts();
+    if (attempts.clones() > 0 && attempts.isCopyAtFault() && attempts.failure().isEmpty()) {
+      // The status must not promise that the next clone will do what the last one did not.
+      String failure = "the last clone was complete, but never streamed: " + reason;
+      context.recordRejoinAttempts(it -> it.withFailure(Optional.of(failure)));
+    }
     return stop(RejoinStep.STOPPING_TO_CLONE, context);
   }
 
@@ -93,6 +99,21 @@ final class RejoinPolicy {
     context.log("cloning the data again, at an operator's request");
     context.recordRejoinAttempts(RejoinAttempts::reset);
     return stop(RejoinStep.STOPPING_TO_REINITIALIZE, context);
+  }
+
+  /**
+   * Cancels a clone at an operator's request. The phase ends only with the clone's own result,
+   * because the clone may be replacing the data directory just now.
+   */
+  static Phase cancelClone(CommandReply reply, DecisionContext context) {
+    if (!(reply.phase() instanceof Rejoining phase) || phase.step() != RejoinStep.CLONING) {
+      return reply.reject("%s is not being cloned", context.me());
+    }
+    context.log("cancelling the clone, at an operator's request").emit(new Effect.Kill());
+    return reply.accept(
+        "the clone of %s is cancelled. If that member cannot follow the primary without a clone,"
+            + " Regent begins another one unless you run regent pause",
+        context.me());
   }
 
   private static Phase stop(RejoinStep step, DecisionContext context) {

@@ -88,6 +88,15 @@ public final class Remedies {
   private static final List<Row> CLONE =
       List.of(
           row(
+              ProcessFailure.WAL_REMOVED,
+              "the source removes WAL before this member has received it: raise the limit with regent config set max_slot_wal_keep_size, and check the network link and this member's disk"),
+          row(
+              "Free some space",
+              "enlarge this member's disk, or clone while clients write less; regent explain NO_SPACE_FOR_CLONE has a procedure that needs less space"),
+          row(
+              "the source has sent no data",
+              "check the network link, and whether the source or its disk hangs"),
+          row(
               "ERROR: +could not open (file|directory) .*Permission denied",
               "the source of the clone, usually the primary, cannot read that path in its own data directory: give the user postgres access to it there, or move it away"));
 

@@ -63,6 +63,20 @@ class ReinitializeTest {
   }
 
   @Test
+  void aCancelledCloneEndsBeforeTheOldDataIsStartedAgain() {
+    Event cancel = new Event.CommandReceived(new OperatorCommand.CancelClone(SLAVE), 7);
+    Event stopped = new Event.Stopped(Optional.empty());
+    TestNode node = slave(clusterState(1, 4, MASTER, NOBODY)).on(cancel);
+    assertThat(node.effects()).containsExactly(declined("pg-slave is not being cloned", false));
+
+    node.on(ordered(false), stopped).on(cancel);
+    assertThat(node.effects()).contains(KILL);
+    assertThat(node.on(stopped).phase(Rejoining.class).step()).isEqualTo(RejoinStep.CLONING);
+    node.on(new Event.Failed(Event.Operation.CLONE, "cancelled"));
+    assertThat(node.phase(Phase.Standby.class).server()).isEqualTo(Phase.ServerState.FAILED);
+  }
+
+  @Test
   void reinitIsCancelledIfTheStandbyRejoinsTheInSyncSetMeanwhile() {
     TestNode node =
         slave(clusterState(1, 4, MASTER, NOBODY))

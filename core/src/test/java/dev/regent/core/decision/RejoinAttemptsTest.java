@@ -21,6 +21,7 @@ import dev.regent.core.decision.state.Phase.Rejoining;
 import dev.regent.core.decision.state.Phase.ServerState;
 import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.decision.state.RejoinAttempts;
+import dev.regent.core.report.MemberFindings;
 import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.values.ProcessFailure;
 import dev.regent.protocol.messages.MemberStatus;
@@ -88,6 +89,22 @@ class RejoinAttemptsTest {
     assertThat(node.effects()).isEmpty();
     node.passes(TICK, noStream, MASTER_HEARTBEATS);
     assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_CLONE);
+  }
+
+  @Test
+  void aCloneThatLosesItsWalBeforeItStreamsIsReportedWithARemedy() {
+    TestNode node = withoutData().on(MASTER_HEARTBEATS);
+    node.on(new Event.DirectoryMade(Fixtures.directory(Fixtures.SLAVES)));
+    node.on(new Event.Started(at(2, "0/1900000")), MASTER_HEARTBEATS, new Event.Followed(MASTER));
+    Event removed =
+        new Event.ProcessFailed(ProcessFailure.of("segment 1 " + ProcessFailure.WAL_REMOVED));
+    node.passes(
+        Duration.ofSeconds(11), standbySees(at(2, "0/1900000"), false), MASTER_HEARTBEATS, removed);
+    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.STOPPING_TO_CLONE);
+    assertThat(status(node).trouble())
+        .startsWith("cannot be cloned: the last clone was complete, but never streamed");
+    assertThat(MemberFindings.cloneFailed(status(node).trouble()).remedy())
+        .contains("regent config set max_slot_wal_keep_size");
   }
 
   @Test

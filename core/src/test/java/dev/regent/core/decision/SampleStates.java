@@ -599,6 +599,9 @@ final class SampleStates {
         "a new clone was ordered",
         new Event.CommandReceived(new OperatorCommand.Reinitialize(Fixtures.SLAVE, false), 77));
     all.put(
+        "the cancellation of a clone was ordered",
+        new Event.CommandReceived(new OperatorCommand.CancelClone(Fixtures.SLAVE), 77));
+    all.put(
         "the check of an upgrade was ordered",
         new Event.CommandReceived(new OperatorCommand.CheckUpgrade(Fixtures.SLAVE, 19, true), 77));
     all.put(

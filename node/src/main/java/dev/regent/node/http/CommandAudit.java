@@ -65,6 +65,7 @@ public final class CommandAudit {
           "move %s to %s".formatted(member.name(), host);
       case OperatorCommand.Reinitialize(MemberId member, boolean force) ->
           "clone %s anew%s".formatted(member.name(), force ? ", by force" : "");
+      case OperatorCommand.CancelClone(MemberId member) -> "cancel the clone of " + member.name();
       case OperatorCommand.CatchUp(MemberId member, boolean cancel) ->
           (cancel ? "restore the delay of %s" : "have %s replay at once").formatted(member.name());
       case OperatorCommand.CheckUpgrade(MemberId member, int version, boolean rehearse) ->

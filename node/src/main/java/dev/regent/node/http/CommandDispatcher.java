@@ -40,6 +40,7 @@ public record CommandDispatcher(
   private CompletionStage<Answer> send(OperatorCommand command) {
     return switch (command) {
       case OperatorCommand.ForcePromotion it -> askNamed(it.member(), it);
+      case OperatorCommand.CancelClone it -> askNamed(it.member(), it);
       case OperatorCommand.Reinitialize it -> askNamed(it.member(), it);
       case OperatorCommand.CatchUp it -> askNamed(it.member(), it);
       case OperatorCommand.CheckUpgrade it -> askNamed(it.member(), it);

@@ -79,6 +79,7 @@ public final class CommandDocument {
       case "move" -> new OperatorCommand.Move(named(document), host(document));
       case "reinitialize" ->
           new OperatorCommand.Reinitialize(named(document), document.path("force").asBoolean());
+      case "cancel-clone" -> new OperatorCommand.CancelClone(named(document));
       case "catch-up" ->
           new OperatorCommand.CatchUp(named(document), document.path("cancel").asBoolean());
       case "check-upgrade" ->

@@ -7,20 +7,23 @@ import dev.regent.node.instance.adopt.InheritedSettings;
 import dev.regent.node.instance.adopt.NewStandby;
 import dev.regent.node.instance.adopt.StandbyAdoption;
 import dev.regent.node.instance.api.Directory;
-import dev.regent.node.instance.copy.BaseBackup;
+import dev.regent.node.instance.copy.Attempt;
+import dev.regent.node.instance.copy.CloneTools;
 import dev.regent.node.instance.copy.Cloning;
 import dev.regent.node.instance.copy.CopyPreparation;
 import dev.regent.node.instance.copy.FinalArchiving;
+import dev.regent.node.instance.copy.MemberLogs;
 import dev.regent.node.instance.copy.Preservation;
-import dev.regent.node.instance.copy.ProgramBaseBackup;
 import dev.regent.node.instance.copy.RestoreSwitch;
 import dev.regent.node.instance.copy.Rewinding;
-import dev.regent.node.instance.copy.SqlBaseBackup;
 import dev.regent.node.instance.directory.DiskSpace;
 import dev.regent.node.instance.inspection.Inspection;
 import dev.regent.node.instance.process.Calls;
+import dev.regent.node.instance.replication.Slots;
+import dev.regent.node.instance.wal.MemberSlot;
+import dev.regent.node.instance.wal.ReceiverProgram;
 import dev.regent.node.instance.wal.Replay;
-import dev.regent.node.jobs.PeriodicJob;
+import dev.regent.node.instance.wal.WalStreams;
 import dev.regent.node.postgres.config.Configuration;
 import dev.regent.node.postgres.config.LogicalSlots;
 import dev.regent.node.postgres.directory.DataFolder;
@@ -36,16 +39,21 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Implements {@link Directory}. */
 final class DirectoryOperations implements Directory {
   private static final Duration INITIALIZE_TIMEOUT = Duration.ofMinutes(5);
 
-  private static final Duration REWIND_TIMEOUT = Duration.ofHours(12);
+  /** Practically no deadline, because an {@link Attempt} that makes no progress cancels itself. */
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofDays(365);
 
-  /** Practically no deadline, because a clone that makes no progress cancels itself. */
-  private static final Duration CLONE_TIMEOUT = Duration.ofDays(365);
+  final Attempts attempts = new Attempts();
+  final WalStreams walStreams;
+  private final CloneTools tools;
+
+  /** Makes a clone or a rewind wait until a cancelled one has stopped changing files. */
+  private final ReentrantLock copying = new ReentrantLock();
 
   private final Installation files;
   private final ServerProcess process;
@@ -75,41 +83,36 @@ final class DirectoryOperations implements Directory {
     adoption = new Adoption(me, folder, configuration, inherited, files.rolesAndDatabases());
     CopyPreparation preparation = new CopyPreparation(me, folder, configuration);
     Replay replay = new Replay(folder, configuration, files.commands());
+    MemberSlot slot = new MemberSlot(Slots.nameOf(me), sessions);
+    walStreams =
+        new WalStreams(folder, new ReceiverProgram(files.versions(), sql.conninfo(), slot));
+    MemberLogs logs =
+        new MemberLogs(
+            folder.side, () -> files.settings().own().getOrDefault("log_directory", "log"));
+    tools =
+        new CloneTools(
+            files.versions(),
+            sql.conninfo(),
+            sessions,
+            walStreams,
+            logs,
+            files.settings().cloneLimit());
     newStandby =
         new NewStandby(
             folder,
             new StandbyAdoption(me, folder, inherited, replay, preparation, sessions),
-            cloning(sql, preparation, replay));
-    rewinding =
-        new Rewinding(
-            me, folder, preparation, files.versions().commands(), sql.conninfo(), sessions);
+            new Cloning(preparation, replay, tools));
+    rewinding = new Rewinding(preparation, tools);
     finalArchiving = new FinalArchiving(files.data(), files.commands());
     restoreSwitch = new RestoreSwitch(me, folder);
     preservation = new Preservation(folder, sessions, files.savedWal());
     replacements = new Replacements(files.extensions());
   }
 
-  private Cloning cloning(Connections sql, CopyPreparation preparation, Replay replay) {
-    Sessions sessions = sql.sessions();
-    int limit = files.settings().cloneLimit();
-    SqlBaseBackup bySql = new SqlBaseBackup(sessions, slots.physical()::recreateForCloneOn, limit);
-    BaseBackup backup =
-        files.commands().has(ProgramBaseBackup.PROGRAM)
-            ? new ProgramBaseBackup(
-                files.versions(),
-                sql.conninfo(),
-                sessions,
-                slots.physical()::recreateForCloneOn,
-                limit)
-            : bySql;
-    return new Cloning(files.me(), files.folder(), preparation, replay, backup, bySql, sessions);
-  }
-
   /** Kills all programs that work on the data directory. */
   void cancel() throws Exception {
     files.commands().cancel();
-    rewinding.cancel();
-    newStandby.cancel();
+    attempts.cancel();
     for (ServerExtension extension : files.extensions()) {
       extension.cancel();
     }
@@ -164,14 +167,12 @@ final class DirectoryOperations implements Directory {
 
   @Override
   public CompletionStage<DataDirectory.Present> rewindTo(Upstream primary, Retention retention) {
-    BooleanSupplier isCurrent = process.runs().current();
-    return Calls.call(
-        "rewinding to " + primary.member(),
-        REWIND_TIMEOUT,
-        () -> {
-          prepareReplacement();
+    return replace(
+        "rewinding to ",
+        primary,
+        attempt -> {
           Optional<String> doubt =
-              preservation.run(retention, primary).flatMap(KeptCopies.Reason::doubt);
+              preservation.run(retention, primary, attempt).flatMap(KeptCopies.Reason::doubt);
           if (doubt.isPresent()) {
             throw new PostgresException(doubt.get());
           }
@@ -180,21 +181,19 @@ final class DirectoryOperations implements Directory {
           files.operatorFiles().save();
           return slots
               .copies()
-              .reportingLostSlots(files.data(), primary, () -> rewinding.to(primary, isCurrent));
+              .reportingLostSlots(files.data(), primary, () -> rewinding.to(primary, attempt));
         });
   }
 
   @Override
   public CompletionStage<DataDirectory.Present> cloneFrom(Upstream source, Retention retention) {
-    BooleanSupplier isCurrent = process.runs().current();
-    return Calls.call(
-        "cloning " + source.member(),
-        CLONE_TIMEOUT,
-        () -> {
-          prepareReplacement();
-          Optional<KeptCopies.Reason> aside = preservation.run(retention, source);
+    return replace(
+        "cloning ",
+        source,
+        attempt -> {
+          Optional<KeptCopies.Reason> aside = preservation.run(retention, source, attempt);
           Callable<DataDirectory.Present> clone =
-              () -> newStandby.from(source, retention, aside, isCurrent);
+              () -> newStandby.from(source, retention, aside, attempt);
           try {
             files.operatorFiles().save();
             finalArchiving.run();
@@ -206,6 +205,27 @@ final class DirectoryOperations implements Directory {
             return clone.call(); // A damaged directory must not prevent its own replacement.
           }
           return slots.copies().reportingLostSlots(files.data(), source, clone);
+        });
+  }
+
+  private interface Replacement {
+    DataDirectory.Present run(Attempt attempt) throws Exception;
+  }
+
+  private CompletionStage<DataDirectory.Present> replace(
+      String what, Upstream source, Replacement work) {
+    Attempt attempt = new Attempt(process.runs().current(), () -> tools.isSilent(source));
+    return Calls.call(
+        what + source.member(),
+        ATTEMPT_TIMEOUT,
+        () -> {
+          copying.lockInterruptibly();
+          try {
+            prepareReplacement();
+            return attempts.run(attempt, () -> work.run(attempt));
+          } finally {
+            copying.unlock();
+          }
         });
   }
 
@@ -289,18 +309,14 @@ final class DirectoryOperations implements Directory {
         files.folder().side::deleteFormer);
   }
 
-  PeriodicJob.Plan cloneProgressJob() {
-    return newStandby.cloning().progressJob();
-  }
-
   @Override
-  public String cloneProgress() {
-    return newStandby.cloning().progress();
+  public String progress() {
+    return attempts.progress();
   }
 
   @Override
   public Optional<Finding> cloneProblem() {
-    return newStandby.cloning().problem();
+    return attempts.problem();
   }
 
   @Override

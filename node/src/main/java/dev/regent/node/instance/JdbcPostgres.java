@@ -52,7 +52,7 @@ public final class JdbcPostgres implements Postgres {
     replication = new ReplicationOperations(files, sql, process, slots);
     diagnostics = new DiagnosticOperations(files, sql, process, replication);
     settings = new SettingsOperations(files, sql, process, replication);
-    jobs = new MaintenanceJobs(files, sql, process, slots, replication, health);
+    jobs = new MaintenanceJobs(files, sql, process, slots, replication, directory.attempts, health);
     OwnSessions ownSessions =
         new OwnSessions(
             sql.sessions(),
@@ -87,7 +87,7 @@ public final class JdbcPostgres implements Postgres {
             files.extensions().stream().flatMap(it -> it.longJobs().stream()));
     return Stream.concat(
             longJobs.map(LongJob::plan),
-            Stream.of(directory.cloneProgressJob(), process.postmaster().logFilesJob()))
+            Stream.of(directory.attempts.job(), process.postmaster().logFilesJob()))
         .toList();
   }
 

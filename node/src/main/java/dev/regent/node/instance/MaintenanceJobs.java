@@ -1,6 +1,8 @@
 package dev.regent.node.instance;
 
 import dev.regent.node.instance.Maintenance.Step;
+import dev.regent.node.instance.copy.Attempt;
+import dev.regent.node.instance.copy.ReplacedData;
 import dev.regent.node.instance.replication.AbandonedSlots;
 import dev.regent.node.instance.replication.LastBackup;
 import dev.regent.node.instance.roles.MemberRoles;
@@ -14,10 +16,13 @@ import dev.regent.node.postgres.roles.AppliedPasswords;
 import dev.regent.node.postgres.roles.SupervisorRole;
 import dev.regent.node.postgres.sorting.TextIndexes;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.postgres.values.PostgresException;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,12 +33,14 @@ final class MaintenanceJobs {
 
   final TextIndexes textIndexes;
   final LongJob deletion =
-      new LongJob("replaced-data", new Job("deleting replaced data", this::deleteReplaced));
+      new LongJob(
+          "replaced-data", new Job("comparing and deleting replaced data", this::deleteReplaced));
   private final Installation files;
   private final Connections sql;
   private final ServerProcess process;
   private final ReplicationSlots slots;
   private final ReplicationOperations replication;
+  private final Attempts attempts;
   private final JobHealth health;
 
   MaintenanceJobs(
@@ -42,7 +49,9 @@ final class MaintenanceJobs {
       ServerProcess process,
       ReplicationSlots slots,
       ReplicationOperations replication,
+      Attempts attempts,
       JobHealth health) {
+    this.attempts = attempts;
     this.files = files;
     this.sql = sql;
     this.process = process;
@@ -147,8 +156,23 @@ final class MaintenanceJobs {
     }
   }
 
-  private void deleteReplaced() throws IOException {
-    if (process.isRunning()) {
+  private void deleteReplaced() throws Exception {
+    BooleanSupplier isCurrent = process.runs().current();
+    Attempt attempt = Attempt.local(() -> isCurrent.getAsBoolean() && process.isRunning());
+    ReplacedData replaced = new ReplacedData(files.folder(), sql.sessions(), replication::upstream);
+    try {
+      attempts.run(
+          attempt,
+          () -> {
+            replaced.compare(attempt);
+            return null;
+          });
+    } catch (SQLException | IOException | PostgresException e) {
+      if (attempt.isWanted()) { // Otherwise the comparison begins again after the next start.
+        throw e;
+      }
+    }
+    if (attempt.isWanted()) {
       files.folder().side.deleteReplaced();
     }
   }

@@ -4,6 +4,8 @@ import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.api.ServerExtension;
 import dev.regent.node.instance.api.Running;
 import dev.regent.node.instance.api.Server;
+import dev.regent.node.instance.copy.Attempt;
+import dev.regent.node.instance.copy.ReplayProgress;
 import dev.regent.node.instance.directory.ConfirmedWal;
 import dev.regent.node.instance.health.CommitLog;
 import dev.regent.node.instance.process.Calls;
@@ -17,6 +19,7 @@ import dev.regent.node.instance.server.Startup;
 import dev.regent.node.instance.server.TriggerFile;
 import dev.regent.node.instance.statistics.StatisticsRefresh;
 import dev.regent.node.instance.wal.WalBeginning;
+import dev.regent.node.instance.wal.WalStream;
 import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.LongJob;
 import dev.regent.node.postgres.config.Configuration;
@@ -26,6 +29,7 @@ import dev.regent.node.postgres.sql.Checkpoints;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.values.MissingWalException;
 import dev.regent.node.postgres.values.PostgresException;
+import dev.regent.node.postgres.values.StartFailedException;
 import dev.regent.node.postgres.values.Upstream;
 import dev.regent.node.settings.PostgresSettings;
 import dev.regent.protocol.values.Copy;
@@ -140,18 +144,40 @@ final class ServerOperations implements Server {
     process.cleanup().run();
     forgetServer();
     if (!process.isRunning()) {
-      replication.archivedWal.fetch(lacked, isCurrent);
+      replication.archivedWal.fetch(lacked, directory.walStreams, isCurrent);
       requireWal();
       new CommitLog(files.data()).checkBeforeStart();
       replication.unreplayedWal.beforeStart();
     }
-    Position position = runStartup(isCurrent);
+    Attempt attempt = Attempt.local(isCurrent);
+    attempt.begin(ReplayProgress.of(files.data(), process.watch()::replayActivity));
+    Position position = directory.attempts.run(attempt, () -> replayAll(isCurrent));
     replication.started(position);
     files.folder().side.kept.cloneStarted();
     files.operatorFiles().keepReplaced();
     confirmed = confirmedWal.read();
     running = new Running(files.folder().binariesVersion(), running.starts() + 1);
     return position;
+  }
+
+  /**
+   * Starts the server. After a clone, a rewind or a fetch from the archive, WAL is received until
+   * replay has caught up. The position is determined again once no more WAL can arrive (S5).
+   */
+  private Position replayAll(BooleanSupplier isCurrent) throws Exception {
+    Optional<WalStream> stream = directory.walStreams.resume(isCurrent);
+    if (stream.isPresent()) {
+      try {
+        runStartup(isCurrent);
+      } finally {
+        stream.get().close();
+      }
+      directory.walStreams.forget();
+      if (!process.isRunning()) {
+        throw new StartFailedException(process.postmaster().lastLog());
+      }
+    }
+    return runStartup(isCurrent);
   }
 
   /** Reports a failure that the node itself has found in the data, as PostgreSQL would log it. */

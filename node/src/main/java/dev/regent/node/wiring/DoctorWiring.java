@@ -222,7 +222,7 @@ record DoctorWiring(
                       settings.postgres().backupOverdue(),
                       settings.postgres().dataDirectory()),
                   new WalDiskSpace(postgres::ask, directory().resolve("pg_wal")),
-                  new CloneDiskSpace(postgres::ask, DataLocation.parent(directory())),
+                  new CloneDiskSpace(postgres::ask, directory()),
                   new ConnectionLimit(postgres::ask),
                   new ReplicationLimits(postgres::ask),
                   new CollationVersions(postgres::ask),

@@ -42,6 +42,7 @@ class CommandDocumentTest {
         new OperatorCommand.Remove(b),
         new OperatorCommand.Move(b, "fd00::9"),
         new OperatorCommand.Reinitialize(b, true),
+        new OperatorCommand.CancelClone(b),
         new OperatorCommand.CatchUp(b),
         new OperatorCommand.CatchUp(b, true),
         new OperatorCommand.CheckUpgrade(b, 19, true),

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 
 /** Wrappers around PostgreSQL's programs that misbehave at a chosen moment. */
 public final class OddBinaries {
@@ -90,9 +91,33 @@ public final class OddBinaries {
     return copying(member, "%s/pg_basebackup \"$@\" && sleep 600");
   }
 
+  /**
+   * Returns binaries of which one program does not start while a file exists, like a program that a
+   * large database keeps busy. The program creates a file with the suffix {@code .reached} when it
+   * waits.
+   *
+   * @param arguments a shell pattern for the runs that wait
+   */
+  public static Path holding(String program, String arguments, Path hold, TestMember member)
+      throws IOException {
+    Path binaries = copying(member, "exec %s/pg_basebackup \"$@\"");
+    Files.createFile(hold);
+    return script(
+        binaries,
+        program,
+        """
+        case "$*" in %1$s) touch %2$s.reached; while [ -e %2$s ]; do sleep 0.05; done ;; esac
+        exec %3$s/%4$s "$@"
+        """
+            .formatted(arguments, hold, member.settings.binaries(), program));
+  }
+
   private static Path copying(TestMember member, String lines) throws IOException {
     Path binaries =
         script(folder(member), "exec %s/postgres \"$@\"".formatted(member.settings.binaries()));
+    for (String program : List.of("initdb", "pg_receivewal", "pg_rewind", "psql")) {
+      script(binaries, program, "exec %s/%s \"$@\"".formatted(member.settings.binaries(), program));
+    }
     return script(binaries, ProgramBaseBackup.PROGRAM, lines.formatted(member.settings.binaries()));
   }
 

@@ -10,7 +10,6 @@ import dev.regent.node.jobs.PeriodicJob.Plan;
 import dev.regent.node.network.tls.TestCertificates;
 import dev.regent.node.postgres.catalog.Databases;
 import dev.regent.node.postgres.config.Secrets;
-import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.postgres.programs.ServerSocketFolder;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
@@ -213,8 +212,26 @@ public final class TestMember implements AutoCloseable {
     ask("start", postgres.server().start());
     ask("follow", postgres.replication().follow(primary.upstream()));
     primary.awaitStreaming(this);
-    new SideFolder(settings.dataDirectory()).kept.prune(); // A node does this periodically.
+    deleteReplacedData();
     return this;
+  }
+
+  /**
+   * Compares and deletes the directories that clones have replaced, as a node does periodically.
+   */
+  public void deleteReplacedData() throws Exception {
+    for (Plan plan : postgres.backgroundJobs()) {
+      if (plan.actor().equals("replaced-data")) {
+        run(plan);
+      }
+    }
+  }
+
+  /** Like an actor, runs a job on only one thread at a time. */
+  private static void run(Plan plan) throws Exception {
+    synchronized (plan) {
+      plan.job().action().run();
+    }
   }
 
   /** Promotes with the timeline that the epoch gets if there has never been a forced promotion. */
@@ -292,7 +309,7 @@ public final class TestMember implements AutoCloseable {
       while (true) {
         for (Plan plan : plans) {
           if (plan.isNeeded().getAsBoolean()) {
-            plan.job().action().run();
+            run(plan);
           }
         }
         Deadline.pause(Duration.ofMillis(20));

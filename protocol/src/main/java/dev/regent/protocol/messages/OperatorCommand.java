@@ -22,6 +22,7 @@ import java.util.Set;
   @JsonSubTypes.Type(value = OperatorCommand.Remove.class, name = "remove"),
   @JsonSubTypes.Type(value = OperatorCommand.Move.class, name = "move"),
   @JsonSubTypes.Type(value = OperatorCommand.Reinitialize.class, name = "reinitialize"),
+  @JsonSubTypes.Type(value = OperatorCommand.CancelClone.class, name = "cancel-clone"),
   @JsonSubTypes.Type(value = OperatorCommand.CatchUp.class, name = "catch-up"),
   @JsonSubTypes.Type(value = OperatorCommand.CheckUpgrade.class, name = "check-upgrade"),
   @JsonSubTypes.Type(value = OperatorCommand.Upgrade.class, name = "upgrade"),
@@ -120,6 +121,9 @@ public sealed interface OperatorCommand {
    * @param force whether to proceed even if no other member could take over during the clone
    */
   record Reinitialize(MemberId member, boolean force) implements OperatorCommand {}
+
+  /** Ends a member's running clone. The member keeps the files that have arrived. */
+  record CancelClone(MemberId member) implements OperatorCommand {}
 
   /**
    * Makes a delayed standby replay all pending WAL now, so that it can become the primary.

@@ -98,6 +98,7 @@ final class Samples {
         new Request.ExecuteCommand(new OperatorCommand.Remove(SLAVE)),
         new Request.ExecuteCommand(new OperatorCommand.Move(SLAVE, "10.0.0.9")),
         new Request.ExecuteCommand(new OperatorCommand.Reinitialize(SLAVE, true)),
+        new Request.ExecuteCommand(new OperatorCommand.CancelClone(SLAVE)),
         new Request.ExecuteCommand(new OperatorCommand.CatchUp(SLAVE)),
         new Request.ExecuteCommand(new OperatorCommand.CheckUpgrade(SLAVE, 19, true)),
         new Request.ExecuteCommand(new OperatorCommand.Upgrade(19, 600_000)),

@@ -14,6 +14,7 @@ import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.PhaseCode;
+import dev.regent.protocol.values.MemberId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -53,6 +54,11 @@ public final class ReinitCommand extends ResultCommand {
   private boolean force;
 
   @Option(
+      names = "--cancel",
+      description = "Cancel the member's running clone. A later clone can continue it.")
+  private boolean cancel;
+
+  @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
       description = "How long to wait for the rebuild. Default: ${DEFAULT-VALUE}")
@@ -70,7 +76,11 @@ public final class ReinitCommand extends ResultCommand {
   @Override
   public Integer call() throws InterruptedException {
     Usage.checkSeconds(spec, "--timeout", timeout);
-    OperatorCommand command = new OperatorCommand.Reinitialize(Usage.member(spec, name), force);
+    MemberId member = Usage.member(spec, name);
+    OperatorCommand command =
+        cancel
+            ? new OperatorCommand.CancelClone(member)
+            : new OperatorCommand.Reinitialize(member, force);
     NodeSettings settings = settingsIgnoringErrors();
     NodeClient node = new NodeClient(settings);
     Optional<ClusterStatus> status = node.status();
@@ -81,14 +91,17 @@ public final class ReinitCommand extends ResultCommand {
     if (before.isEmpty()) {
       return notDone("%s is not a member: regent status lists the members".formatted(name));
     }
-    if (!yes && !isConfirmed()) {
+    if (!cancel && !yes && !isConfirmed()) {
       return ExitStatus.USAGE;
     }
     return switch (node.sendWithRetries(command, ORDER_TIMEOUT)) {
       case Outcome.Declined declined -> notDone(declined.reason());
       case Outcome.Accepted(String sentence, var document) -> {
         say(sentence);
-        yield await(node, before.get());
+        if (cancel) {
+          printJson(new Output(name, before.get()));
+        }
+        yield cancel ? ExitStatus.OK : await(node, before.get());
       }
     };
   }

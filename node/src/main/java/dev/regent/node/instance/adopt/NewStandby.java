@@ -1,6 +1,7 @@
 package dev.regent.node.instance.adopt;
 
 import dev.regent.core.values.Retention;
+import dev.regent.node.instance.copy.Attempt;
 import dev.regent.node.instance.copy.Cloning;
 import dev.regent.node.instance.inspection.Inspection;
 import dev.regent.node.postgres.directory.DataFolder;
@@ -8,7 +9,6 @@ import dev.regent.node.postgres.directory.KeptCopies;
 import dev.regent.node.postgres.values.DataDirectory;
 import dev.regent.node.postgres.values.Upstream;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,21 +19,14 @@ import org.slf4j.LoggerFactory;
 public record NewStandby(DataFolder folder, StandbyAdoption adoption, Cloning cloning) {
   private static final Logger LOG = LoggerFactory.getLogger(NewStandby.class);
 
-  /**
-   * Adopts the local directory or clones the source.
-   *
-   * @param wanted returns false once the call is cancelled, which may happen before any process has
-   *     started
-   */
+  /** Adopts the local directory or clones the source. */
   public DataDirectory.Present from(
-      Upstream source,
-      Retention retention,
-      Optional<KeptCopies.Reason> aside,
-      BooleanSupplier wanted)
+      Upstream source, Retention retention, Optional<KeptCopies.Reason> aside, Attempt attempt)
       throws Exception {
     Inspection inspection = new Inspection(folder);
     if (inspection.isToBeAdopted()) {
-      Optional<String> mismatch = adoption.to(source, wanted);
+      attempt.onCancel(adoption::cancel);
+      Optional<String> mismatch = adoption.to(source, attempt::isWanted);
       if (mismatch.isEmpty()) {
         return inspection.present();
       }
@@ -42,12 +35,6 @@ public record NewStandby(DataFolder folder, StandbyAdoption adoption, Cloning cl
           folder.data,
           mismatch.get());
     }
-    return cloning.from(source, retention, aside, wanted);
-  }
-
-  /** Cancels the running adoption or clone. May be called from any thread. */
-  public void cancel() {
-    adoption.cancel();
-    cloning.cancel();
+    return cloning.from(source, retention, aside, attempt);
   }
 }

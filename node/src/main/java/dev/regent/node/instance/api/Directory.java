@@ -115,11 +115,12 @@ public interface Directory {
   CompletionStage<Void> dropFormer();
 
   /**
-   * Describes the progress of the current clone; empty if there is none. Does not query anything.
+   * Describes the progress of a clone, a rewind, a start or a comparison of replaced data; empty if
+   * there is none. Does not query anything.
    */
-  String cloneProgress();
+  String progress();
 
-  /** Reports a clone that has made no progress for some minutes. */
+  /** Reports a clone or a rewind that has made no progress for some minutes. */
   Optional<Finding> cloneProblem();
 
   /**

@@ -1,13 +1,13 @@
 package dev.regent.node.instance.copy;
 
+import dev.regent.node.instance.wal.WalStream;
 import dev.regent.node.postgres.values.Upstream;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -19,8 +19,7 @@ public interface BaseBackup {
   /**
    * The directories that a base backup uses.
    *
-   * @param side the directory that receives the backup. If the source has no tablespaces, the
-   *     directory may still contain files from an interrupted backup
+   * @param side the directory that receives the backup
    * @param old an older data directory whose files may be reused; it need not exist
    * @param tablespaces the local directory of each tablespace, by its path on the source
    * @param wal the directory for the WAL, if the WAL is kept outside the data directory
@@ -35,30 +34,19 @@ public interface BaseBackup {
   }
 
   /**
-   * Makes the source keep WAL for this member. Returns the name of the replication slot; empty if
-   * the slot could not be created.
-   */
-  @FunctionalInterface
-  interface Reservation {
-    Optional<String> on(Upstream source);
-  }
-
-  /**
-   * Takes the base backup.
+   * What to copy.
    *
-   * @param to the target directories; everything is on disk when this returns
    * @param name the application name on the source
-   * @param wanted returns false once the backup is cancelled, even if {@link #cancel} has not been
-   *     called yet
+   * @param copying the step that begins with the first file
+   * @param done receives how many bytes of the copy exist
    */
-  void fetch(Upstream source, Place to, String name, BooleanSupplier wanted) throws Exception;
-
-  /** How many bytes of the current copy have arrived. */
-  long done(Place to) throws IOException;
+  record Request(
+      Upstream source, String name, Attempt attempt, Runnable copying, LongConsumer done) {}
 
   /**
-   * Cancels the current backup, so that {@link #fetch} throws an exception. May be called from any
-   * thread.
+   * Takes the base backup, without flushing it to disk.
+   *
+   * @return the stream that goes on delivering WAL to the copy, which the caller must close
    */
-  void cancel();
+  WalStream fetch(Request request, Place to, UnfinishedClone state) throws Exception;
 }

@@ -24,11 +24,17 @@ import java.util.function.LongConsumer;
  * local version. Chunks are compared by content, so it does not matter where the older version came
  * from.
  *
- * @param between called after each transferred chunk
+ * @param between called after each chunk
  * @param reused receives the size of each chunk that did not have to be transferred
+ * @param continues whether the target's pages were copied during the same backup, so that its WAL
+ *     brings them up to date
  */
 record FileCopy(
-    RemoteFiles remote, PageChecksums pages, RemoteFiles.Between between, LongConsumer reused) {
+    RemoteFiles remote,
+    PageChecksums pages,
+    RemoteFiles.Between between,
+    LongConsumer reused,
+    boolean continues) {
   private static final int CHUNK = RemoteFiles.CHUNK;
 
   /** How many chunks of 1 MB are compared by one query. */
@@ -47,6 +53,10 @@ record FileCopy(
    */
   void run(String path, long size, Path to, Path old) throws SQLException, IOException {
     boolean here = Files.isRegularFile(to, LinkOption.NOFOLLOW_LINKS);
+    if (here && continues && PageChecksums.isRelation(path)) {
+      append(path, size, to);
+      return;
+    }
     Path known = here ? to : old;
     if (size < WORTH_COMPARING || !Files.isRegularFile(known)) {
       if (here) {
@@ -69,21 +79,33 @@ record FileCopy(
         end = next;
       }
       file.truncate(end);
-      if (end > CHUNK) {
-        file.force(true); // Small files are synced together at the end, which is quicker.
-      }
     }
   }
 
   private void sendAll(String path, long size, Path to) throws SQLException, IOException {
     try (FileChannel file = OwnerOnly.create(to)) {
-      long end = 0;
-      for (long sent = CHUNK; sent == CHUNK && end < size; end += sent) {
-        sent = send(path, end, file);
+      sendFrom(path, 0, size, file);
+    }
+  }
+
+  private void append(String path, long size, Path to) throws SQLException, IOException {
+    long length = Files.size(to);
+    long whole = length - length % CHUNK;
+    // A file that has its full length needs no request, which matters with many small files.
+    boolean isComplete = length >= size && length % PageChecksums.PAGE == 0;
+    reused.accept(isComplete ? length : whole);
+    between.run();
+    if (!isComplete) {
+      try (FileChannel file = FileChannel.open(to, StandardOpenOption.WRITE)) {
+        sendFrom(path, whole, size, file.truncate(whole));
       }
-      if (end > CHUNK) {
-        file.force(true);
-      }
+    }
+  }
+
+  private void sendFrom(String path, long from, long size, FileChannel file)
+      throws SQLException, IOException {
+    for (long end = from, sent = CHUNK; sent == CHUNK && end < size; end += sent) {
+      sent = send(path, end, file);
     }
   }
 
@@ -116,6 +138,7 @@ record FileCopy(
       }
       if (same) {
         reused.accept(length);
+        between.run();
       }
       end += length;
       if (length < CHUNK) {

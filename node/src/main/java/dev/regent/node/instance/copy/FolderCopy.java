@@ -3,6 +3,7 @@ package dev.regent.node.instance.copy;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.postgres.directory.BackupLabel;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +63,8 @@ record FolderCopy(RemoteFiles remote, FileCopy files, int partSize) {
         to,
         each -> {
           String name = each.toFile().getName();
-          if (part.contains(name) && !copied.contains(name)) {
+          boolean isLabel = folder.isEmpty() && name.equals(BackupLabel.FILE);
+          if (part.contains(name) && !copied.contains(name) && !isLabel) {
             Durable.deleteTree(each);
           }
         });

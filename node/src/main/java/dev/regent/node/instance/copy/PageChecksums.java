@@ -80,6 +80,16 @@ public final class PageChecksums {
     return true;
   }
 
+  /** Whether a page claims that it was never initialized. */
+  static boolean isNew(ByteBuffer page) {
+    return page.getShort(UPPER) == 0;
+  }
+
+  /** Whether a path in the data directory names a file of a relation. */
+  static boolean isRelation(String path) {
+    return TABLE.matcher(path).matches();
+  }
+
   /** Whether PostgreSQL accepts this page when it reads the page from disk. */
   public static boolean isValid(ByteBuffer bytes, int block, boolean hasChecksum) {
     ByteBuffer page = bytes.duplicate().order(ByteOrder.nativeOrder());

@@ -37,7 +37,7 @@ public record Preservation(DataFolder folder, Sessions sessions, SavedWal savedW
       "commits did not wait for a standby (synchronous_commit was off or local)";
 
   /** Saves the WAL, and returns why the directory must be set aside; empty if it need not be. */
-  public Optional<Reason> run(Retention retention, Upstream source)
+  public Optional<Reason> run(Retention retention, Upstream source, Attempt attempt)
       throws SQLException, IOException, InterruptedException {
     boolean absent =
         !Files.exists(folder.data) || (Files.isReadable(folder.data) && folder.isAbsent());
@@ -51,7 +51,8 @@ public record Preservation(DataFolder folder, Sessions sessions, SavedWal savedW
                 () ->
                     Optional.of(ASYNCHRONOUS)
                         .filter(it -> new AsynchronousMark(folder.data).isSet()));
-    Optional<String> lost = new SourceDamage(folder, sessions).lostOn(source);
+    Optional<String> lost = new SourceDamage(folder, sessions).lostOn(source, attempt);
+    attempt.begin(Attempt.Step.local("saving WAL that the primary lacks"));
     if (lost.isPresent() || retention.scope() == Retention.Scope.DIVERGED) {
       return Optional.of(
           new Reason(Stream.concat(doubt.stream(), lost.stream()).reduce("%s, and %s"::formatted)));

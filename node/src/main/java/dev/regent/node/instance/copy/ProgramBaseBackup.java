@@ -1,93 +1,85 @@
 package dev.regent.node.instance.copy;
 
-import dev.regent.node.disk.Durable;
 import dev.regent.node.instance.catalog.DamagedFiles;
-import dev.regent.node.instance.wal.WalCopy;
+import dev.regent.node.instance.wal.MemberSlot;
+import dev.regent.node.instance.wal.WalStream;
+import dev.regent.node.instance.wal.WalStreams;
 import dev.regent.node.postgres.config.Conninfo;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.programs.Commands;
-import dev.regent.node.postgres.programs.InstalledVersions;
 import dev.regent.node.postgres.programs.ProgramFailedException;
-import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.postgres.values.Upstream;
+import dev.regent.node.postgres.wal.WalSegment;
+import dev.regent.protocol.messages.Request;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a base backup with {@code pg_basebackup}. It is used if the PostgreSQL binaries include
- * that program.
+ * Takes a base backup into an empty directory with {@code pg_basebackup}. That program receives the
+ * WAL itself, because it would otherwise wait until the source has archived the WAL. A {@link
+ * WalStream} takes over its slot as soon as it exits.
+ *
+ * @param commands has the programs of the source's major version
+ * @param megabytesPerSecond the limit for the transfer rate; 0 for no limit
  */
-public final class ProgramBaseBackup implements BaseBackup {
+public record ProgramBaseBackup(
+    Commands commands, Conninfo conninfo, WalStreams streams, int megabytesPerSecond)
+    implements BaseBackup {
   public static final String PROGRAM = "pg_basebackup";
 
   private static final Logger LOG = LoggerFactory.getLogger(ProgramBaseBackup.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** Practically no timeout: {@link CloneProgress} cancels a copy that makes no progress. */
-  private static final Duration PROGRAM_TIMEOUT = Duration.ofDays(365);
-
-  private final Commands commands;
-  private final Conninfo conninfo;
-  private final Sessions sessions;
-  private final Reservation reservation;
-  private final int megabytesPerSecond;
-
-  /** The source's major version. */
-  private volatile int major;
-
-  /**
-   * Creates the object without starting a backup.
-   *
-   * @param versions provides {@code pg_basebackup} of the source's major version, which may be
-   *     newer than the version of the local data directory
-   * @param megabytesPerSecond the limit for the transfer rate; 0 for no limit
-   */
-  public ProgramBaseBackup(
-      InstalledVersions versions,
-      Conninfo conninfo,
-      Sessions sessions,
-      Reservation reservation,
-      int megabytesPerSecond) {
-    this.megabytesPerSecond = megabytesPerSecond;
-    this.sessions = sessions;
-    this.commands = versions.commands(() -> major);
-    this.conninfo = conninfo;
-    this.reservation = reservation;
+  @Override
+  public WalStream fetch(Request request, Place to, UnfinishedClone state) throws Exception {
+    Upstream source = request.source();
+    List<String> command = command(request, to);
+    state.begin(source.member());
+    List<String> damaged = run(command, request, state);
+    WalSegment last = state.newestSegment(ControlFile.of(to.side()).segmentSize()).orElseThrow();
+    WalStream stream = streams.begin(source, last, true, request.attempt()::isWanted);
+    try {
+      stream.deliverTo(Optional.of(to.side()));
+      if (!damaged.isEmpty()) {
+        LOG.warn(SqlBaseBackup.DAMAGED, source.member(), damaged);
+        completeWal(request, stream, last);
+        new DamagedFiles(to.side()).note(damaged, source.member());
+      }
+      return stream;
+    } catch (Exception e) {
+      stream.close();
+      throw e;
+    }
   }
 
-  @Override
-  public void fetch(Upstream source, Place to, String name, BooleanSupplier wanted)
-      throws SQLException, IOException, InterruptedException {
-    if (!wanted.getAsBoolean()) {
-      throw new PostgresException("cancelled before it began");
-    }
-    try (Session session = sessions.forCloneChecks(source, name, TIMEOUT)) {
-      major = session.majorVersion();
-    }
+  private List<String> command(Request request, Place to) throws IOException {
+    MemberSlot slot = streams.slot();
     List<String> command =
         new ArrayList<>(
             List.of(
                 PROGRAM,
-                "--dbname=" + conninfo.of(source, name),
+                "--dbname=" + conninfo.of(request.source(), request.name()),
                 "--pgdata=" + to.side(),
-                "--label=" + name,
+                "--label=" + request.name(),
                 "--wal-method=stream",
+                slot.prepareOn(request.source()) ? "--slot=" + slot.name() : "--no-slot",
+                "--status-interval=1",
                 "--checkpoint=fast",
+                "--progress",
+                "--no-manifest",
+                "--no-sync", // The program would receive no WAL while it flushes the files.
                 "--no-clean", // The next attempt can continue with the copied files.
                 "--no-password"));
-    // Unlike a temporary slot, this member's own slot also keeps the WAL that the new standby will
-    // stream later.
-    command.add(reservation.on(source).map(slot -> "--slot=" + slot).orElse("--no-slot"));
     if (megabytesPerSecond > 0) {
       command.add("--max-rate=%dM".formatted(megabytesPerSecond));
     }
@@ -96,16 +88,36 @@ public final class ProgramBaseBackup implements BaseBackup {
         .forEach(
             (there, here) ->
                 command.add("--tablespace-mapping=%s=%s".formatted(escaped(there), escaped(here))));
+    return command;
+  }
+
+  /** Runs the program, and returns the files in which it has found damaged pages. */
+  private List<String> run(List<String> command, Request request, UnfinishedClone state)
+      throws IOException, InterruptedException {
+    ProgressLines progress = new ProgressLines();
+    Commands.LineFilter filter =
+        line -> {
+          if (line.contains("checksum verification failed")) {
+            state.distrust(); // An attempt that continues would not know of this damage.
+          }
+          long before = progress.done();
+          boolean isProgress = progress.read(line);
+          if (before == 0 && progress.done() > 0) {
+            request.copying().run();
+          }
+          request.done().accept(progress.done());
+          return isProgress || line.equals("waiting for checkpoint");
+        };
     try {
-      commands.run(PROGRAM_TIMEOUT, command);
+      request.attempt().requireWanted();
+      commands.runToEnd(command, filter);
+      return List.of();
     } catch (PostgresException e) {
       List<String> damaged = DamagedFiles.in(ProgramFailedException.outputOf(e));
       if (damaged.isEmpty()) {
         throw e;
       }
-      LOG.warn(SqlBaseBackup.DAMAGED, source.member(), damaged);
-      complete(source, to, name);
-      new DamagedFiles(to.side()).note(damaged, source.member());
+      return damaged;
     }
   }
 
@@ -115,34 +127,16 @@ public final class ProgramBaseBackup implements BaseBackup {
    * Regent uses the backup anyway, because a standby is especially important when the primary is
    * damaged.
    */
-  private void complete(Upstream source, Place to, String name)
+  private void completeWal(Request request, WalStream stream, WalSegment first)
       throws SQLException, IOException, InterruptedException {
-    try (Session session = sessions.rewind(source, name, TIMEOUT)) {
-      RemoteFiles remote = new RemoteFiles(session);
-      Path wal = to.side().resolve("pg_wal");
-      WalCopy.resume(session, remote, wal, ControlFile.of(to.side()).segmentSize()).copyAvailable();
-      WalCopy.histories(remote, wal);
+    Sessions sessions = streams.slot().sessions();
+    try (Session session =
+        request.attempt().opened(sessions.rewind(request.source(), request.name(), TIMEOUT))) {
+      stream.complete(session, first, sessions.position(request.source(), TIMEOUT).lsn());
     }
-    for (Path each : to.folders()) {
-      Durable.syncTree(each);
-    }
-  }
-
-  @Override
-  public long done(Place to) throws IOException {
-    long size = 0;
-    for (Path folder : to.folders()) {
-      size += Durable.sizeOf(folder);
-    }
-    return size;
   }
 
   private static String escaped(Path path) {
     return path.toString().replace("=", "\\=");
-  }
-
-  @Override
-  public void cancel() {
-    commands.cancel();
   }
 }

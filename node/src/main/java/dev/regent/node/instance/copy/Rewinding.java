@@ -3,9 +3,11 @@ package dev.regent.node.instance.copy;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.instance.inspection.Inspection;
 import dev.regent.node.instance.wal.EarlierWal;
+import dev.regent.node.instance.wal.MemberSlot;
 import dev.regent.node.instance.wal.OwnWal;
 import dev.regent.node.instance.wal.RewoundWal;
-import dev.regent.node.postgres.config.Conninfo;
+import dev.regent.node.instance.wal.WalStream;
+import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.directory.LossMark;
@@ -14,22 +16,21 @@ import dev.regent.node.postgres.directory.Tablespaces;
 import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.programs.ProgramFailedException;
 import dev.regent.node.postgres.roles.RewindRights;
-import dev.regent.node.postgres.sql.Interruptible;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.values.DataDirectory;
 import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.postgres.values.Upstream;
+import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
-import dev.regent.protocol.values.Lsn;
-import dev.regent.protocol.values.MemberId;
+import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,89 +39,48 @@ import org.slf4j.LoggerFactory;
  * interrupted rewind leaves an unusable directory, so the directory is moved aside during the
  * rewind.
  */
-public final class Rewinding {
+public record Rewinding(CopyPreparation preparation, CloneTools tools) {
   static final String PROGRAM = "pg_rewind";
 
   private static final Logger LOG = LoggerFactory.getLogger(Rewinding.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-  /** The timeout for a checkpoint on the primary, which may have much to write. */
-  private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(15);
-
+  private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(15);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  /** The timeout for {@code pg_rewind}. The caller's own deadline is shorter. */
-  private static final Duration PROGRAM_TIMEOUT = Duration.ofDays(1);
-
-  private final MemberId me;
-  private final DataFolder folder;
-  private final CopyPreparation adaptation;
-  private final Commands commands;
-  private final Conninfo conninfo;
-  private final Sessions sessions;
-  private final Interruptible open = new Interruptible();
-
-  /**
-   * Creates the object without starting a rewind.
-   *
-   * @param commands runs {@code pg_rewind}. The instance must not be shared, because cancelling the
-   *     rewind kills every program that it runs
-   */
-  public Rewinding(
-      MemberId me,
-      DataFolder folder,
-      CopyPreparation adaptation,
-      Commands commands,
-      Conninfo conninfo,
-      Sessions sessions) {
-    this.me = me;
-    this.folder = folder;
-    this.adaptation = adaptation;
-    this.commands = commands;
-    this.conninfo = conninfo;
-    this.sessions = sessions;
-  }
-
-  /**
-   * Rewinds the data directory to the primary's history.
-   *
-   * @param wanted returns false once the rewind is cancelled, possibly before a process has started
-   */
-  public DataDirectory.Present to(Upstream primary, BooleanSupplier wanted) throws Exception {
-    if (!commands.has(PROGRAM)) {
+  /** Rewinds the data directory to the primary's history. */
+  public DataDirectory.Present to(Upstream primary, Attempt attempt) throws Exception {
+    DataFolder folder = preparation.folder();
+    if (!tools.versions().commands().has(PROGRAM)) {
       throw new PostgresException("the PostgreSQL binaries do not include " + PROGRAM);
     }
     if (!LossMark.allIn(folder.data).isEmpty()) {
       throw new PostgresException("this member has lost a file, which only a clone restores");
     }
     new Placement(folder.data).require();
-    Copy copy = CopyFile.fresh(me);
+    Copy copy = CopyFile.fresh(preparation.me());
     String name = Sessions.APPLICATION_NAME + "_rewind_" + copy.id();
     long start = System.nanoTime();
-    // The temporary slot keeps the needed WAL as long as its session is open.
-    try (Session reservation = open.opened(sessions.replicator(primary, TIMEOUT), wanted);
-        Session session = open.opened(sessions.rewind(primary, name, TIMEOUT), wanted)) {
+    attempt.begin(Attempt.Step.onSource("waiting for a checkpoint on the primary"));
+    try (Session session = attempt.opened(tools.sessions().rewind(primary, name, TIMEOUT))) {
       // The cluster state may name the new primary before its promotion is complete.
-      if (!Deadline.after(CHECKPOINT_TIMEOUT).await(POLL_INTERVAL, () -> !session.inRecovery())) {
-        throw new PostgresException(primary.member() + " is still being promoted");
-      }
+      Deadline.after(PROMOTION_TIMEOUT).await(POLL_INTERVAL, () -> !session.inRecovery());
       RewindRights.check(session, primary);
       Tablespaces.checkRewind(session, folder.data);
-      reservation.run(
-          "CREATE_REPLICATION_SLOT \"%s\" TEMPORARY PHYSICAL RESERVE_WAL".formatted(name));
-      session.timeout(CHECKPOINT_TIMEOUT);
-      // pg_rewind up to version 15 reads the timeline from pg_control, which a checkpoint updates.
-      session.run("checkpoint");
-      session.timeout(TIMEOUT);
-      Path side = moveAside();
-      try (OwnWal own = OwnWal.of(side)) {
-        rewind(session, primary, side, name, own);
+      try (WalStream wal = receive(primary, attempt)) {
+        // pg_rewind up to version 15 reads the timeline from pg_control, which a checkpoint
+        // updates.
+        session.run("checkpoint");
+        attempt.requireWanted();
+        Path side = moveAside();
+        try (OwnWal own = OwnWal.of(side)) {
+          rewind(session, primary, wal, own, name, attempt);
+        }
+        preparation.adapt(side, copy);
+        tools.logs().restore(side);
+        tools.streams().continueAtStart(side, primary);
+        folder.side.adoptRewound();
       }
-      adaptation.adapt(side, copy);
-    } finally {
-      open.forget();
     }
-    folder.side.adoptRewound();
     LOG.info(
         "rewound this copy to the WAL of {} in {} ms",
         primary.member(),
@@ -128,10 +88,24 @@ public final class Rewinding {
     return new Inspection(folder).present();
   }
 
-  /** Cancels the current rewind from any thread. */
-  public void cancel() {
-    commands.cancel();
-    open.abortAll();
+  /**
+   * Begins to receive all WAL that the primary has kept for this member, because the primary may
+   * remove it before {@code pg_rewind} has copied it. The slot stays where it is, so that a failed
+   * rewind can be repeated.
+   */
+  private WalStream receive(Upstream primary, Attempt attempt)
+      throws SQLException, IOException, InterruptedException {
+    MemberSlot slot = tools.streams().slot();
+    Position first;
+    try (Session session = tools.sessions().replicator(primary, TIMEOUT)) {
+      if (slot.start(session).isEmpty()) {
+        slot.reserveOn(primary);
+      }
+      first = slot.start(session).orElse(Sessions.identify(session));
+    }
+    int size = ControlFile.of(preparation.folder().data).segmentSize();
+    WalSegment segment = WalSegment.at(first.timeline(), first.lsn(), size);
+    return tools.streams().begin(primary, segment, false, attempt::isWanted);
   }
 
   /**
@@ -141,41 +115,61 @@ public final class Rewinding {
    * checkpoint, {@code pg_rewind} might overlook some WAL of a server that was stopped in recovery.
    */
   private Path moveAside() throws IOException {
-    Path side = folder.side.moveAsideForRewind();
-    new CopyFile(me, side).forget();
+    Path side = preparation.folder().side.moveAsideForRewind();
+    new CopyFile(preparation.me(), side).forget();
     for (String file : List.of("standby.signal", "recovery.signal", "postmaster.pid")) {
       Durable.delete(side.resolve(file));
     }
+    tools.logs().moveAside(side);
     return side;
   }
 
-  private void rewind(Session session, Upstream primary, Path side, String name, OwnWal own)
+  private void rewind(
+      Session session, Upstream primary, WalStream wal, OwnWal own, String name, Attempt attempt)
       throws SQLException, IOException, InterruptedException {
-    Lsn before = session.lsn("select pg_current_wal_flush_lsn()");
+    Path side = preparation.folder().side.rewind;
+    Position before = tools.sessions().position(primary, TIMEOUT);
     String database = session.text("select current_database()");
-    String server = "--source-server=" + conninfo.ofRewind(primary, database, name);
+    String server = "--source-server=" + tools.conninfo().ofRewind(primary, database, name);
     FormerSlots slots = FormerSlots.of(side);
-    String said =
-        run(List.of(PROGRAM, "-D", side.toString(), server), new EarlierWal(session, side));
+    List<String> command = List.of(PROGRAM, "-D", side.toString(), server, "--progress");
+    String said = run(command, new EarlierWal(session, wal, side), attempt);
     LOG.debug("pg_rewind says: {}", said);
     if (said.contains("no rewind required")) {
       throw new PostgresException(
           "pg_rewind found nothing to undo, although the copy has diverged: " + said);
     }
+    int size = ControlFile.of(side).segmentSize();
+    LongSupplier received =
+        () -> wal.position(size).map(it -> it.start().bytesAfter(before.lsn())).orElse(0L);
+    attempt.begin(new Attempt.Step("receiving WAL", true, received, () -> 0));
     slots.restore(side, session, said);
-    RewoundWal.complete(session, side, before, own);
+    RewoundWal.complete(session, wal, side, before, own);
   }
 
-  private String run(List<String> command, EarlierWal wal)
+  private String run(List<String> command, EarlierWal wal, Attempt attempt)
       throws SQLException, IOException, InterruptedException {
+    Commands commands = tools.versions().commands();
+    attempt.onCancel(commands::cancel);
     while (true) {
+      ProgressLines progress = new ProgressLines();
+      attempt.begin(Attempt.Step.local("running crash recovery, and reading the diverged WAL"));
       try {
-        return commands.run(PROGRAM_TIMEOUT, command);
+        return commands.runToEnd(command, line -> follow(line, progress, attempt));
       } catch (PostgresException e) {
         if (!wal.fetch(ProgramFailedException.outputOf(e))) {
           throw e;
         }
       }
     }
+  }
+
+  private static boolean follow(String line, ProgressLines progress, Attempt attempt) {
+    if (line.contains("need to copy")) {
+      attempt.show(new Attempt.Step("", true, progress::done, progress::all));
+    } else if (line.contains("syncing target data directory")) {
+      attempt.show(Attempt.Step.local("flushing the data directory to disk"));
+    }
+    return progress.read(line);
   }
 }

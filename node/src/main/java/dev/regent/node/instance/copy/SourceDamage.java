@@ -1,21 +1,14 @@
 package dev.regent.node.instance.copy;
 
 import dev.regent.node.instance.catalog.DamagedFiles;
-import dev.regent.node.postgres.directory.BackupLabel;
-import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.directory.KeptCopies.Reason;
 import dev.regent.node.postgres.directory.LossMark;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
-import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.postgres.values.Upstream;
-import dev.regent.node.postgres.wal.WalTail;
 import dev.regent.node.runtime.Failures;
-import dev.regent.protocol.values.Lsn;
-import dev.regent.protocol.values.Position;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -57,48 +50,25 @@ record SourceDamage(DataFolder folder, Sessions sessions) {
           .formatted(LossMark.NAME, LossMark.UNVERIFIED_NAME);
 
   /**
-   * Returns why the directory must be set aside, now that the clone is complete. A file that is
-   * damaged or lost in the clone may be intact only here.
+   * Returns why the directory must be set aside, now that the clone is complete. A file that the
+   * backup or the source has reported may be intact only here. {@link ReplacedData} looks for other
+   * damage later.
    */
   Optional<Reason> afterClone(Optional<Reason> before, Upstream source, Path clone)
-      throws IOException, InterruptedException {
+      throws IOException {
     if (before.flatMap(Reason::doubt).isPresent()) {
       return before;
     }
-    return damagedFile(clone)
-        .map(
-            file ->
-                "the file %s is damaged on %s, whose disk may be faulty, unless its table has just been dropped"
-                    .formatted(file, source.member()))
-        .map(doubt -> new Reason(Optional.of(doubt)))
+    return Stream.concat(
+            new DamagedFiles(clone).files().stream(), LossMark.in(clone).files().stream())
+        .filter(this::isHere)
+        .findFirst()
+        .map(file -> new Reason(Optional.of(doubt(file, source.member().name()))))
         .or(() -> before);
   }
 
-  private Optional<String> damagedFile(Path clone) throws IOException, InterruptedException {
-    Optional<String> listed =
-        Stream.concat(new DamagedFiles(clone).files().stream(), LossMark.in(clone).files().stream())
-            .filter(this::isHere)
-            .findFirst();
-    ControlFile control = ControlFile.of(clone);
-    if (listed.isPresent()
-        || !mayBeSameDatabase(control)
-        || control.blockSize() != PageChecksums.PAGE) {
-      return listed;
-    }
-    Position start = BackupLabel.of(clone).start();
-    long end =
-        WalTail.ofBackup(clone.resolve("pg_wal"), control, start).lastSegment().value()
-            + control.segmentSize();
-    return new CloneComparison(folder.data, clone, start.lsn(), new Lsn(end)).damagedFile();
-  }
-
-  /** After a restore or an upgrade, files of the same name have other pages. */
-  private boolean mayBeSameDatabase(ControlFile ofClone) throws InterruptedException {
-    try {
-      return ControlFile.of(folder.data).systemId().equals(ofClone.systemId());
-    } catch (PostgresException missingOrDamaged) {
-      return Files.exists(folder.data);
-    }
+  static String doubt(String file, String source) {
+    return "the file %s is damaged on %s, whose disk may be faulty".formatted(file, source);
   }
 
   private boolean isHere(String file) {
@@ -106,14 +76,17 @@ record SourceDamage(DataFolder folder, Sessions sessions) {
   }
 
   /** Describes a file that the source has lost, and of which this may be the only intact copy. */
-  Optional<String> lostOn(Upstream source) {
-    try (Session session = sessions.forCloneChecks(source, Sessions.APPLICATION_NAME, TIMEOUT)) {
+  Optional<String> lostOn(Upstream source, Attempt attempt) {
+    attempt.begin(Attempt.Step.onSource("looking for files that the source has lost"));
+    try (Session session =
+        attempt.opened(sessions.forCloneChecks(source, Sessions.APPLICATION_NAME, TIMEOUT))) {
       List<String> lostHere = lostHere();
       return session.column(LOST_FILES).stream()
           .filter(file -> isHere(file) && !lostHere.contains(file))
           .findFirst()
           .map(file -> "%s has lost the file %s".formatted(source.member(), file));
     } catch (SQLException | IOException e) {
+      attempt.requireWanted();
       // A failed precaution must not leave the cluster without a standby.
       LOG.warn("cannot check whether {} has lost files: {}", source.member(), Failures.describe(e));
       return Optional.empty();

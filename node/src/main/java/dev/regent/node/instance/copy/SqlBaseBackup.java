@@ -1,158 +1,176 @@
 package dev.regent.node.instance.copy;
 
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
+import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.instance.catalog.DamagedFiles;
-import dev.regent.node.instance.wal.WalCopy;
+import dev.regent.node.instance.wal.WalStream;
+import dev.regent.node.instance.wal.WalStreams;
+import dev.regent.node.postgres.config.Conninfo;
 import dev.regent.node.postgres.directory.BackupLabel;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.WalFolder;
-import dev.regent.node.postgres.sql.Interruptible;
+import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.postgres.values.Upstream;
+import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.node.runtime.Deadline;
+import dev.regent.protocol.messages.Request;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Takes a base backup over SQL with the low-level backup functions (PostgreSQL's manual, section
- * "Continuous Archiving and Point-in-Time Recovery"). It needs only the privileges of the roles
- * {@code replicator} and {@code rewind}. It is used to resume or refresh an existing data
- * directory, because it transfers only the differences. It is also used if the binaries lack {@code
- * pg_basebackup}.
+ * "Continuous Archiving and Point-in-Time Recovery"). Unlike {@code pg_basebackup}, it can continue
+ * an interrupted clone, and transfer only the differences from an older copy. It needs only the
+ * privileges of the roles {@code replicator} and {@code rewind}.
+ *
+ * @param megabytesPerSecond the limit for the transfer rate; 0 for no limit
  */
-public final class SqlBaseBackup implements BaseBackup {
+public record SqlBaseBackup(
+    Commands commands, Conninfo conninfo, WalStreams streams, int megabytesPerSecond)
+    implements BaseBackup {
   private static final Logger LOG = LoggerFactory.getLogger(SqlBaseBackup.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-  /** The timeout for the checkpoint at the beginning of a backup, which may have much to write. */
-  private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(15);
 
   /** A list of this many files takes about 15 MB of the heap. */
   private static final int PART_SIZE = 50_000;
 
   static final String DAMAGED = "{} has damaged pages, which were copied to this member: {}";
 
-  private final Sessions sessions;
-  private final Reservation reservation;
-  private final int megabytesPerSecond;
-  private final Interruptible open = new Interruptible();
-
-  /** Counts the bytes of data and WAL that the current copy has transferred or reused. */
-  private volatile LongSupplier done = () -> 0;
-
-  /**
-   * Creates the object without starting a copy.
-   *
-   * @param megabytesPerSecond the limit for the transfer rate; 0 for no limit
-   */
-  public SqlBaseBackup(Sessions sessions, Reservation reservation, int megabytesPerSecond) {
-    this.sessions = sessions;
-    this.reservation = reservation;
-    this.megabytesPerSecond = megabytesPerSecond;
-  }
-
   @Override
-  public void fetch(Upstream source, Place to, String name, BooleanSupplier wanted)
-      throws Exception {
+  public WalStream fetch(Request request, Place to, UnfinishedClone state) throws Exception {
+    Upstream source = request.source();
     if (!to.tablespaces().isEmpty()) {
       throw new PostgresException(
           "%s has tablespaces: cloning them requires pg_basebackup, which is not installed on this member"
               .formatted(source.member()));
     }
-    done = () -> 0;
+    Sessions sessions = streams.slot().sessions();
+    try (Session session =
+        request.attempt().opened(sessions.rewind(source, request.name(), TIMEOUT))) {
+      boolean ofStandby = session.inRecovery();
+      // A clone that continues needs its WAL during the checkpoint too.
+      Optional<Lsn> begun =
+          state.next().isPresent() ? Optional.empty() : Optional.of(start(session, request));
+      WalSegment first =
+          begun.isPresent() ? prepare(session, source, to, state) : state.next().get();
+      WalStream stream = streams.begin(source, first, true, request.attempt()::isWanted);
+      try {
+        stream.deliverTo(Optional.of(to.side()));
+        Lsn start = begun.isPresent() ? begun.get() : start(session, request);
+        copy(session, request, to, start, stream, state);
+        Lsn end = stop(session, source, to.side(), begun.isEmpty(), ofStandby);
+        stream.complete(session, first, end);
+        // If the source was promoted after the backup ended, the WAL and history files that were
+        // copied since then may belong to another timeline.
+        if (ofStandby && !session.inRecovery()) {
+          throw new PostgresException(source.member() + " was promoted during the clone");
+        }
+        return stream;
+      } catch (Exception e) {
+        stream.close();
+        throw e;
+      }
+    }
+  }
+
+  private static Lsn start(Session session, Request request) throws SQLException {
+    return Lsn.parse(
+        session.ask("select pg_backup_start(?, true)", Session.Reader::text, request.name()));
+  }
+
+  /** Prepares the directory for a backup that has just begun, and returns its first segment. */
+  private WalSegment prepare(Session session, Upstream source, Place to, UnfinishedClone state)
+      throws SQLException, IOException {
+    streams.slot().reserveOn(source);
+    boolean isEmpty = Folders.names(to.side()).findAny().isEmpty();
     if (to.wal().isPresent()) {
       WalFolder.link(to.side(), to.wal().get());
     }
-    // Unlike a temporary slot, this member's own slot also keeps the WAL that the new standby will
-    // stream later.
-    boolean kept = reservation.on(source).isPresent();
-    try (Session slot = open.opened(sessions.replicator(source, TIMEOUT), wanted);
-        Session session = open.opened(sessions.rewind(source, name, TIMEOUT), wanted)) {
-      if (!kept) {
-        slot.run("CREATE_REPLICATION_SLOT \"%s\" TEMPORARY PHYSICAL RESERVE_WAL".formatted(name));
-      }
-      copy(session, source, to, name);
-    } finally {
-      open.forget();
+    OwnerOnly.makeFolder(to.side());
+    OwnerOnly.makeFolder(to.side().resolve("pg_wal"));
+    BackupLabel label = BackupLabel.ofLastCheckpoint(session);
+    WalSegment first = write(label, to.side(), UnfinishedClone.segmentSize(session));
+    if (isEmpty) {
+      state.begin(source.member());
     }
-    for (Path each : to.folders()) {
-      Durable.syncTree(each);
-    }
+    return first;
   }
 
-  @Override
-  public void cancel() {
-    open.abortAll();
+  /** Writes the label, and returns the segment with which the backup begins. */
+  private static WalSegment write(BackupLabel label, Path side, int size) throws IOException {
+    WalSegment first = WalSegment.at(label.start().timeline(), label.start().lsn(), size);
+    label.write(side, first.name());
+    return first;
   }
 
-  @Override
-  public long done(Place to) {
-    return done.getAsLong();
-  }
-
-  private void copy(Session session, Upstream source, Place to, String name)
+  private void copy(
+      Session session, Request request, Place to, Lsn start, WalStream wal, UnfinishedClone state)
       throws SQLException, IOException {
-    Path side = to.side();
-    boolean ofStandby = session.inRecovery();
-    RemoteFiles remote = new RemoteFiles(session);
-    session.timeout(CHECKPOINT_TIMEOUT);
-    Lsn start =
-        Lsn.parse(session.ask("select pg_backup_start(?, true)", Session.Reader::text, name));
-    session.timeout(TIMEOUT);
-    WalCopy wal = WalCopy.from(session, remote, start, side.resolve("pg_wal"));
+    String hasChecksums = "select current_setting('data_checksums') = 'on' and ";
     PageChecksums pages =
-        new PageChecksums(
-            session.isTrue(
-                "select current_setting('data_checksums') = 'on' and "
-                    + PageChecksums.HAS_USUAL_SIZES),
-            start);
-    long begin = System.nanoTime();
+        new PageChecksums(session.isTrue(hasChecksums + PageChecksums.HAS_USUAL_SIZES), start);
     AtomicLong reused = new AtomicLong();
-    done = () -> reused.get() + remote.sent();
-    FileCopy files =
-        new FileCopy(
-            remote,
-            pages,
-            () -> {
-              wal.keepUp();
-              slowDown(remote.sent(), begin);
-            },
-            reused::addAndGet);
-    new FolderCopy(remote, files, PART_SIZE).run("", side, to.old());
-    LOG.info(
-        "reused {} MB of an earlier copy, received {} MB from the source",
-        reused.get() >> 20,
-        remote.sent() >> 20);
+    long begin = System.nanoTime();
+    try (PsqlChunks psql = psql(session, request)) {
+      RemoteFiles remote = psql == null ? new RemoteFiles(session) : new RemoteFiles(session, psql);
+      RemoteFiles.Between between =
+          () -> {
+            request.attempt().requireWanted();
+            wal.requireUnbroken();
+            if (!pages.damaged().isEmpty()) {
+              state.distrust(); // An attempt that continues would not know of this damage.
+            }
+            request.done().accept(reused.get() + remote.sent());
+            slowDown(remote.sent(), begin);
+          };
+      request.copying().run();
+      FileCopy files =
+          new FileCopy(remote, pages, between, reused::addAndGet, state.next().isPresent());
+      new FolderCopy(remote, files, PART_SIZE).run("", to.side(), to.old());
+      between.run();
+      LOG.info(
+          "reused {} MB of an earlier copy, received {} MB from the source",
+          reused.get() >> 20,
+          remote.sent() >> 20);
+      copyControlFile(remote, to.side().resolve(ControlFile.PATH));
+    }
     if (!pages.damaged().isEmpty()) {
-      LOG.warn(DAMAGED, source.member(), pages.damaged());
-      new DamagedFiles(side).note(pages.damaged(), source.member());
+      LOG.warn(DAMAGED, request.source().member(), pages.damaged());
+      new DamagedFiles(to.side()).note(pages.damaged(), request.source().member());
     }
-    controlFile(remote, side.resolve(ControlFile.PATH));
-    Lsn stop = stop(session, source, side);
-    wal.copyThrough(stop);
-    WalCopy.histories(remote, side.resolve("pg_wal"));
-    // If the source was promoted after the backup ended, the WAL and history files that were copied
-    // since then may belong to another timeline.
-    if (ofStandby && !session.inRecovery()) {
-      throw new PostgresException(source.member() + " was promoted during the clone");
+  }
+
+  private @Nullable PsqlChunks psql(Session session, Request request)
+      throws SQLException, IOException {
+    if (!commands.has(PsqlChunks.PROGRAM)) {
+      return null;
     }
+    String database = session.text("select current_database()");
+    PsqlChunks psql =
+        new PsqlChunks(commands, conninfo.ofRewind(request.source(), database, request.name()));
+    request.attempt().onCancel(psql::kill);
+    return psql;
   }
 
   private void slowDown(long sent, long begin) throws IOException {
     if (megabytesPerSecond > 0) {
-      long due = begin + Math.round((double) sent / (megabytesPerSecond << 20) * 1e9);
+      long due = begin + Math.round((double) sent / ((long) megabytesPerSecond << 20) * 1e9);
       try {
         Duration ahead = Duration.ofNanos(due - System.nanoTime());
         if (ahead.isPositive()) {
@@ -169,8 +187,9 @@ public final class SqlBaseBackup implements BaseBackup {
    * Copies pg_control last, as the manual requires, because a standby's pg_control says how far the
    * copy must replay WAL. Repeats the read if the server was just writing the file.
    */
-  private static void controlFile(RemoteFiles remote, Path to) throws SQLException, IOException {
-    for (int look = 0; look < ControlFile.ATTEMPTS; look++) {
+  private static void copyControlFile(RemoteFiles remote, Path to)
+      throws SQLException, IOException {
+    for (int attempt = 0; attempt < ControlFile.ATTEMPTS; attempt++) {
       byte[] content = remote.read(ControlFile.PATH);
       if (ControlFile.parse(content).isPresent()) {
         Durable.write(to, content);
@@ -183,22 +202,29 @@ public final class SqlBaseBackup implements BaseBackup {
   /**
    * Ends the backup, in the session that began it. Returns the LSN at which the backup becomes
    * consistent.
+   *
+   * @param continues whether the clone has files of an earlier backup. Its recovery then begins
+   *     with that backup, whose end is in no WAL record. So pg_control gets the end, as it does in
+   *     a backup of a standby
    */
-  private static Lsn stop(Session session, Upstream source, Path side)
-      throws SQLException, IOException {
-    record Stopped(Lsn end, String label, String tablespaces) {}
-    Stopped stopped =
-        session.ask(
-            "select lsn, labelfile, coalesce(spcmapfile, '') from pg_backup_stop(false)",
-            rows -> {
-              rows.next();
-              return new Stopped(
-                  Lsn.parse(rows.getString(1)), rows.getString(2), rows.getString(3));
-            });
-    if (!stopped.tablespaces().isEmpty()) {
+  private static Lsn stop(
+      Session session, Upstream source, Path side, boolean continues, boolean ofStandby)
+      throws SQLException, IOException, InterruptedException {
+    List<String> stopped =
+        session.rows("select lsn, labelfile, spcmapfile from pg_backup_stop(false)").getFirst();
+    if (!stopped.get(2).isEmpty()) {
       throw new PostgresException(source.member() + " created a tablespace during the clone");
     }
-    Durable.write(side.resolve(BackupLabel.FILE), stopped.label());
-    return stopped.end();
+    Lsn end = Lsn.parse(stopped.get(0));
+    if (continues) {
+      BackupLabel label = BackupLabel.of(side);
+      write(label, side, ControlFile.of(side).segmentSize());
+      if (!ofStandby) {
+        ControlFile.requireRecoveryTo(side, new Position(label.start().timeline(), end));
+      }
+    } else {
+      Durable.write(side.resolve(BackupLabel.FILE), stopped.get(1));
+    }
+    return end;
   }
 }

@@ -120,7 +120,7 @@ public final class Slots {
    * The name of a member's slot, with underscores for hyphens. It is unique, because members' names
    * have no underscores.
    */
-  static String nameOf(MemberId member) {
+  public static String nameOf(MemberId member) {
     return PREFIX + member.name().replace('-', '_');
   }
 
@@ -367,23 +367,6 @@ public final class Slots {
       }
       session.run(CREATE.formatted(name));
       return restart(session, name).orElseThrow();
-    }
-  }
-
-  /**
-   * Drops and recreates this member's slot on the server that is about to be cloned. Returns the
-   * slot's name; empty if that failed, for example because no slot is free.
-   */
-  public Optional<String> recreateForCloneOn(Upstream source) {
-    try {
-      recreateOn(source);
-      return Optional.of(nameOf(me));
-    } catch (SQLException | IOException e) {
-      LOG.warn(
-          "no replication slot on {}, so it may remove WAL that this clone needs: {}",
-          source.member(),
-          Failures.describe(e));
-      return Optional.empty();
     }
   }
 

@@ -16,6 +16,7 @@ import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 
 /**
@@ -61,6 +62,11 @@ public final class ServerWatch {
   /** The startup process, which replays WAL. */
   ProcessWatch replay() {
     return startup;
+  }
+
+  /** What the startup process does, according to its title; empty if there is no such process. */
+  public Optional<String> replayActivity() {
+    return startup.at();
   }
 
   /** Whether the server has replayed all local WAL, and waits for more. */

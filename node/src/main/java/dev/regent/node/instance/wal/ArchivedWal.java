@@ -50,9 +50,6 @@ public record ArchivedWal(
   /** The timeout for one segment. */
   private static final Duration PROGRAM_TIMEOUT = Duration.ofMinutes(1);
 
-  /** The timeout for all segments. The member can neither stream nor be promoted meanwhile. */
-  private static final Duration TOTAL_TIMEOUT = Duration.ofHours(1);
-
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
 
   private static final String WAL = "pg_wal";
@@ -89,18 +86,19 @@ public record ArchivedWal(
    * fetched and verified (S13), so a failure is harmless.
    *
    * @param remover the primary that has removed the WAL; empty if nothing is missing
+   * @param streams receives the WAL that the primary writes meanwhile, for the start to deliver
    * @param wanted returns false once the start is cancelled
    */
-  public void fetch(Optional<Upstream> remover, BooleanSupplier wanted)
+  public void fetch(Optional<Upstream> remover, WalStreams streams, BooleanSupplier wanted)
       throws IOException, InterruptedException {
     Path side = data.resolve(SIDE);
     Durable.deleteTree(side); // An interrupted attempt may have left this folder.
     if (remover.isPresent()) {
-      fetch(side, remover.get(), wanted);
+      fetch(side, remover.get(), streams, wanted);
     }
   }
 
-  private void fetch(Path side, Upstream primary, BooleanSupplier wanted)
+  private void fetch(Path side, Upstream primary, WalStreams streams, BooleanSupplier wanted)
       throws IOException, InterruptedException {
     try (Session session =
         sessions.rewind(primary, Sessions.APPLICATION_NAME + "_archive", TIMEOUT)) {
@@ -115,9 +113,12 @@ public record ArchivedWal(
       OwnerOnly.makeFolder(side);
       OwnerOnly.makeFolder(fetched);
       WalCopy.histories(remote, fetched);
-      restore(gap, remote, wanted);
-      check(side, control, end, missing);
-      moveIntoPlace(fetched, missing);
+      try (WalStream newer = streams.begin(primary, gap.kept(), true, wanted)) {
+        restore(gap, remote, newer, wanted);
+        check(side, control, end, missing);
+        moveIntoPlace(fetched, missing);
+        streams.continueAtStart(data, primary);
+      }
       LOG.info(
           "fetched {} segments of WAL from the archive, so no clone is needed", missing.size());
     } catch (PostgresException | SQLException | IOException e) {
@@ -162,10 +163,9 @@ public record ArchivedWal(
     }
   }
 
-  private void restore(Gap gap, RemoteFiles primary, BooleanSupplier wanted)
+  private void restore(Gap gap, RemoteFiles primary, WalStream newer, BooleanSupplier wanted)
       throws SQLException, IOException, InterruptedException {
     FileCommand command = new FileCommand(commands, data, configuration.restoreCommand());
-    Deadline deadline = Deadline.after(TOTAL_TIMEOUT);
     Deadline nextReport = Deadline.after(REPORT_INTERVAL);
     for (WalSegment segment : gap.missing()) {
       if (!wanted.getAsBoolean()) {
@@ -173,12 +173,8 @@ public record ArchivedWal(
       }
       // This query also fails if the primary no longer answers. The fetch must then stop, because
       // this member may be needed for a failover.
-      if (!primary.has(WAL + "/" + gap.kept().name())) {
+      if (!primary.has(WAL + "/" + gap.kept().name()) && newer.find(gap.kept()).isEmpty()) {
         throw new PostgresException("the primary has removed more WAL meanwhile");
-      }
-      if (deadline.hasPassed()) {
-        throw new PostgresException(
-            "fetching took more than %d min".formatted(TOTAL_TIMEOUT.toMinutes()));
       }
       if (nextReport.hasPassed()) {
         nextReport.renew();

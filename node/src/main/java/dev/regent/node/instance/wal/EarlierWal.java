@@ -6,8 +6,11 @@ import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.postgres.wal.WalSegment;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,6 +25,7 @@ public final class EarlierWal {
       Pattern.compile("could not open file \"[^\"]*/pg_wal/([0-9A-F]{24})\": No such file");
 
   private final Session primary;
+  private final WalStream stream;
   private final Path copy;
 
   /**
@@ -30,7 +34,8 @@ public final class EarlierWal {
    */
   private int segments = 1;
 
-  public EarlierWal(Session primary, Path copy) {
+  public EarlierWal(Session primary, WalStream stream, Path copy) {
+    this.stream = stream;
     this.primary = primary;
     this.copy = copy;
   }
@@ -49,7 +54,14 @@ public final class EarlierWal {
     RemoteFiles files = new RemoteFiles(primary);
     for (int fetched = 0; fetched < segments; fetched++) {
       try {
-        new WalCopy(primary, files, copy.resolve("pg_wal"), segment).copyThrough(segment.end());
+        Path wal = copy.resolve("pg_wal");
+        Optional<Path> received = stream.find(segment);
+        if (received.isPresent()) {
+          Files.copy(
+              received.get(), wal.resolve(segment.name()), StandardCopyOption.REPLACE_EXISTING);
+        } else {
+          new WalCopy(files, wal, segment).copyThrough(segment.end());
+        }
       } catch (PostgresException e) {
         return fetched > 0;
       }

@@ -34,7 +34,7 @@ public record PrimaryWal(
     RemoteFiles remote = new RemoteFiles(session);
     for (PrimaryTimelines.TimelineSpan each :
         primaryTimelines.spans(from, to, control.segmentSize())) {
-      new WalCopy(session, remote, wal, each.first()).copyThrough(each.end());
+      new WalCopy(remote, wal, each.first()).copyThrough(each.end());
     }
     WalCopy.histories(remote, wal);
     Durable.syncTree(wal);

@@ -12,15 +12,11 @@ import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** Replays a directory's WAL up to an LSN, with a server that accepts no connections. */
 public record Replay(DataFolder folder, Configuration configuration, Commands commands) {
-  /** The timeout for the server. The caller's own deadline is shorter. */
-  private static final Duration TIMEOUT = Duration.ofDays(1);
-
   private static final String FILE = "regent.replay.conf";
 
   private static final String CONFIGURATION =
@@ -82,6 +78,7 @@ public record Replay(DataFolder folder, Configuration configuration, Commands co
 
   /** Recovers a prepared clone to the end of its backup, and throws if PostgreSQL cannot. */
   public void untilConsistent(Path clone) throws IOException, InterruptedException {
+    Durable.delete(clone.resolve("postmaster.pid")); // An interrupted attempt may have left it.
     // A standby would wait for missing WAL, whereas an archive recovery fails.
     Durable.rename(clone.resolve("standby.signal"), clone.resolve("recovery.signal"));
     run(clone, TRIAL + RuntimeSettings.line("data_directory", clone.toString()));
@@ -92,8 +89,8 @@ public record Replay(DataFolder folder, Configuration configuration, Commands co
     // Command-line options would conflict with other recovery targets in the existing files.
     Path own = directory.resolve(FILE);
     Durable.write(own, CONFIGURATION + target);
-    commands.run(
-        TIMEOUT, List.of("postgres", "-D", directory.toString(), "-c", "config_file=" + own));
+    commands.runToEnd(
+        List.of("postgres", "-D", directory.toString(), "-c", "config_file=" + own), line -> false);
     Durable.delete(own);
   }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Completes the WAL of a rewound data directory. {@code pg_rewind} expects the server to stream the
@@ -28,19 +29,21 @@ public final class RewoundWal {
   /**
    * Fetches what was written since the rewind began, and checks that no segment is missing.
    *
-   * @param before the primary's flushed LSN before the rewind
+   * @param before the end of the primary's flushed WAL before the rewind
    * @param own the directory's WAL from before the rewind
    */
-  public static void complete(Session session, Path side, Lsn before, OwnWal own)
+  public static void complete(
+      Session session, WalStream stream, Path side, Position before, OwnWal own)
       throws SQLException, IOException, InterruptedException {
     Path wal = side.resolve("pg_wal");
     ControlFile control = ControlFile.of(side);
     Position start = BackupLabel.of(side).start();
     Lsn end = control.minimumRecoveryEnd().lsn();
     RemoteFiles remote = new RemoteFiles(session);
-    WalCopy copy = WalCopy.from(session, remote, before, wal);
-    copy.copyThrough(flushed(session, end));
-    WalCopy.histories(remote, wal);
+    WalSegment first = WalSegment.at(before.timeline(), before.lsn(), control.segmentSize());
+    stream.deliverTo(Optional.of(side));
+    stream.complete(session, first, flushed(session, end));
+    stream.deliverTo(Optional.empty());
     List<TimelineSpan> needed =
         PrimaryTimelines.of(session, remote).spans(start, end, control.segmentSize());
     for (WalSegment segment : needed.stream().flatMap(TimelineSpan::segments).toList()) {

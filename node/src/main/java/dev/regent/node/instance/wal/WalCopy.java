@@ -1,99 +1,31 @@
 package dev.regent.node.instance.wal;
 
+import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.disk.Durable;
-import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.postgres.sql.RemoteFiles;
-import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.postgres.values.PostgresException;
+import dev.regent.node.postgres.values.MissingWalException;
 import dev.regent.node.postgres.wal.WalSegment;
-import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.Comparator;
 
-/**
- * Copies each WAL segment of a server as soon as the segment is complete. Copying the WAL only at
- * the end of a base backup could fail: a slot keeps WAL only up to a limit, which may be exceeded
- * while a large database is copied.
- */
+/** Reads WAL segments of another server over SQL. Use a {@link WalStream} for large amounts. */
 public final class WalCopy {
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final String FOLDER = "pg_wal";
   private static final String HISTORY = "[0-9A-F]{8}\\.history";
 
-  /** Selects the end of the WAL on the server's disk. Segments before it are complete. */
-  private static final String REACHED =
-      "select case when pg_is_in_recovery()"
-          + " then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())"
-          + " else pg_current_wal_flush_lsn() end";
-
-  private final Session session;
   private final RemoteFiles remote;
   private final Path to;
   private WalSegment next;
-  private final Deadline nextPoll = Deadline.after(INTERVAL);
 
   /** Creates a copier whose first segment to copy is {@code first}. */
-  WalCopy(Session session, RemoteFiles remote, Path to, WalSegment first) {
-    this.session = session;
+  WalCopy(RemoteFiles remote, Path to, WalSegment first) {
     this.remote = remote;
     this.to = to;
     this.next = first;
-  }
-
-  /**
-   * Creates a copier that begins with the segment that contains {@code start}, on the timeline of
-   * the server's latest checkpoint.
-   */
-  public static WalCopy from(Session session, RemoteFiles remote, Lsn start, Path to)
-      throws SQLException {
-    WalSegment first =
-        session.ask(
-            "select timeline_id, bytes_per_wal_segment from pg_control_checkpoint(),"
-                + " pg_control_init()",
-            rows -> {
-              rows.next();
-              return WalSegment.at(rows.getInt(1), start, rows.getInt(2));
-            });
-    return new WalCopy(session, remote, to, first);
-  }
-
-  /**
-   * Continues an interrupted copy, beginning with its newest segment, which may be incomplete.
-   *
-   * @param size the size of a segment
-   */
-  public static WalCopy resume(Session session, RemoteFiles remote, Path to, int size)
-      throws IOException {
-    String newest =
-        Folders.list(to).stream()
-            .map(file -> file.toFile().getName())
-            .filter(name -> name.matches("[0-9A-F]{24}"))
-            .max(Comparator.comparing(name -> name.substring(8)))
-            .orElseThrow(() -> new PostgresException("there is no WAL in " + to));
-    return new WalCopy(session, remote, to, WalSegment.named(newest, size));
-  }
-
-  /** Copies all WAL that is now on the server's disk. */
-  public void copyAvailable() throws SQLException, IOException {
-    copyThrough(session.lsn(REACHED));
-  }
-
-  /** Copies new complete segments, but not more than once a second. */
-  public void keepUp() throws SQLException, IOException {
-    if (!nextPoll.hasPassed()) {
-      return;
-    }
-    Lsn reached = session.lsn(REACHED);
-    while (next.end().compareTo(reached) <= 0) {
-      copyNext();
-    }
-    nextPoll.renew();
   }
 
   /** Copies the remaining segments, including the one in which the WAL up to {@code end} ends. */
@@ -131,8 +63,8 @@ public final class WalCopy {
   private void copyNext() throws SQLException, IOException {
     long copied = copy(remote, next.name(), next.size(), to);
     if (copied != next.size()) {
-      throw new PostgresException(
-          "the source has already removed WAL that the copy needs: " + next.name());
+      throw new MissingWalException(
+          "the source's WAL segment %s %s".formatted(next.name(), ProcessFailure.WAL_REMOVED));
     }
     next = next.next();
   }

@@ -50,7 +50,7 @@ public final class DatabaseStatus {
         postgres.diagnostics().refusesLogins() ? StatusBuilder.withoutLogins(decided) : decided;
     Fence.Description kind = fence.describe();
     Running running = postgres.server().running();
-    String progress = postgres.directory().cloneProgress();
+    String progress = postgres.directory().progress();
     String phase = progress.isEmpty() ? status.phase() : status.phase() + ": " + progress;
     String analysis = status.ready() ? postgres.server().analysisProgress() : "";
     return MemberStatusBuilder.from(status)

@@ -1,11 +1,15 @@
 package dev.regent.node.postgres.directory;
 
+import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,6 +41,33 @@ public record BackupLabel(Position start, Lsn checkpoint, boolean ofStandby) {
 
   public static BackupLabel of(Path directory) throws IOException {
     return parse(Files.readString(directory.resolve(FILE)));
+  }
+
+  /** Returns the label of a backup that begins with a server's last checkpoint. */
+  public static BackupLabel ofLastCheckpoint(Session server) throws SQLException {
+    List<String> row =
+        server
+            .rows("select timeline_id, redo_lsn, checkpoint_lsn from pg_control_checkpoint()")
+            .getFirst();
+    Position start = new Position(Integer.parseInt(row.get(0)), Lsn.parse(row.get(1)));
+    return new BackupLabel(start, Lsn.parse(row.get(2)), true);
+  }
+
+  /**
+   * Writes the file as for a backup of a standby, so that pg_control has the backup's end.
+   *
+   * @param segment the name of the segment that contains the start
+   */
+  public void write(Path directory, String segment) throws IOException {
+    Durable.write(
+        directory.resolve(FILE),
+        """
+        START WAL LOCATION: %s (file %s)
+        CHECKPOINT LOCATION: %s
+        BACKUP METHOD: streamed
+        BACKUP FROM: standby
+        """
+            .formatted(start.lsn(), segment, checkpoint));
   }
 
   static BackupLabel parse(String text) {

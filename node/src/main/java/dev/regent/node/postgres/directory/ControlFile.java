@@ -170,6 +170,21 @@ public record ControlFile(
     Durable.write(directory.resolve(PATH), bytes.putInt(end, checksum(bytes, end)).array());
   }
 
+  /**
+   * Makes a copy of a primary consistent only once it has replayed WAL up to this position. {@code
+   * pg_rewind} changes the same fields.
+   */
+  public static void requireRecoveryTo(Path directory, Position position)
+      throws IOException, InterruptedException {
+    ByteBuffer bytes = ByteBuffer.wrap(bytes(directory)).order(ByteOrder.nativeOrder());
+    Layout layout = Layout.of(bytes.getInt(VERSION));
+    bytes.putInt(16, List.of(State.values()).indexOf(State.IN_ARCHIVE_RECOVERY));
+    bytes.putLong(layout.minimum(), position.lsn().value());
+    bytes.putInt(layout.minimum() + 8, position.timeline());
+    int end = layout.checksum();
+    Durable.write(directory.resolve(PATH), bytes.putInt(end, checksum(bytes, end)).array());
+  }
+
   /** Parses the file; empty if the checksum is wrong. */
   public static Optional<ControlFile> parse(byte[] content) {
     ByteBuffer bytes = ByteBuffer.wrap(content).order(ByteOrder.nativeOrder());

@@ -27,8 +27,8 @@ import org.slf4j.event.Level;
  * Regent never deletes a diverged directory. It deletes a damaged one when two newer ones exist, or
  * when its disk space is needed.
  *
- * <p>No directory is deleted before the clone that replaced it has started. A directory that is
- * neither diverged nor damaged is kept only until then.
+ * <p>No directory is deleted before the clone that replaced it has started and was compared with
+ * it. A directory that is neither diverged nor damaged is kept only until then.
  */
 public final class KeptCopies {
   private static final Logger LOG = LoggerFactory.getLogger(KeptCopies.class);
@@ -38,6 +38,9 @@ public final class KeptCopies {
 
   /** The file that is in a folder until a clone has started. */
   private static final String AWAITS_CLONE = "awaits-clone";
+
+  /** The file with the clone's notes, which is in a folder until it was compared with the clone. */
+  private static final String AWAITS_COMPARISON = "awaits-comparison";
 
   /** Damaged directories are deleted if less than this is free, or a tenth of a small disk. */
   private static final long RESERVE = 1L << 30;
@@ -74,12 +77,16 @@ public final class KeptCopies {
     OwnerOnly.makeFolder(folder);
     Durable.syncFolder(kept);
     Durable.write(folder.resolve(AWAITS_CLONE), "");
-    if (reason.isEmpty()) {
-      return folder.resolve(DATA);
+    if (reason.isPresent()) {
+      explain(folder, folder, reason.get());
     }
+    return folder.resolve(DATA);
+  }
+
+  /** Writes the README into a folder that has, or is about to get, the final name. */
+  private static void explain(Path folder, Path finalName, Reason reason) throws IOException {
     String why =
         reason
-            .get()
             .doubt()
             .map(it -> "it may hold data that the primary lacks: " + it)
             .orElse("it is damaged or could not be read");
@@ -92,8 +99,56 @@ public final class KeptCopies {
         this folder, and the folders to which data/pg_wal and the entries of data/pg_tblspc link.
         """
             .formatted(why));
-    LOG.warn("setting the old data directory aside in {}, because {}", folder, why);
-    return folder.resolve(DATA);
+    LOG.warn("setting the old data directory aside in {}, because {}", finalName, why);
+  }
+
+  /** Keeps each directory that waits for a clone until it was compared with the newest clone. */
+  synchronized void awaitComparison(Path notes) throws IOException {
+    for (Path folder : readableFolders()) {
+      boolean waits =
+          Files.exists(folder.resolve(AWAITS_CLONE))
+              || Files.exists(folder.resolve(AWAITS_COMPARISON));
+      if (waits && !folder.toFile().getName().startsWith(DIVERGED)) {
+        Durable.write(folder.resolve(AWAITS_COMPARISON), Files.readAllBytes(notes));
+      }
+    }
+  }
+
+  /** A folder whose data directory was not compared with the clone that replaced it. */
+  public record Uncompared(Path folder) {
+    public Path data() {
+      return folder.resolve(DATA);
+    }
+
+    public Path notes() {
+      return folder.resolve(AWAITS_COMPARISON);
+    }
+  }
+
+  /** Lists the folders that can be compared now, because their clone has started. */
+  public List<Uncompared> uncompared() throws IOException {
+    return readableFolders().stream()
+        .filter(it -> Files.notExists(it.resolve(AWAITS_CLONE)))
+        .map(Uncompared::new)
+        .filter(it -> Files.exists(it.notes()))
+        .toList();
+  }
+
+  /**
+   * Records the result of a comparison.
+   *
+   * @param doubt why the directory must be kept as diverged; empty if it may be deleted
+   */
+  public synchronized void compared(Uncompared copy, Optional<String> doubt) throws IOException {
+    Path folder = copy.folder();
+    if (doubt.isPresent()) {
+      sizes.clear();
+      Path diverged = kept.resolve(DIVERGED + number(folder));
+      explain(folder, diverged, new Reason(doubt));
+      Durable.rename(folder, diverged);
+      folder = diverged;
+    }
+    Durable.delete(folder.resolve(AWAITS_COMPARISON));
   }
 
   /**
@@ -159,6 +214,7 @@ public final class KeptCopies {
   private List<Path> deletable(String prefix) throws IOException {
     return folders(prefix).stream()
         .filter(it -> Files.notExists(it.resolve(AWAITS_CLONE)))
+        .filter(it -> Files.notExists(it.resolve(AWAITS_COMPARISON)))
         .toList();
   }
 

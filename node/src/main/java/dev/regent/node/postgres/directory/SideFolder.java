@@ -2,11 +2,14 @@ package dev.regent.node.postgres.directory;
 
 import dev.regent.node.disk.DataLocation;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
+import dev.regent.node.disk.Mark;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Copy;
 import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +47,18 @@ public final class SideFolder {
 
   /** The folder for a clone. */
   public final Path clone;
+
+  /** Says whether an interrupted clone can be continued. Only a clone's own files have it. */
+  public final Mark cloneState;
+
+  /** The file with what the comparison of the old directory needs to know about the clone. */
+  public final Path cloneNotes;
+
+  /** The folder for WAL that arrives during a clone, a rewind and the following start. */
+  public final Path incomingWal;
+
+  /** The folder for this member's log files during a rewind. */
+  public final Path logs;
 
   /** The folder for the old directory that a clone replaces. */
   private final Path old;
@@ -101,6 +116,10 @@ public final class SideFolder {
     this.own = data.resolveSibling(data.getFileName() + ".regent");
     this.initdb = own.resolve("initdb");
     this.clone = own.resolve("clone");
+    this.cloneState = new Mark(own, "clone.state");
+    this.cloneNotes = own.resolve("clone.notes");
+    this.incomingWal = own.resolve("wal");
+    this.logs = own.resolve("logs");
     this.old = own.resolve("old");
     this.replaced = own.resolve("replaced");
     this.rewind = own.resolve("rewind");
@@ -130,19 +149,19 @@ public final class SideFolder {
 
   /** Deletes the remains of an earlier clone. */
   public void clearClone() throws IOException {
-    createOwnFolder();
-    Durable.delete(cloneComplete);
+    keepFilesOfClone();
     tablespaces.clear(data);
-    WalFolder.delete(clone, data);
     Durable.deleteTree(clone);
   }
 
   /**
    * Deletes the remains of earlier work, but keeps the data files of an interrupted clone, so that
-   * the next attempt can resume from them.
+   * the next attempt can compare them with the source.
    */
-  public void keepInterruptedClone() throws IOException {
+  public void keepFilesOfClone() throws IOException {
     createOwnFolder();
+    cloneState.remove();
+    Durable.delete(cloneNotes);
     Durable.delete(cloneComplete);
     WalFolder.delete(clone, data);
     Durable.deleteTree(clone.resolve("pg_wal"));
@@ -244,6 +263,7 @@ public final class SideFolder {
         && !tablespaces.areListed()
         && (expired || !isCloneResumable())) {
       // Rename before deleting, so that a new clone attempt cannot find a half-deleted clone.
+      cloneState.remove();
       Durable.rename(clone, replaced);
     }
     if (Files.exists(replaced) && moving.tryLock()) {
@@ -331,7 +351,11 @@ public final class SideFolder {
       Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx------"));
     }
     boolean isKept = exists && place.equals(old) && (isDoubtful || !kept.awaitsClone());
-    replaceBy(isKept ? kept.prepare(reason) : place);
+    Path target = isKept ? kept.prepare(reason) : place;
+    if (Files.exists(cloneNotes)) {
+      kept.awaitComparison(cloneNotes);
+    }
+    replaceBy(target);
     clearOwn();
   }
 
@@ -387,13 +411,13 @@ public final class SideFolder {
    * Whether an interrupted clone should be kept so that it can be resumed. A clone that has filled
    * the disk is not kept, because PostgreSQL could not start in the old data directory.
    *
-   * <p>A clone copies {@code pg_control} last, so a folder that contains this file is not an
-   * interrupted clone. Such a folder may be the output of {@code pg_upgrade --link}. A clone must
-   * not write to those files, because they are hard links to the files of the data directory.
+   * <p>A clone copies {@code pg_control} last, so a folder that has this file and no {@link
+   * #cloneState} may be the output of {@code pg_upgrade --link}. A clone must not write to those
+   * files, because they are hard links to the files of the data directory.
    */
   private boolean isCloneResumable() throws IOException {
     return Files.isDirectory(clone)
-        && !Files.exists(clone.resolve(ControlFile.PATH))
+        && (cloneState.isSet() || !Files.exists(clone.resolve(ControlFile.PATH)))
         && !Files.exists(cloneComplete)
         && !tablespaces.areListed()
         && Files.getFileStore(clone).getUsableSpace() >= FREE_BESIDE_CLONE;
@@ -433,10 +457,31 @@ public final class SideFolder {
       moving.lock();
       try {
         Tablespaces.deleteWithCopy(replaced, data);
-        Durable.deleteTree(own);
+        for (Path each : Folders.list(own)) {
+          if (!each.equals(incomingWal)) {
+            Durable.deleteTree(each);
+          }
+        }
+        deleteOwnIfEmpty();
       } finally {
         moving.unlock();
       }
+    }
+  }
+
+  /** Deletes {@link #incomingWal}, which outlasts other unfinished work. */
+  public void deleteIncomingWal() throws IOException {
+    if (Files.exists(incomingWal)) {
+      Durable.deleteTree(incomingWal);
+      deleteOwnIfEmpty();
+    }
+  }
+
+  private void deleteOwnIfEmpty() throws IOException {
+    try {
+      Durable.delete(own);
+    } catch (DirectoryNotEmptyException e) {
+      // The last work that ends deletes the folder.
     }
   }
 }

@@ -1,9 +1,12 @@
 package dev.regent.node.postgres.programs;
 
 import dev.regent.node.postgres.values.PostgresException;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.KnownSecrets;
+import dev.regent.node.runtime.Output;
 import dev.regent.node.runtime.Program;
 import dev.regent.node.runtime.RunningProgram;
+import dev.regent.protocol.text.BoundedLines;
 import dev.regent.protocol.text.BoundedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,10 +87,39 @@ public final class Commands {
   public String run(Duration limit, List<String> command, String input)
       throws IOException, InterruptedException {
     BoundedText output = new BoundedText();
+    return run(limit, command, input, in -> in.transferTo(output), output);
+  }
+
+  /** Sees each line of a program's output. */
+  @FunctionalInterface
+  public interface LineFilter {
+    /** Returns whether the line is left out of the output. */
+    boolean consumes(String line) throws IOException;
+  }
+
+  /** Runs a program whose duration depends on the size of the database, without a timeout. */
+  public String runToEnd(List<String> command, LineFilter filter)
+      throws IOException, InterruptedException {
+    BoundedText output = new BoundedText();
+    Output reader =
+        stream -> {
+          BoundedLines lines = new BoundedLines(stream);
+          for (String line = lines.next(); line != null; line = lines.next()) {
+            if (!filter.consumes(line)) {
+              output.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+          }
+        };
+    return run(Deadline.none().remaining(), command, "", reader, output);
+  }
+
+  private String run(
+      Duration limit, List<String> command, String input, Output reader, BoundedText output)
+      throws IOException, InterruptedException {
     Program program =
         program(command)
             .input(input.getBytes(StandardCharsets.UTF_8))
-            .output(in -> in.transferTo(output))
+            .output(reader)
             .errorsToOutput();
     int before = cancellations.get();
     RunningProgram process =

@@ -1,5 +1,6 @@
 package dev.regent.node.postgres.programs;
 
+import dev.regent.core.values.ProcessFailure;
 import dev.regent.node.postgres.values.PostgresException;
 
 /** One of PostgreSQL's programs has exited with a status other than 0. */
@@ -16,6 +17,11 @@ public final class ProgramFailedException extends PostgresException {
   /** Returns the output of the failed program; empty for any other failure, such as a timeout. */
   public static String outputOf(PostgresException failure) {
     return failure instanceof ProgramFailedException failed ? failed.output : "";
+  }
+
+  /** Whether the program has asked a server for WAL that the server had removed. */
+  public boolean lacksWal() {
+    return output.contains(ProcessFailure.WAL_REMOVED);
   }
 
   /**

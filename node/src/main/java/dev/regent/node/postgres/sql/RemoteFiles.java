@@ -45,11 +45,25 @@ public final class RemoteFiles {
   private static final String READ = "select pg_read_binary_file(?, ?, ?, true)";
 
   private final Session session;
+  private final Chunks chunks;
   private final AtomicLong copied = new AtomicLong();
   private final Deadline nextLog = Deadline.after(LOG_INTERVAL);
 
   public RemoteFiles(Session session) {
     this.session = session;
+    this.chunks = (path, position) -> read(path, position, CHUNK);
+  }
+
+  /** Creates a reader whose method {@link #chunk} does not use the session. */
+  public RemoteFiles(Session session, Chunks chunks) {
+    this.session = session;
+    this.chunks = chunks;
+  }
+
+  /** Reads a chunk of a file; empty if the file does not exist. */
+  @FunctionalInterface
+  public interface Chunks {
+    byte[] read(String path, long position) throws SQLException, IOException;
   }
 
   /** An entry of a folder. */
@@ -145,8 +159,8 @@ public final class RemoteFiles {
   }
 
   /** Reads a chunk of a file. The last one is shorter. */
-  public byte[] chunk(String path, long position) throws SQLException {
-    byte[] chunk = read(path, position, CHUNK);
+  public byte[] chunk(String path, long position) throws SQLException, IOException {
+    byte[] chunk = chunks.read(path, position);
     recordProgress(path, chunk.length);
     return chunk;
   }

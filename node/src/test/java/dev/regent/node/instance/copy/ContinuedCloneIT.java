@@ -13,6 +13,7 @@ import dev.regent.node.instance.TestMember;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.values.DataDirectory;
+import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.Area;
@@ -56,6 +57,8 @@ class ContinuedCloneIT {
       assertSame(one, two);
 
       two.ask("stop", two.postgres.server().stop());
+      // Only a slow link makes it worthwhile to compare the old data.
+      two.postgres = two.reborn(PostgresSettingsBuilder.from(two.settings).cloneLimit(100).build());
       change(one);
       one.createDamagedTable(10_000, 1_500_000);
       assertThat(megabytesSentBy(() -> two.asStandbyOf(one)))
@@ -106,10 +109,12 @@ class ContinuedCloneIT {
           new FileCopy(
               remote,
               new PageChecksums(false, Lsn.ZERO),
-              () -> assertThat(sent.incrementAndGet()).as("chunks sent").isLessThan(4),
-              reused::add);
+              () -> assertThat(sent.incrementAndGet()).as("chunks of both runs").isLessThan(7),
+              reused::add,
+              false);
       copy.run("truncated", 4L * RemoteFiles.CHUNK, folder.resolve("new"), old);
       assertThat(folder.resolve("new")).hasSameBinaryContentAs(source);
+      assertThat(sent).as("two chunks and the empty one").hasValue(3);
 
       long chunk = RemoteFiles.CHUNK;
       copy.run("truncated", 2 * chunk, folder.resolve("new"), old);

@@ -37,7 +37,7 @@ class FolderCopyIT {
       }
       RemoteFiles remote = new RemoteFiles(session);
       FileCopy files =
-          new FileCopy(remote, new PageChecksums(false, Lsn.ZERO), () -> {}, reused -> {});
+          new FileCopy(remote, new PageChecksums(false, Lsn.ZERO), () -> {}, reused -> {}, false);
 
       new FolderCopy(remote, files, 100).run("base/7", target, folder.resolve("none"));
 

@@ -211,8 +211,9 @@ class SavedWalIT {
       Files.setPosixFilePermissions(data.resolve(name), Set.of());
       standby.ask("clone", standby.postgres.directory().cloneFrom(primary.upstream(), damaged));
     }
-    copies.cloneStarted();
-    copies.prune();
+    standby.ask("start", standby.postgres.server().start());
+    standby.deleteReplacedData();
+    standby.ask("stop", standby.postgres.server().stop());
     assertThat(kept.toFile().list())
         .containsOnly("diverged-1", "diverged-2", "damaged-4", "damaged-5");
     assertThat(kept.resolve("diverged-2/data/global/pg_control")).isEmptyFile();

@@ -1,11 +1,11 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
-import dev.regent.node.disk.Folders;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -22,6 +22,7 @@ public record UnreadableFiles(Path data, Predicate<Path> isReadable) implements 
   /** The folders are searched from the top, so a search that ends early skips only tables. */
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
+  private static final int MAX_ENTRIES = 10_000;
   private static final int MAX_FILES = 5;
 
   @Override
@@ -29,17 +30,19 @@ public record UnreadableFiles(Path data, Predicate<Path> isReadable) implements 
     List<String> found = new ArrayList<>();
     Deque<Path> folders = new ArrayDeque<>(Files.isDirectory(data) ? List.of(data) : List.of());
     Deadline limit = Deadline.after(LIMIT);
-    while (!folders.isEmpty() && found.size() < MAX_FILES && !limit.hasPassed()) {
-      try {
-        Folders.forEach(
-            folders.remove(),
-            entry -> {
-              if (!isReadable.test(entry) && Files.exists(entry) && found.size() < MAX_FILES) {
-                found.add(entry.toString());
-              } else if (isReadable.test(entry) && isSearched(entry)) {
-                folders.add(entry);
-              }
-            });
+    int examined = 0;
+    while (!folders.isEmpty()) {
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(folders.remove())) {
+        for (Path entry : entries) {
+          if (found.size() == MAX_FILES || ++examined > MAX_ENTRIES || limit.hasPassed()) {
+            folders.clear();
+            break;
+          } else if (!isReadable.test(entry) && Files.exists(entry)) {
+            found.add(entry.toString());
+          } else if (isReadable.test(entry) && isSearched(entry)) {
+            folders.add(entry);
+          }
+        }
       } catch (NoSuchFileException e) {
         // The database has just been dropped.
       }
