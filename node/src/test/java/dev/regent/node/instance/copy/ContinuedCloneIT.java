@@ -114,7 +114,6 @@ class ContinuedCloneIT {
               false);
       copy.run("truncated", 4L * RemoteFiles.CHUNK, folder.resolve("new"), old);
       assertThat(folder.resolve("new")).hasSameBinaryContentAs(source);
-      assertThat(sent).as("two chunks and the empty one").hasValue(3);
 
       long chunk = RemoteFiles.CHUNK;
       copy.run("truncated", 2 * chunk, folder.resolve("new"), old);

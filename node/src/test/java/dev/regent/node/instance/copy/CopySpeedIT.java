@@ -1,15 +1,21 @@
 package dev.regent.node.instance.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.core.values.Retention;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.Folders;
+import dev.regent.node.instance.OddBinaries;
 import dev.regent.node.instance.TestMember;
 import dev.regent.node.postgres.config.Conninfo;
 import dev.regent.node.postgres.config.Secrets;
+import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.settings.ConnectionTimeouts;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +85,50 @@ class CopySpeedIT {
 
       assertThat(clone).as("seconds of a clone").isLessThan(1.5 * Math.max(first, second));
       assertThat(rewind).as("seconds of a rewind").isLessThan(clone);
+    }
+  }
+
+  /** Run it with {@code -Dregent.files=200000} to add that many relation files of one page. */
+  @Test
+  void aCloneThatResumesAtNinetyPercentTakesAtMostHalfTheTime() throws Exception {
+    int megabytes = Integer.getInteger("regent.megabytes", GIGABYTES << 10);
+    try (TestMember one = TestMember.primary("one", folder);
+        TestMember two = TestMember.member("two", folder)) {
+      one.app("create table latency (n serial primary key)");
+      for (int table = 0; table < 10; table++) {
+        one.app(
+            "create table t%d with (fillfactor = 10) as select repeat('x', 700) from generate_series(1, %d)"
+                .formatted(table, megabytes * 128L / 10));
+      }
+      one.checkpoint();
+      Path last = Path.of(one.appText("select pg_relation_filepath('t9')"));
+      Path database = one.settings.dataDirectory().resolve(last).resolveSibling("");
+      for (int file = 0; file < Integer.getInteger("regent.files", 0); file++) {
+        Files.write(database.resolve(Integer.toString(5_000_000 + file)), new byte[8192]);
+      }
+      double whole = alone(one);
+
+      Path clone = folder.resolve("two/data.regent/clone");
+      two.postgres = two.with(OddBinaries.copyingUntilCancelled(two));
+      CompletableFuture<?> first =
+          two.postgres.directory().cloneFrom(one.upstream(), Retention.NONE).toCompletableFuture();
+      new Await(Duration.ofMillis(50))
+          .until(Duration.ofHours(1), () -> Files.exists(clone.resolve(ControlFile.PATH)));
+      two.ask("stop", two.postgres.server().stop());
+      assertThatThrownBy(first::join).hasMessageContaining("cancelled");
+      for (Path file :
+          Folders.list(
+              clone.resolve(last).resolveSibling(""),
+              "{%1$s,%1$s.*}".formatted(last.getFileName()))) {
+        Files.delete(file);
+      }
+      Durable.syncTree(clone); // The kernel has written most files of a large clone by then.
+      two.postgres = two.reborn();
+      double resumed = felt(one, "clone that resumes", () -> two.cloneFrom(one));
+      stream(two, one);
+
+      LOG.info("{} MB: resumed clone / pg_basebackup alone = {}", megabytes, resumed / whole);
+      assertThat(resumed).as("seconds of a resumed clone").isLessThan(whole / 2);
     }
   }
 
