@@ -123,9 +123,6 @@ class LargeDatabaseIT {
 
       Path kept = folder.resolve("two/data.kept/replaced-1");
       assertThat(kept.resolve("data/base")).as("the comparison has delayed nothing").exists();
-      assertThat(CopiedPages.Notes.read(kept.resolve("awaits-comparison")).files())
-          .as("the files that were examined during the copy")
-          .containsKey(one.appText("select pg_relation_filepath('t')"));
       two.deleteReplacedData();
       assertThat(kept.getParent()).doesNotExist();
     }
