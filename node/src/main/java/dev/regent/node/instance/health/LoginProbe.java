@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Checks that a new session can log in and read the catalogs, in one database after the other, and
@@ -37,6 +38,11 @@ public final class LoginProbe {
 
   /** The interval while there is a fault, and the pause between two searches. */
   private static final Duration SHORT_INTERVAL = Duration.ofSeconds(2);
+
+  /** A search causes these errors itself, so they must not begin the next one. */
+  private static final Pattern UNUSABLE_DATABASE =
+      Pattern.compile(
+          "database locale is incompatible|could not (?:create|open collator for) locale|conversion between ");
 
   private sealed interface State {
     /** The database of the next login. */
@@ -87,7 +93,9 @@ public final class LoginProbe {
   }
 
   private void note(LogLine line) {
-    if (hints.note(line) || line.endsSessionUnusually()) {
+    if (hints.note(line)
+        || (line.endsSessionUnusually()
+            && !UNUSABLE_DATABASE.matcher(line.message()).lookingAt())) {
       isSearchWanted.set(true);
     }
   }
