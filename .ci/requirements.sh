@@ -56,6 +56,8 @@ require_maven() {
 # The tests of the fence and of the virtual IP use the machine's own programs.
 require_firewall() { { command -v nft && command -v ip; } >/dev/null || debian_packages nftables iproute2; }
 
+require_faketime() { debian_packages libfaketime; }
+
 require_docker() {
   if ! { docker info && docker compose version && docker image inspect debian:trixie-slim; } >/dev/null 2>&1; then
     if [ -x ../shared/bin/docker-engine ]; then

@@ -54,13 +54,20 @@ final class DeletedDataIT {
     type(archived, page.get(2));
     assertThat(archived.query(ROWS)).isEqualTo("1,2,3,4");
 
+    Path names = archived.file(standby, "data.backup/names");
+    cluster.await("the standby has stored the names of tables", now -> Files.exists(names));
+
     archived.sql("truncate sale");
     JsonNode truncation =
         archived.succeed(standby, "backup", "find", "--json").json().at("/events/2");
     assertThat(truncation.path("kind").asText()).isEqualTo("truncate-or-rewrite");
     Outcome wrong = archived.run(standby, "restore", "--restore-point=none", "--yes");
     assertThat(wrong.err()).contains("no restore point").doesNotContain("Restoring");
-    archived.succeed(standby, "restore", "--before-xid=" + truncation.path("xid"), "--yes");
+    String target = "--before-xid=" + truncation.path("xid");
+    assertThat(archived.run(standby, "restore", target, "--json").err()).contains("not confirmed");
+    assertThat(archived.succeed(standby, "restore", target, "--yes").err())
+        .as("the first command's work is reused")
+        .doesNotContain("Replaying");
     assertThat(archived.query(ROWS)).isEqualTo("1,2,3,4");
 
     archived.awaitBackups(2);

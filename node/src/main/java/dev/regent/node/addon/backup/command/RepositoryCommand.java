@@ -166,10 +166,9 @@ abstract class RepositoryCommand extends ResultCommand {
 
   /** Reads the catalog after the primary has archived its newest WAL, if it can. */
   Catalog newestCatalog(Repository repository) throws IOException, InterruptedException {
-    var unused =
-        !repository.settings().isReadOnly()
-            && !repository.stanza().backups().isEmpty()
-            && archiveNow(repository);
+    if (!repository.settings().isReadOnly() && !repository.stanza().backups().isEmpty()) {
+      var unused = archiveNow(repository);
+    }
     return repository.catalog();
   }
 

@@ -11,7 +11,6 @@ import dev.regent.node.addon.backup.restore.RunningRestores;
 import dev.regent.node.cli.command.ExitStatus;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -138,7 +137,7 @@ public final class RestoreCommand extends RepositoryCommand {
     }
     require(target.count() == 1, RestoreTarget.OPTIONS + " is required");
     if (database != null) {
-      return dump(target.parse(), new Dump(database, tables));
+      return dump(new Dump(database, tables));
     }
     if (keep) {
       return keep(target.parse());
@@ -146,19 +145,13 @@ public final class RestoreCommand extends RepositoryCommand {
     return new WholeCluster(this, spec, json, yes).restore(target, ignoredDatabases);
   }
 
-  private RestorePlan planTarget(Repository repository, Optional<Instant> time)
-      throws IOException, InterruptedException {
-    return target.isPosition()
-        ? target.plan(repository, newestCatalog(repository), this::progress)
-        : plan(repository, time);
-  }
-
-  private int dump(Optional<Instant> time, Dump dump) throws Exception {
+  private int dump(Dump dump) throws Exception {
+    var unused = target.parse();
     require(!json, "--json cannot be used with --database, because the output is the dump");
     Repository repository = repository();
     // System.out would hide a write error, such as a full disk.
     FileOutputStream out = new FileOutputStream(FileDescriptor.out);
-    Restored restored = dump.write(repository, planTarget(repository, time), out, this::progress);
+    Restored restored = dump.write(repository, target.plan(this, repository), out, this::progress);
     progress(restored.summary());
     return ExitStatus.OK;
   }
@@ -166,7 +159,7 @@ public final class RestoreCommand extends RepositoryCommand {
   private int keep(Optional<Instant> wanted) throws Exception {
     Repository repository = repository();
     RunningRestores copies = new RunningRestores(repository.settings());
-    RestorePlan planned = wanted.isPresent() ? null : planTarget(repository, wanted);
+    RestorePlan planned = wanted.isPresent() ? null : target.plan(this, repository);
     Instant time = planned == null ? wanted.orElseThrow() : planned.time();
     RunningRestores.Connection copy =
         copies.keep(

@@ -126,6 +126,14 @@ final class RestoreTarget {
     }
   }
 
+  /** Plans the restore, after the primary has archived the WAL that it may need. */
+  RestorePlan plan(RepositoryCommand command, Repository repository)
+      throws IOException, InterruptedException {
+    return isPosition()
+        ? plan(repository, command.newestCatalog(repository), command::progress)
+        : command.plan(repository, parse());
+  }
+
   /** Plans the restore to a target for which {@link #isPosition} is true. */
   RestorePlan plan(Repository repository, Catalog catalog, Consumer<String> progress)
       throws IOException, InterruptedException {

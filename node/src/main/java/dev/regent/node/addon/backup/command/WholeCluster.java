@@ -52,11 +52,13 @@ record WholeCluster(RepositoryCommand command, CommandSpec spec, boolean json, b
       StagedRestore staged =
           newCluster.run(
               repository,
-              target.isPosition()
-                  ? RestoreRequest.of(
-                      target.plan(repository, repository.catalog(), this::tell), ignoredDatabases)
-                  : new RestoreRequest(
-                      time, () -> command.plan(repository.catalog(), time), ignoredDatabases));
+              new RestoreRequest(
+                  time,
+                  () ->
+                      target.isPosition()
+                          ? target.plan(repository, repository.catalog(), this::tell)
+                          : command.plan(repository.catalog(), time),
+                  ignoredDatabases));
       return done(
           new Staged(staged, false),
           "Start all members. They create the cluster with the data as of %s."
@@ -67,12 +69,7 @@ record WholeCluster(RepositoryCommand command, CommandSpec spec, boolean json, b
     ClusterRestore.Result result =
         new ClusterRestore(repository, this)
             .run(
-                target.isPosition()
-                    ? RestoreRequest.of(
-                        target.plan(repository, command.newestCatalog(repository), this::tell),
-                        ignoredDatabases)
-                    : new RestoreRequest(
-                        time, () -> command.plan(repository, time), ignoredDatabases));
+                new RestoreRequest(time, () -> target.plan(command, repository), ignoredDatabases));
     int status =
         done(
             new Switched(

@@ -66,6 +66,7 @@ public final class ClusterRestore {
   public Result run(RestoreRequest request) throws IOException, InterruptedException {
     ClusterStatus first = cluster.requireStatus();
     try (Workspace workspace = new Workspace(settings)) {
+      // After a switch, a position or a transaction ID would be looked up in the restored database.
       Optional<StagedRestore> earlier =
           workspace.staged().filter(it -> request.time().isEmpty() || request.isMetBy(it));
       // An interrupted command may have started a switch that is still in progress.

@@ -12,7 +12,7 @@ import java.util.Set;
 /**
  * What the operator has asked a restore of the whole cluster to do.
  *
- * @param time the target time; empty for the latest possible time
+ * @param time the target time; empty for any other target, whose time only its plan tells
  * @param ignoredDatabases the databases that need not accept connections after the restore
  */
 public record RestoreRequest(
@@ -21,11 +21,6 @@ public record RestoreRequest(
   /** Chooses the backup and the timeline, and fails if the time cannot be restored. */
   public interface Planner {
     RestorePlan plan() throws IOException, InterruptedException;
-  }
-
-  /** Requests a restore that is already planned. The plan's time identifies it. */
-  public static RestoreRequest of(RestorePlan plan, Set<String> ignoredDatabases) {
-    return new RestoreRequest(Optional.of(plan.time()), () -> plan, ignoredDatabases);
   }
 
   /** Whether an earlier command has done this restore. The latest time may have advanced since. */

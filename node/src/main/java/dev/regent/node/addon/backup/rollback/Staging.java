@@ -89,7 +89,12 @@ public final class Staging {
       throws IOException, InterruptedException {
     RestoreFolder folder = workspace.folder;
     workspace.stopLeftovers();
-    Optional<StagedRestore> earlier = workspace.staged().filter(request::isMetBy);
+    Optional<RestorePlan> plan =
+        request.time().isEmpty() ? Optional.of(request.planner().plan()) : Optional.empty();
+    Optional<String> time =
+        request.time().or(() -> plan.map(RestorePlan::time)).map(Instant::toString);
+    Optional<StagedRestore> earlier =
+        workspace.staged().filter(it -> time.equals(Optional.of(it.time())));
     if (earlier.isPresent() && Files.isDirectory(folder.ready)) {
       // The passwords may have been rotated since the earlier command.
       setPasswords(folder.ready, new SingleUser(programs(earlier.get().postgres())), roles);
@@ -98,7 +103,7 @@ public final class Staging {
     StagedRestore recovered =
         earlier.isPresent() && isShutDown(folder.work)
             ? earlier.get()
-            : recover(workspace, request.planner().plan());
+            : recover(workspace, plan.isPresent() ? plan.get() : request.planner().plan());
     try {
       StagedRestore staged = adapt(folder, recovered, roles);
       workspace.record(staged);

@@ -6,6 +6,7 @@ import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.catalog.WalRange;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.runtime.Program;
 import dev.regent.node.runtime.Threads;
 import dev.regent.testing.Area;
@@ -59,10 +60,14 @@ class FindSpeedIT {
       throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
       one.commit("create table sale (id int primary key, body text)");
-      one.commit("alter database app set synchronous_commit = off");
       String written = "select pg_current_wal_lsn() - '%s'".formatted(one.backUp().stopLsn());
       while (Long.parseLong(one.member.superuserText(written)) < BYTES) {
-        one.commit(ROUND);
+        try (Session session = one.member.sessions().open("app", Duration.ofHours(1))) {
+          // The planner would scan the table, which is empty whenever it is analyzed.
+          session.run(
+              "set search_path = public; set synchronous_commit = off; set enable_seqscan = off");
+          session.run(ROUND);
+        }
         one.commit("vacuum sale");
         one.archiveNow();
       }

@@ -59,8 +59,9 @@ class RandomMistakesIT {
       List<Long> ids,
       List<String> before) {}
 
+  /** The build has the newest version only without pg_waldump and pg_dump. */
   static IntStream versions() {
-    return IntStream.rangeClosed(KnownVersions.OLDEST, KnownVersions.NEWEST)
+    return IntStream.range(KnownVersions.OLDEST, KnownVersions.NEWEST)
         .filter(major -> major == Integer.getInteger("mistakes.version", major));
   }
 
