@@ -152,10 +152,10 @@ require_openssh() {
   PATH=$root/wrappers:$PATH
 }
 
-# Microsoft's emulator of Azure Storage. Later versions need a newer Node.js than Debian has.
+# Microsoft's emulator of Azure Storage. Version 3.37 needs a newer Node.js than Debian has.
 require_azurite() {
   local root=$PWD/target/tools/azurite
-  command -v npm >/dev/null || debian_packages npm || return
+  { command -v npm && command -v curl; } >/dev/null || debian_packages npm curl || return
   [ -x "$root/node_modules/.bin/azurite-blob" ] ||
     npm install --prefix "$root" --ignore-scripts --no-audit --no-fund --silent azurite@3.35.0 || return
   PATH=$PATH:$root/node_modules/.bin

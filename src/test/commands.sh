@@ -102,7 +102,7 @@ area_random-faults() {
 }
 
 area_newest-backrest() {
-  local names='RandomRestores|ExactRestore|Restore|Staging|PgBackRest|RepositoryWatch|RepositoryOutage|BackupFaults|WalRelay'
+  local names='RandomRestores|ExactRestore|Restore|Staging|PgBackRest|RepositoryWatch|RepositoryOutage|BackupFaults|WalRelay|Retention'
   verify_classes "$(find node/src -name '*IT.java' | grep -E "/($names)IT\.java")" -Dtests.tools=newest-pgbackrest/bin \
     -Dtests.area=any "$@"
 }

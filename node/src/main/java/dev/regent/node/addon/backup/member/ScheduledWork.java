@@ -152,7 +152,7 @@ final class ScheduledWork {
       return;
     }
     try {
-      LOG.info("starting a backup, because {}", due.get().reason());
+      LOG.info("starting a backup to {}, because {}", repository, due.get().reason());
       Backup backup = LiveCluster.of(repository, cluster).backUp(due.get().type(), LOG::debug);
       LOG.info("backup {} is complete ({})", backup.label(), Bytes.format(backup.bytes()));
       if (needsNewBase(view.orElseThrow())) {
@@ -248,7 +248,7 @@ final class ScheduledWork {
     // repeated at once. run() resets the backoff as soon as the result is in the repository.
     verifications.postpone();
     try {
-      LOG.info("starting a restore test of the newest backup");
+      LOG.info("starting a restore test of the newest backup in {}", repository);
       Backup.Verification result =
           new Verifier(new RepositoryWriter(repository, this::clusterStatus), LOG::debug)
               .verify(this::requireNoClone)

@@ -157,9 +157,11 @@ public final class ClusterRestore {
     if (!dialog.confirm("Disconnect all clients and switch to the restored database?")) {
       throw new BackupException(
           ("not confirmed, so the cluster was not changed. The restored database is kept on this"
-                  + " member: run regent restore --time '%s' --yes to switch to it, or run regent restore"
+                  + " member: run regent restore --time '%s'%s --yes to switch to it, or run regent restore"
                   + " --cancel to delete it")
-              .formatted(staged.formattedTime()));
+              .formatted(
+                  staged.formattedTime(),
+                  repository.settings().isSecond() ? " --repository second" : ""));
     }
   }
 

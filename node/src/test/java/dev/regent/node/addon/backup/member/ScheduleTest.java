@@ -15,7 +15,6 @@ import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.observation.status.Statuses;
 import dev.regent.node.postgres.wal.WalSegment;
-import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.status.ClusterStatus;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -191,16 +190,6 @@ class ScheduleTest {
             stanza(SYSTEM, backup("full", "31T01:05", "damaged"), backup("full", "01T01:05", "ok"))
                 .unresolvedFailure())
         .isEmpty();
-  }
-
-  @Test
-  void anExpiryThatDamagedPagesPreventHasItsOwnRemedy() {
-    IOException refusal =
-        BackupException.reported(
-            "pgbackrest expire failed: ",
-            "ERROR: [028]: repo1: oldest retained backup 20310101-010000F contains invalid page checksum(s)");
-
-    assertThat(RepositoryRemedies.of(Failures.describe(refusal))).contains("repair the database");
   }
 
   @Test

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.member.BackupProblems.Activity;
+import dev.regent.node.addon.backup.repository.BackupSection;
+import dev.regent.node.network.tls.TestCertificates;
+import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.protocol.values.Epoch;
+import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.Area;
 import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
@@ -15,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,6 +136,35 @@ class WalRelayIT {
       assertThat(real).isNotEmptyFile();
       assertThat(second.repository.catalog().ranges()).hasSize(1);
       assertThat(second.rows(time)).containsExactly("1", "2");
+    }
+  }
+
+  @Test
+  void anArbiterCanHoldTheSecondRepository() throws Exception {
+    new TestCertificates(folder.resolve("certificates"))
+        .issue(new MemberId("arbiter"), "127.0.0.3", Instant.now());
+    String lines =
+        BackedUp.repositoryAnd(
+            folder,
+"""
+backup { second.repository = "arbiter:%s/second", port = %d }
+tls.folder = "%1$s/certificates/"${regent.member}
+management.host = 127.0.0.3
+"""
+                .formatted(folder, FreePorts.choose()));
+    try (BackedUp one = new BackedUp("one", folder, lines).asFirstPrimary();
+        PgBackRestServer server = new PgBackRestServer(new BackupProblems())) {
+      server.update(
+          BackupSection.read(
+              BackedUp.configuration("third", folder, 5432, lines + "member = arbiter")),
+          List.of("one"));
+      Stores.awaitPort("127.0.0.3", server.port());
+      Relayed second = new Relayed(one);
+      second.backUp();
+      Instant time = one.commit("create table sale as select 1 as id");
+      second.catchUp();
+
+      assertThat(second.rows(time)).containsExactly("1");
     }
   }
 

@@ -1,9 +1,12 @@
 package dev.regent.node.addon.backup.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.catalog.Backup;
+import dev.regent.node.addon.backup.repository.RepositoryWriter;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.status.ProblemCode;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
@@ -18,15 +21,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives real backups the times that a wrong clock would have given them. */
+/** Expires real backups whose times were changed, as by a wrong clock or the passing of days. */
 @NeedsPostgres
 @Area("repositories")
-class WrongClockIT {
+class RetentionIT {
   private static final Pattern TIME = Pattern.compile("(?<=\"backup-timestamp-st(art|op)\":)\\d+");
 
   @TempDir Path folder;
@@ -70,18 +74,47 @@ class WrongClockIT {
     }
   }
 
-  /** Edits pgBackRest's list of backups. Its checksum covers the other entries, written as JSON. */
+  @Test
+  void aRefusalToExpireTheLastUndamagedBackupIsExplained() throws Exception {
+    try (BackedUp one =
+        new BackedUp("one", folder, BackedUp.repositoryAnd(folder, "backup.retention = 1d"))
+            .asFirstPrimary()) {
+      List<Backup> backups = List.of(one.backUp(), one.backUp());
+      shift(backups.getFirst(), Duration.ofHours(-50));
+      shift(backups.getLast(), Duration.ofHours(-26));
+      edit(
+          backups.getLast(),
+          line -> line.replace("\"backup-error\":false", "\"backup-error\":true"));
+
+      Throwable refusal =
+          catchThrowable(() -> RepositoryWriter.onPrimary(one.repository).expire(line -> {}));
+
+      if (one.repository.pgBackRest().isAtLeast(60)) {
+        assertThat(RepositoryRemedies.of(Failures.describe(refusal)))
+            .contains("repair the database");
+        assertThat(one.repository.stanza().backups()).hasSize(2);
+      } else {
+        assertThat(refusal).isNull();
+      }
+    }
+  }
+
   private void shift(Backup backup, Duration error) throws Exception {
+    edit(
+        backup,
+        line ->
+            TIME.matcher(line)
+                .replaceAll(it -> Long.toString(Long.parseLong(it.group()) + error.toSeconds())));
+  }
+
+  /** Edits pgBackRest's list of backups. Its checksum covers the other entries, written as JSON. */
+  private void edit(Backup backup, UnaryOperator<String> change) throws Exception {
     Path file = folder.resolve("repository/backup/regent/backup.info");
     List<String> lines = new ArrayList<>();
     Map<String, StringJoiner> sections = new LinkedHashMap<>();
     String section = "";
     for (String line : Files.readAllLines(file)) {
-      String text =
-          !line.startsWith(backup.label() + "=")
-              ? line
-              : TIME.matcher(line)
-                  .replaceAll(it -> Long.toString(Long.parseLong(it.group()) + error.toSeconds()));
+      String text = line.startsWith(backup.label() + "=") ? change.apply(line) : line;
       if (text.startsWith("[")) {
         section = text.substring(1, text.length() - 1);
       } else if (text.startsWith("backrest-checksum=")) {
