@@ -133,7 +133,6 @@ public final class StatisticsRefresh {
         found.removeIf(it -> !it.hasNext());
         found.forEach(it -> tables.add(it.next()));
       }
-      progress = "";
     }
 
     private List<Table> changedTablesOf(String database) throws InterruptedException {
@@ -162,6 +161,7 @@ public final class StatisticsRefresh {
         tables.clear();
       }
       if (tables.isEmpty()) {
+        progress = "";
         return;
       }
       try (AnalysisAttempts attempts = new AnalysisAttempts(sessions, transactions);
