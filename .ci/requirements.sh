@@ -126,6 +126,16 @@ require_nft() {
     libtinfo6 libbsd0 libmd0 && PATH=$PWD/target/tools/nft:$PATH
 }
 
+# The kernel of Debian 11, and the programs with which .ci/guest boots it.
+require_kernels() {
+  local guests=$PWD/target/tools/guests
+  debian_packages qemu-system-x86 kmod || return
+  [ -x "$guests/busybox/bin/busybox" ] || SUITE=bookworm unpack deb "$guests/busybox" busybox-static || return
+  ! compgen -G "$guests/bullseye/lib/modules/*/modules.dep" >/dev/null || return 0
+  SUITE=bullseye unpack deb "$guests/bullseye" '?reverse-depends(?exact-name(linux-image-amd64))' &&
+    /usr/sbin/depmod -b "$guests/bullseye" "$(basename "$guests"/bullseye/lib/modules/*)"
+}
+
 # Debian 13 has promtool in a package of its own, which does not start a Prometheus server.
 require_promtool() {
   local root=$PWD/target/tools/promtool program=target/tools/bin/promtool

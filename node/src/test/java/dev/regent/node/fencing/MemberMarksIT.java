@@ -170,6 +170,11 @@ class MemberMarksIT {
   /** After the redirection, both connections have the same addresses and ports. */
   @Test
   void clientOfThePrimaryPortIsFencedWhenAMemberUsesItsSourcePort() throws Exception {
+    // Older kernels choose the client's socket before they translate the member's source port, so
+    // that the member must connect again. The client must be fenced there too.
+    if (System.getProperty("os.version", "").matches("(5|6\\.[0-6])\\..*")) {
+      assertThat(Net.inside("sh", "-c", "echo 0 >/proc/sys/net/ipv4/tcp_early_demux")).isTrue();
+    }
     admit(Net.OUTSIDE);
     fence.open(System.nanoTime() + Duration.ofMinutes(10).toNanos()).toCompletableFuture().join();
     try (Socket client = Net.connectTo(PRIMARY_PORT)) {
