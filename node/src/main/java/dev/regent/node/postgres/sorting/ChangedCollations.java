@@ -47,12 +47,13 @@ public record ChangedCollations(Session session, List<String> oids) {
 
   /** Returns the name of each collation, and the statement that records its current version. */
   public List<List<String>> names() throws SQLException {
-    // REFRESH VERSION fails if either system has no version, as on Alpine Linux.
+    // REFRESH VERSION fails if either system has no version, as on Alpine Linux. A superuser pastes
+    // the statement into a session in which the database's owner can define operators.
     return session.rows(
         """
       select oid::regcollation, case when collversion || pg_collation_actual_version(oid) is null
           then 'UPDATE pg_catalog.pg_collation SET collversion ='
-            || ' pg_catalog.pg_collation_actual_version(oid) WHERE oid = ' || oid
+            || ' pg_catalog.pg_collation_actual_version(oid) WHERE oid OPERATOR(pg_catalog.=) ' || oid
           else format('ALTER COLLATION %%s.%%I REFRESH VERSION', collnamespace::regnamespace, collname) end
         from pg_collation where oid in (%s) order by collname"""
             .formatted(String.join(",", oids)));

@@ -82,6 +82,25 @@ class IndexProblemsIT {
     assertThat(findings().getFirst().remedy()).contains("REINDEX DATABASE").doesNotContain("\n");
   }
 
+  @Test
+  void theAdviceCallsNoOperatorOfAClient() throws Exception {
+    one.app(
+        """
+        create collation plain (locale = 'C', version = '1');
+        create table t (name text collate plain unique);
+        create sequence calls;
+        create function same(oid, int) returns bool language sql
+          as 'select nextval(''public.calls'') < 0';
+        create operator = (leftarg = oid, rightarg = int, function = same)""");
+
+    for (String step : findings().getFirst().remedy().split(" Only if that succeeds", -1)) {
+      one.pasteIntoPsql(step);
+    }
+
+    assertThat(one.appText("select is_called from calls")).isEqualTo("f");
+    assertThat(findings()).isEmpty();
+  }
+
   /** The manual gives this statement. */
   @Test
   void anUpdateMovesRowsThatAChangedOrderHasLeftInTheWrongPartition() throws Exception {
