@@ -13,8 +13,27 @@ import java.util.Properties;
 record DirectLogin(EffectiveSettings effective, String role, String password) {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+  /**
+   * A role can give these settings values of any length, which PostgreSQL would send at each login:
+   * in a warning, in an error, or as a reported parameter.
+   */
+  private static final String OVERRIDES =
+      "-c client_min_messages=error -c local_preload_libraries= -c search_path=pg_catalog";
+
+  /** Logs in to PostgreSQL. */
   Connection open(String address, String database, String sslMode) throws SQLException {
     Properties properties = new Properties();
+    properties.setProperty("options", OVERRIDES);
+    return open(address, database, sslMode, properties);
+  }
+
+  /** Logs in to PgBouncer, which rejects such options. */
+  Connection openPooled(String address, String database) throws SQLException {
+    return open(address, database, "prefer", new Properties());
+  }
+
+  private Connection open(String address, String database, String sslMode, Properties properties)
+      throws SQLException {
     properties.setProperty("user", role);
     properties.setProperty("password", password);
     properties.setProperty("ApplicationName", "regent pooler");

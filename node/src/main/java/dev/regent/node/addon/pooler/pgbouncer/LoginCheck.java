@@ -78,7 +78,7 @@ record LoginCheck(
   /** Whether PostgreSQL rejects the password in the role's file; empty if it does not answer. */
   Optional<Boolean> isRejectedByPrimary(String role, String database) {
     try {
-      query(primary.toString(), database, role, effective.sslMode());
+      query(login(role).open(primary.toString(), database, effective.sslMode()));
       return Optional.of(false);
     } catch (SQLException e) {
       String state = String.valueOf(e.getSQLState());
@@ -93,7 +93,7 @@ record LoginCheck(
   /** Logs in to PgBouncer with the role's password file, whatever the outcome. */
   void logInToPooler(String role, String database) {
     try {
-      query(ownAddress(), database, role, "prefer");
+      query(login(role).openPooled(ownAddress(), database));
     } catch (SQLException e) {
       // The next client's login has the same effect.
     }
@@ -122,9 +122,9 @@ record LoginCheck(
     for (String database : databases) {
       try {
         if (effective.otherServerTlsSetting().isEmpty()) {
-          query(primary.toString(), database, role, effective.sslMode());
+          query(login(role).open(primary.toString(), database, effective.sslMode()));
         }
-        query(ownAddress(), database, role, "prefer");
+        query(login(role).openPooled(ownAddress(), database));
         return Optional.empty();
       } catch (SQLException e) {
         if (!NO_SUCH_DATABASE.equals(e.getSQLState()) || database.equals(databases.getLast())) {
@@ -143,10 +143,12 @@ record LoginCheck(
     return new Endpoint(first.equals("*") ? "localhost" : first, settings.port(), 0).toString();
   }
 
-  private void query(String address, String database, String role, String sslMode)
-      throws SQLException {
-    try (Connection connection =
-            new DirectLogin(effective, role, passwordOf(role)).open(address, database, sslMode);
+  private DirectLogin login(String role) {
+    return new DirectLogin(effective, role, passwordOf(role));
+  }
+
+  private static void query(Connection connection) throws SQLException {
+    try (connection;
         Statement statement = connection.createStatement()) {
       statement.execute("select 1");
     }
