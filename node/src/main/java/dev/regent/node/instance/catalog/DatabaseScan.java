@@ -66,7 +66,8 @@ public final class DatabaseScan {
   }
 
   private List<Finding> examine(String database) {
-    try (Session session = sessions.open(database, STATEMENT_TIMEOUT)) {
+    try (Session session =
+        new AllDatabases(sessions).openUnlessLocked(database, STATEMENT_TIMEOUT)) {
       session.run(
           "set statement_timeout = %d; set jit = off".formatted(STATEMENT_TIMEOUT.toMillis()));
       return new IndexProblems(session, database).findings();

@@ -1,5 +1,6 @@
 package dev.regent.node.instance.statistics;
 
+import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Deadline;
@@ -70,7 +71,7 @@ record ChangedTables(Sessions sessions, Path data, BooleanSupplier isWanted) {
     do {
       long begin = System.nanoTime();
       long last = batch.isEmpty() ? 0 : batch.getLast().table().oid();
-      try (Session session = sessions.open(database, TIMEOUT)) {
+      try (Session session = new AllDatabases(sessions).openUnlessLocked(database, TIMEOUT)) {
         batch = session.ask(TABLES, rows -> read(database, rows), last);
       }
       for (Listed listed : batch) {

@@ -18,6 +18,8 @@ public record AllDatabases(Sessions sessions, boolean isStrict) {
   /** The SQLSTATE if the database has been dropped or renamed meanwhile. */
   private static final String MISSING = "3D000";
 
+  private static final String LOCKED = "55P03";
+
   /** The limit for the values from all databases together. */
   private static final int MAX_VALUES = 100_000;
 
@@ -58,6 +60,20 @@ public record AllDatabases(Sessions sessions, boolean isStrict) {
     return session.column(NAMES);
   }
 
+  /**
+   * Opens a session with a database, unless the login would wait for a lock. Such a login would
+   * keep a superuser's connection slot after its timeout, until the lock is released.
+   */
+  public Session openUnlessLocked(String database, Duration timeout) throws SQLException {
+    try (Session session = sessions.open(timeout)) {
+      String query = "select %s from pg_database where datname = ?::name".formatted(IS_NOT_LOCKED);
+      if (session.ask(query, Session.Reader::text, database).equals("f")) {
+        throw new SQLException("a session is renaming, moving or dropping it", LOCKED);
+      }
+    }
+    return sessions.open(database, timeout);
+  }
+
   /** Runs a query with one column, and returns the values from all databases. */
   public List<String> ask(String query) throws SQLException {
     List<String> values = new ArrayList<>();
@@ -78,7 +94,7 @@ public record AllDatabases(Sessions sessions, boolean isStrict) {
 
   private void forEachRow(String query, RowVisitor visitor) throws SQLException {
     for (String database : names()) {
-      try (Session session = sessions.open(database, TIMEOUT)) {
+      try (Session session = openUnlessLocked(database, TIMEOUT)) {
         session.forEachRow(query, row -> visitor.visit(database, row));
       } catch (SQLException e) {
         if (Session.isTemporary(e) || (isStrict && !MISSING.equals(e.getSQLState()))) {

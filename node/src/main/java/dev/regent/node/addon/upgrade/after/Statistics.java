@@ -2,6 +2,7 @@ package dev.regent.node.addon.upgrade.after;
 
 import dev.regent.node.postgres.background.Analyzer;
 import dev.regent.node.postgres.programs.Commands;
+import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Deadline;
@@ -83,7 +84,7 @@ final class Statistics {
           order by relkind = 'p', relpages limit %d"""
             .formatted(condition, MAX_TABLES);
     LongStream.Builder tables = LongStream.builder();
-    try (Session session = sessions.open(database, TIMEOUT)) {
+    try (Session session = new AllDatabases(sessions).openUnlessLocked(database, TIMEOUT)) {
       session.forEachRow(query, row -> tables.add(Long.parseLong(row.getFirst())));
     }
     List<Long> skipped = new ArrayList<>();
