@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.background;
 
 import dev.regent.node.postgres.programs.Commands;
+import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Lines;
 import dev.regent.node.runtime.RunningProgram;
@@ -31,6 +32,7 @@ public final class PsqlSession implements AutoCloseable {
   private static final int MAX_ANSWER_LENGTH = 500;
   private static final String SUCCESS = "00000";
   private static final String CONNECTION_FAILURE = "08006";
+  private static final String RAISED = "P0001";
 
   /** Runs several times a second during a statement. If it throws, close the session. */
   @FunctionalInterface
@@ -110,7 +112,9 @@ public final class PsqlSession implements AutoCloseable {
     String state = answer.substring(0, SUCCESS.length());
     String text = PlainText.of(answer.substring(SUCCESS.length()), MAX_ANSWER_LENGTH);
     if (!state.equals(SUCCESS)) {
-      throw new SQLException(text, state);
+      // A function can raise any SQLSTATE, but psql would not have answered without its session.
+      SQLException failure = new SQLException(text, state);
+      throw PersistentSession.hasEnded(failure) ? new SQLException(text, RAISED) : failure;
     }
     return text;
   }

@@ -1,0 +1,43 @@
+package dev.regent.node.postgres.background;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.node.instance.TestMember;
+import dev.regent.testing.Area;
+import dev.regent.testing.NeedsPostgres;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Only a session that has really ended counts as an interruption. */
+@NeedsPostgres
+@Area("tenants")
+class AnalyzerIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  @TempDir Path folder;
+
+  @Test
+  void aFunctionCannotPretendThatTheSessionHasEnded() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Analyzer analyzer =
+            new Analyzer(
+                one.sessions(), one.postgres.context().versions().commands(), "", () -> true)) {
+      one.app(
+          """
+          create function f(i int) returns int immutable language plpgsql as $$ begin
+            if current_setting('application_name') = 'regent_analyze' then
+              raise 'forged' using errcode = '57P01'; end if; return i; end $$;
+          create table t as select 1 id; create index on t (f(id))""");
+      long table = Long.parseLong(one.appText("select 't'::regclass::oid"));
+
+      assertThat(analyzer.analyze("app", table, TIMEOUT))
+          .isEqualTo(new Analyzer.Failed("public.t", "forged"));
+
+      one.superuserText(
+          "select pg_terminate_backend(pid, 60000) from pg_stat_activity where application_name = 'regent_analyze'");
+      assertThat(analyzer.analyze("app", table, TIMEOUT)).isInstanceOf(Analyzer.Interrupted.class);
+    }
+  }
+}
