@@ -21,10 +21,11 @@ import java.util.function.Consumer;
 final class LocalNames implements Names.Source {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /** A name has the encoding of the database in which it was created, so it is read as bytes. */
   private static final String DATABASES =
       """
       select concat_ws(' ', 1262, oid, 0, 0, '-',
-          encode(convert_to(datname::text, getdatabaseencoding()), 'hex'))
+          encode(replace(datname, chr(92), repeat(chr(92), 2))::bytea, 'hex'))
         from pg_database limit %d""";
 
   private final NameStore store;
