@@ -18,8 +18,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +84,10 @@ public final class StatisticsRefresh {
     private final BooleanSupplier isWanted;
     private final Deque<String> databases = new ArrayDeque<>();
     private final Deque<Table> tables = new ArrayDeque<>();
+
+    /** The databases that have rejected a login in this round. */
+    private final Set<String> rejecting = new HashSet<>();
+
     private boolean areDatabasesListed;
     private int tablesPerDatabase;
     private int analyzed;
@@ -164,18 +170,20 @@ public final class StatisticsRefresh {
         progress = "";
         return;
       }
+      rejecting.clear();
       try (AnalysisAttempts attempts = new AnalysisAttempts(sessions, transactions);
           Analyzer analyzer = new Analyzer(sessions, programs, SETTINGS, isWanted)) {
         for (int left = tables.size(); left > 0 && isWanted.getAsBoolean(); left--) {
           progress = "analyzing changed tables, %d left".formatted(tables.size());
           Table table = tables.getFirst();
           boolean isFinished =
-              !attempts.begin(table)
-                  || record(
-                      table,
-                      analyzer.analyze(table.database(), table.oid(), limit),
-                      limit,
-                      attempts);
+              !rejecting.contains(table.database())
+                  && (!attempts.begin(table)
+                      || record(
+                          table,
+                          analyzer.analyze(table.database(), table.oid(), limit),
+                          limit,
+                          attempts));
           tables.removeFirst();
           if (!isFinished) {
             tables.add(table);
@@ -202,6 +210,10 @@ public final class StatisticsRefresh {
         }
         case Analyzer.TimedOut slow -> attempts.forget(table);
         case Analyzer.GaveWay busy -> attempts.forget(table);
+        case Analyzer.Rejected login -> {
+          attempts.forget(table);
+          rejecting.add(table.database());
+        }
         case Analyzer.Analyzed done -> {
           attempts.forget(table);
           analyzed++;

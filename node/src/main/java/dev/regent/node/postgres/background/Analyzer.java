@@ -54,6 +54,9 @@ public final class Analyzer implements AutoCloseable {
   /** The session has ended, perhaps because the statement has crashed the server. */
   public record Interrupted(String table) implements Result {}
 
+  /** The login has failed, so the analysis has not begun. */
+  public record Rejected() implements Result {}
+
   private final Sessions sessions;
   private final Commands programs;
   private final String settings;
@@ -98,8 +101,9 @@ public final class Analyzer implements AutoCloseable {
       return end.hasPassed() ? new TimedOut(table) : new GaveWay(table);
     } catch (SQLException e) {
       if (PersistentSession.hasEnded(e)) {
+        Result result = backend == 0 ? new Rejected() : new Interrupted(table);
         closePsql();
-        return new Interrupted(table);
+        return result;
       }
       return LOCK_NOT_AVAILABLE.equals(e.getSQLState())
           ? new GaveWay(table)

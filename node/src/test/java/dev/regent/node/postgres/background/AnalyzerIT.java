@@ -38,6 +38,7 @@ class AnalyzerIT {
       one.superuserText(
           "select pg_terminate_backend(pid, 60000) from pg_stat_activity where application_name = 'regent_analyze'");
       assertThat(analyzer.analyze("app", table, TIMEOUT)).isInstanceOf(Analyzer.Interrupted.class);
+      assertThat(analyzer.analyze("template0", table, TIMEOUT)).isEqualTo(new Analyzer.Rejected());
     }
   }
 }
