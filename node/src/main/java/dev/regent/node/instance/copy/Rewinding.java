@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +67,11 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
       Deadline.after(PROMOTION_TIMEOUT).await(POLL_INTERVAL, () -> !session.inRecovery());
       RewindRights.check(session, primary);
       Tablespaces.checkRewind(session, folder.data);
+      Optional<String> lost = new LostSegments(folder.data).on(session);
+      if (lost.isPresent()) { // A clone keeps this directory until it was compared.
+        throw new PostgresException(
+            "%s has lost the file %s".formatted(primary.member(), lost.get()));
+      }
       try (WalStream wal = receive(primary, attempt)) {
         // pg_rewind up to version 15 reads the timeline from pg_control, which a checkpoint
         // updates.
