@@ -97,12 +97,16 @@ public final class Conninfo {
         + Quoted.withBackslashes(MEMBERS_DATABASE);
   }
 
-  /** A connection string for {@code pg_rewind}. */
+  /**
+   * A connection string for {@code pg_rewind} and {@code psql}. Their sessions are idle during
+   * crash recovery, and while files are compared.
+   */
   public String ofRewind(Upstream upstream, String database, String applicationName)
       throws IOException {
     return as("rewind", upstream, applicationName)
         + " options="
-        + Quoted.withBackslashes(OF_MEMBERS_SESSIONS)
+        + Quoted.withBackslashes(
+            OF_MEMBERS_SESSIONS + " -c idle_session_timeout=0 -c statement_timeout=0")
         + RuntimeSettings.DATABASE
         + Quoted.withBackslashes(database);
   }
