@@ -69,6 +69,9 @@ public record SqlBaseBackup(
           state.next().isPresent() ? Optional.empty() : Optional.of(start(session, request));
       WalSegment first =
           begun.isPresent() ? prepare(session, source, to, state) : state.next().get();
+      if (begun.isEmpty()) {
+        state.begin(source.member()); // The previous source may be behind this one's pages.
+      }
       WalStream stream = streams.begin(source, first, true, request.attempt()::isWanted);
       try {
         stream.deliverTo(Optional.of(to.side()));
