@@ -75,12 +75,19 @@ public final class ScramVerifier {
     }
   }
 
-  /** Whether the stored verifier is usable, cheap enough to check, and matches this password. */
-  public static boolean fits(String stored, String password) {
+  /** Whether the verifier is usable, and a check against it takes at most about a second. */
+  public static boolean isCheap(String stored) {
     Matcher parts = STORED.matcher(stored);
     return stored.length() <= MAX_LENGTH
         && parts.matches()
-        && Integer.parseInt(parts.group(1)) <= MAX_ITERATIONS
+        && Integer.parseInt(parts.group(1)) <= MAX_ITERATIONS;
+  }
+
+  /** Whether the stored verifier is usable, cheap enough to check, and matches this password. */
+  public static boolean fits(String stored, String password) {
+    Matcher parts = STORED.matcher(stored);
+    return isCheap(stored)
+        && parts.matches()
         && of(
                 password,
                 Base64.getDecoder().decode(parts.group(2)),

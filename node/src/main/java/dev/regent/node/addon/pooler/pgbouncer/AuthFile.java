@@ -98,7 +98,10 @@ final class AuthFile {
         .byName()
         .forEach(
             (name, role) -> {
-              if (role.isAllowed() && role.hasUsableVerifier()) {
+              // To check a plain password, PgBouncer's only thread computes every iteration.
+              if (role.isAllowed()
+                  && role.hasUsableVerifier()
+                  && (effective.usesVerifiers() || ScramVerifier.isCheap(role.verifier()))) {
                 next.put(name, role.verifier());
               }
             });
@@ -111,7 +114,9 @@ final class AuthFile {
                       name,
                       role.get(),
                       password,
-                      effective.usesVerifiers() && !serverUsers.contains(name))
+                      effective.usesVerifiers()
+                          && !serverUsers.contains(name)
+                          && !roles.pools.needsPassword(name))
                   : !known.isComplete()
                       || effective.isConsoleUser(name)
                       || operator.hasOtherLogins();

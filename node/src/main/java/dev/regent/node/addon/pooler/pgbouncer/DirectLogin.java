@@ -22,9 +22,21 @@ record DirectLogin(EffectiveSettings effective, String role, String password) {
 
   /** Logs in to PostgreSQL. */
   Connection open(String address, String database, String sslMode) throws SQLException {
+    return open(address, database, sslMode, overrides());
+  }
+
+  /** Logs in to PostgreSQL only if it asks for the password itself, as it does for LDAP. */
+  Connection openIfAskedForPassword(String address, String database, String sslMode)
+      throws SQLException {
+    Properties properties = overrides();
+    properties.setProperty("requireAuth", "password");
+    return open(address, database, sslMode, properties);
+  }
+
+  private static Properties overrides() {
     Properties properties = new Properties();
     properties.setProperty("options", OVERRIDES);
-    return open(address, database, sslMode, properties);
+    return properties;
   }
 
   /** Logs in to PgBouncer, which rejects such options. */

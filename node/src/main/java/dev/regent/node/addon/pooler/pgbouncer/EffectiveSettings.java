@@ -84,7 +84,7 @@ record EffectiveSettings(Map<String, String> values) {
 
   /** Whether clients log in with SCRAM, whose keys PgBouncer can use for the server's login. */
   boolean usesVerifiers() {
-    return get("auth_type").matches("(?i)scram-sha-256|md5");
+    return get("auth_type").equalsIgnoreCase("scram-sha-256");
   }
 
   /** Whether the operator admits this name to the admin console. */

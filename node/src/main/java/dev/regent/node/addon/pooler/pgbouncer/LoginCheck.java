@@ -90,6 +90,22 @@ record LoginCheck(
     }
   }
 
+  /**
+   * Whether {@code pg_hba.conf} makes PostgreSQL ask for the role's password itself, so that a
+   * verifier is of no use to PgBouncer. The result is empty if PostgreSQL does not answer.
+   */
+  Optional<Boolean> isAskedForPassword(String role, String database) {
+    try {
+      login(role).openIfAskedForPassword(primary.toString(), database, effective.sslMode()).close();
+      return Optional.of(true);
+    } catch (SQLException e) {
+      String state = String.valueOf(e.getSQLState());
+      return state.matches(NO_ANSWER)
+          ? Optional.empty()
+          : Optional.of(state.equals(NO_SUCH_DATABASE));
+    }
+  }
+
   /** Logs in to PgBouncer with the role's password file, whatever the outcome. */
   void logInToPooler(String role, String database) {
     try {

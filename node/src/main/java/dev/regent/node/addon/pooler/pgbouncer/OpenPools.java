@@ -12,13 +12,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Applies the checks that PgBouncer skips once a role has a pool. PostgreSQL itself decides on a
  * pool's first login, but later clients get a server connection that is already open. Only {@link
- * #isOutdated} may be called concurrently.
+ * #isOutdated} and {@link #needsPassword} may be called concurrently.
  */
 final class OpenPools {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -33,10 +34,14 @@ final class OpenPools {
 
   private final PoolerSettings settings;
   private final Map<String, Test> tests = new ConcurrentHashMap<>();
+  private final Map<Login, Boolean> askedForPassword = new ConcurrentHashMap<>();
   private Set<Pool> closed = Set.of();
 
   /** A pool. Clients call the database by its alias, which is usually its name. */
   private record Pool(String role, String alias, String database) {}
+
+  /** A login with the content of the role's password file. */
+  private record Login(String role, String database, String password) {}
 
   /** The result of a test of a password file, which holds until either password changes. */
   private record Test(Roles.Role role, String password, boolean isRejected) {}
@@ -55,6 +60,12 @@ final class OpenPools {
     return test != null && test.isRejected() && test.password().equals(password);
   }
 
+  /** Whether PostgreSQL has asked for the role's password itself, which only its file has. */
+  boolean needsPassword(String role) {
+    return askedForPassword.entrySet().stream()
+        .anyMatch(it -> it.getValue() && it.getKey().role().equals(role));
+  }
+
   /**
    * Checks each pool. Blocks.
    *
@@ -66,6 +77,7 @@ final class OpenPools {
       List<Pool> pools = list(console);
       closeDenied(primary, console, pools);
       tests.keySet().retainAll(logins.passwords().keySet());
+      learnMethods(roles, logins, pools);
       for (Pool pool : pools) {
         roles
             .get(pool.role())
@@ -75,6 +87,34 @@ final class OpenPools {
     } catch (IOException e) {
       // PgBouncer is not running, so it has no pools.
     }
+  }
+
+  /**
+   * Tries each role that has both a verifier and a file, once for each of its databases. The
+   * database with the role's name is tried in advance, because most rules apply to all databases.
+   */
+  private void learnMethods(Roles roles, LoginCheck logins, List<Pool> pools) {
+    Set<Login> current = new HashSet<>();
+    for (String role : logins.passwords().keySet()) {
+      if (logins.hasPlainPassword(role)
+          && roles.get(role).filter(it -> it.isAllowed() && !it.verifier().isEmpty()).isPresent()) {
+        current.add(new Login(role, role, logins.passwordOf(role)));
+        pools.stream()
+            .filter(pool -> pool.role().equals(role))
+            .forEach(
+                pool -> current.add(new Login(role, pool.database(), logins.passwordOf(role))));
+      }
+    }
+    for (Login login : current) {
+      if (!askedForPassword.containsKey(login)) {
+        Optional<Boolean> answer = logins.isAskedForPassword(login.role(), login.database());
+        if (answer.isEmpty()) {
+          return; // Each further attempt would wait for its timeout too.
+        }
+        askedForPassword.put(login, answer.get());
+      }
+    }
+    askedForPassword.keySet().retainAll(current);
   }
 
   /** Returns the pools that lead to the primary as the client's own role. */
@@ -134,7 +174,7 @@ final class OpenPools {
     if (last != null && last.role().equals(role) && last.password().equals(password)) {
       return;
     }
-    if (role.verifier().isEmpty()) {
+    if (role.verifier().isEmpty() || needsPassword(pool.role())) {
       logins
           .isRejectedByPrimary(pool.role(), pool.database())
           .ifPresent(isRejected -> tests.put(pool.role(), new Test(role, password, isRejected)));

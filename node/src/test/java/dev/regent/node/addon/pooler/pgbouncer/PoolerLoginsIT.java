@@ -249,6 +249,22 @@ class PoolerLoginsIT {
   }
 
   @Test
+  void aFileServesARoleThatPostgresAsksForThePasswordItself() throws Exception {
+    create("shop", "", true);
+    create("batch", "", true);
+    Path rules = database.settings.dataDirectory().resolve("pg_hba.conf");
+    Files.writeString(rules, "host all shop 127.0.0.1/32 password\n" + Files.readString(rules));
+    sql("select pg_reload_conf()");
+    startPooler();
+
+    awaitPooler("shop", List.of("first"));
+    assertThat(Files.readString(settings.users()))
+        .contains("\"shop\" \"first\"", "\"batch\" \"SCRAM");
+    sql("alter role shop nologin");
+    awaitPooler("shop", List.of());
+  }
+
+  @Test
   void filesStillServeAFixedRoleAndUsersThatExistOnlyInPgBouncer() throws Exception {
     create("shared", "", true);
     writeFile("guest", "first");
