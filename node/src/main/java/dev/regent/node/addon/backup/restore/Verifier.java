@@ -118,6 +118,9 @@ public final class Verifier {
     try (SideServer server = SideServer.startWithoutPreparedTransactions(binaries, directory)) {
       server.awaitReady(watchdog);
       SideClient client = server.client();
+      for (UnusableDatabase skipped : UnusableDatabase.closeInvalidLocales(client)) {
+        progress.accept("Skipping a database, because %s.".formatted(skipped.describe()));
+      }
       if (!Files.isExecutable(binaries.resolve("pg_amcheck")) || !hasAmcheck(client)) {
         progress.accept("Reading all tables with pg_dumpall, because amcheck is not installed.");
         client.run(

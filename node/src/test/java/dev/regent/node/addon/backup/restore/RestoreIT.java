@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -164,6 +165,27 @@ class RestoreIT {
       var unused = verifier.verify(() -> {});
       assertThat(one.repository.stanza().lastVerification().orElseThrow().failure())
           .hasValueSatisfying(failure -> assertThat(failure).contains("pgbackrest restore failed"));
+    }
+  }
+
+  @Test
+  void verificationSkipsADatabaseWithInvalidCollationRulesButNotADamagedOne() throws Exception {
+    try (BackedUp one =
+            new BackedUp("one", folder, BackedUp.repositoryAnd(folder, ""), 17).asFirstPrimary();
+        var session = one.member.sessions().open(Duration.ofMinutes(2))) {
+      session.run(
+          "create database rules template template0 locale_provider icu icu_locale 'und' icu_rules 'a < b'");
+      session.run("create database damaged oid 50000");
+      one.backUp();
+      List<String> lines = new ArrayList<>();
+      Verifier verifier = new Verifier(RepositoryWriter.onPrimary(one.repository), lines::add);
+      assertThat(verifier.verify(() -> {}).verification().failure()).isEmpty();
+      assertThat(lines).anyMatch(line -> line.matches("Skipping.* rules does not accept.*"));
+
+      overwrite(one.member.settings.dataDirectory().resolve("base/50000/pg_filenode.map"), 30);
+      one.backUp();
+      assertThat(verifier.verify(() -> {}).verification().failure())
+          .hasValueSatisfying(failure -> assertThat(failure).contains("pg_filenode.map"));
     }
   }
 
