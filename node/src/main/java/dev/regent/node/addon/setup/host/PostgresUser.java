@@ -18,6 +18,10 @@ public record PostgresUser(Host host) {
       "cat >\"$0.new\" && { [ ! -e \"$0\" ] || chmod --reference=\"$0\" \"$0.new\"; }"
           + " && sync \"$0.new\" && mv \"$0.new\" \"$0\" && sync \"${0%/*}\"";
 
+  /** The owner of a database can define functions and operators, and set these parameters. */
+  private static final String OPTIONS =
+      "PGOPTIONS=-c statement_timeout=0 -c search_path=pg_catalog -c role=none";
+
   /** Runs a program. Each argument is converted to a string. */
   public Programs.Result run(Object... command) throws IOException {
     return runWith("", command);
@@ -52,9 +56,7 @@ public record PostgresUser(Host host) {
   /** Runs SQL on the server. */
   public Programs.Result psql(LocalServer server, String sql) throws IOException {
     // This encoding passes the bytes of configuration files unchanged.
-    List<String> command =
-        new ArrayList<>(
-            List.of("env", "PGCLIENTENCODING=SQL_ASCII", "PGOPTIONS=-c statement_timeout=0"));
+    List<String> command = new ArrayList<>(List.of("env", "PGCLIENTENCODING=SQL_ASCII", OPTIONS));
     command.addAll(server.psql());
     command.addAll(List.of("-XAtqw", "-v", "ON_ERROR_STOP=1"));
     return runWith(sql, command.toArray());

@@ -48,6 +48,7 @@ class DebianServerIT {
     try {
       theCopyHasTheSettingsOfTheRunningServer();
       lockoutsAreFound();
+      noFunctionOfAClientRuns();
       sql("select pg_create_physical_replication_slot('regent_pg_2', true)");
       sql("select pg_create_physical_replication_slot('barman', true)");
       sql("select pg_create_logical_replication_slot('regent_feed', 'pgoutput')");
@@ -120,7 +121,7 @@ class DebianServerIT {
     assertThat(cluster.hasData()).isFalse();
     assertThat(lockouts.find(Map.of(), Optional.empty())).isEmpty();
 
-    sql("create table kept (); create role app login password 'one'");
+    sql("create table public.kept (); create role app login password 'one'");
     sql("set password_encryption = md5; alter role postgres password 'two'");
     assertThat(cluster.hasData()).isTrue();
     assertThat(lockouts.find(Map.of("app", "one\n", "superuser", "two"), Optional.empty()))
@@ -147,6 +148,18 @@ class DebianServerIT {
             "line 3 of pg_hba.conf admits the Unix-domain socket",
             "line 4 of pg_hba.conf admits TCP as postgres",
             "line 5 of pg_hba.conf admits physical replication");
+  }
+
+  private void noFunctionOfAClientRuns() throws IOException {
+    sql(
+        """
+        create function public.lower(text) returns text language sql as $$select 'shadowed'$$;
+        alter database postgres set search_path = public, pg_catalog""");
+    assertThat(
+            new PostgresUser(machine.host())
+                .psql(cluster, "\\connect postgres\nselect lower('A')")
+                .text())
+        .isEqualTo("a");
   }
 
   private void run(Object... command) throws IOException {
