@@ -45,11 +45,16 @@ record WriteAccess(List<ClusterStatus> views, List<Finding> findings) {
             .limit(2) // The third line is about a failover.
             .map(SummaryLine::code)
             .anyMatch(Optional.of(ProblemCode.TOO_FEW_SYNC_STANDBYS)::equals);
-    return findings.stream()
-        .filter(
-            it ->
-                it.code() == ProblemCode.POOLER_LOGIN_FAILED
-                    || (OF_PRIMARY.contains(it.code()) && it.members().contains(primary)))
+    List<Finding> obstacles =
+        findings.stream()
+            .filter(
+                it ->
+                    it.code() == ProblemCode.POOLER_LOGIN_FAILED
+                        || (OF_PRIMARY.contains(it.code()) && it.members().contains(primary)))
+            .toList();
+    String exception = obstacles.isEmpty() ? "" : ", except in the databases named below";
+    return obstacles.stream()
+        .filter(it -> !isOfSingleDatabases(it))
         .map(
             it ->
                 it.code() == ProblemCode.PRIMARY_READ_ONLY
@@ -60,7 +65,14 @@ record WriteAccess(List<ClusterStatus> views, List<Finding> findings) {
         .map(
             it ->
                 "Clients may be unable to write: %s is the primary, but %s.".formatted(primary, it))
-        .orElse("Clients can write: %s is the primary.".formatted(primary));
+        .orElse("Clients can write%s: %s is the primary.".formatted(exception, primary));
+  }
+
+  private static boolean isOfSingleDatabases(Finding finding) {
+    return finding.code() == ProblemCode.DATABASE_REJECTS_CONNECTIONS
+        || finding.code() == ProblemCode.LOCALE_MISSING
+        || (finding.code() == ProblemCode.PRIMARY_READ_ONLY
+            && finding.problem().contains(" is on in the database "));
   }
 
   private String withoutPrimary() {

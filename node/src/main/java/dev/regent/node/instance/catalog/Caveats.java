@@ -45,7 +45,7 @@ public record Caveats(Path data, Supplier<String> synchronousCommit, PersistentS
             split_part(each, '=', 2)
           from pg_db_role_setting left join pg_database on oid = setdatabase, unnest(setconfig) each
          where setrole = 0 and starts_with(each, 'default_transaction_read_only=')) settings
-       where setting ~* '^(on|t|y|1)'""";
+       where setting ~* '^(on|t|y|1)' order by starts_with(place, 'in the database')""";
 
   /** The results of the catalog queries on a running primary. */
   private record Catalog(

@@ -25,17 +25,20 @@ public record MissingLocales(Sessions sessions, PersistentSession session) {
   private static final int MAX_REASON_LENGTH = 300;
 
   /**
-   * Selects one database for each locale, the newest first. The names of the columns for ICU depend
-   * on the version. The locale of the current database is left out, because this session proves
-   * that it works.
+   * Selects one database for each locale. The owners take turns, so that the locales of one owner
+   * cannot hide those of another. The names of the columns for ICU depend on the version. The
+   * locale of the current database is left out, because this session proves that it works.
    */
   private static final String ONE_OF_EACH =
       """
-      select min(datname), datcollate, datlocprovider = 'c' from pg_database, to_jsonb(pg_database) columns
-        where datallowconn and datconnlimit <> -2 and %s
-        group by datcollate, datctype, datlocprovider,
-          columns -> 'daticulocale', columns -> 'datlocale', columns -> 'daticurules'
-        having not bool_or(datname = current_database()) order by max(oid) desc limit 10"""
+      select min(datname), datcollate, datlocprovider = 'c' from (
+          select oid, datname, datcollate, datlocprovider, locale,
+              dense_rank() over (partition by datdba order by datlocprovider, locale) turn
+            from pg_database, to_jsonb(pg_database) columns, jsonb_build_array(datcollate, datctype,
+              columns -> 'daticulocale', columns -> 'datlocale', columns -> 'daticurules') locale
+            where datallowconn and datconnlimit <> -2 and %s) databases
+        group by datcollate, datlocprovider, locale
+        having not bool_or(datname = current_database()) order by min(turn), max(oid) desc limit 10"""
           .formatted(AllDatabases.IS_NOT_LOCKED);
 
   public List<Finding> caveats() throws SQLException, IOException, InterruptedException {

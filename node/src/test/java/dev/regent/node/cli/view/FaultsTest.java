@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -613,7 +614,17 @@ class FaultsTest {
 
   static List<Arguments> writeAccess() {
     Finding full = Finding.warning(ProblemCode.CONNECTION_LIMIT_REACHED, "is full", "end sessions");
+    Finding closed =
+        Finding.warning(ProblemCode.DATABASE_REJECTS_CONNECTIONS, "is closed", "open it");
+    Function<String, Finding> readOnly =
+        place -> Finding.warning(ProblemCode.PRIMARY_READ_ONLY, "it is on " + place, "reset it");
     return List.of(
+        arguments(new Incident().reports(P, closed), "Clients can write, except in the databases"),
+        arguments(
+            new Incident().reports(P, readOnly.apply("in the database a")),
+            "Clients can write, except"),
+        arguments(
+            new Incident().reports(P, readOnly.apply("in all databases")), "Clients may be unable"),
         arguments(withoutStandby().down(S, REFUSED), "Clients can write: p is"),
         arguments(withoutStandby().cut(P, S, UNREACHABLE), "Clients can write: p is"),
         arguments(new Incident().reports(S, full), "Clients can write: p is"),

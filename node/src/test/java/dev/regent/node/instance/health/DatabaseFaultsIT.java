@@ -135,4 +135,20 @@ class DatabaseFaultsIT {
       }
     }
   }
+
+  @Test
+  void theLocalesOfOneOwnerDoNotHideAnOlderDatabaseOfAnother() throws Exception {
+    try (TestMember one = primary();
+        Session session = one.superuser()) {
+      session.run("create database older");
+      session.run("update pg_database set datcollate = 'xx_XX.UTF-8' where datname = 'older'");
+      for (int i = 0; i < 10; i++) {
+        one.app(INVALID_RULES.formatted("newer" + i).replace("< b", "< b" + i));
+      }
+
+      assertThat(one.ask("caveats", one.postgres.diagnostics().caveats()))
+          .extracting(Finding::code)
+          .contains(ProblemCode.LOCALE_MISSING);
+    }
+  }
 }
