@@ -36,6 +36,9 @@ public record IndexProblems(Session session, String database) {
                 union all select pid from pg_stat_progress_analyze))
         order by relname limit 10000""";
 
+  /** So many statements never fit into a {@link PsqlLine}. */
+  private static final int MAX_REBUILDS = 1000;
+
   public List<Finding> findings() throws SQLException {
     List<Finding> findings = new ArrayList<>();
     invalidIndexes().ifPresent(findings::add);
@@ -69,7 +72,7 @@ public record IndexProblems(Session session, String database) {
   /** The steps are separate, because the last would hide a failure of the first. */
   private Finding finding(ChangedCollations changed) throws SQLException {
     List<List<String>> collations = changed.names();
-    List<List<String>> indexes = changed.indexes();
+    List<String> indexes = changed.rebuilds(MAX_REBUILDS);
     Names tables = Names.of(changed.partitionedTables());
     StringBuilder remedy =
         new StringBuilder("install the same operating system release on all members");
@@ -89,9 +92,8 @@ public record IndexProblems(Session session, String database) {
   }
 
   /** The advice must cover every index, because the refresh ends the warning. */
-  private String rebuild(List<List<String>> indexes) {
-    List<PsqlLine.Statement> each =
-        indexes.stream().map(row -> statement("REINDEX INDEX " + row.get(1) + row.get(0))).toList();
+  private String rebuild(List<String> indexes) {
+    List<PsqlLine.Statement> each = indexes.stream().map(this::statement).toList();
     return PsqlLine.of(
         PsqlLine.fits(each)
             ? each

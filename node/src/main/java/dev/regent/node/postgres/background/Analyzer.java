@@ -25,16 +25,16 @@ public final class Analyzer implements AutoCloseable {
   /** Autovacuum gives way after {@code deadlock_timeout}, which is one second by default. */
   private static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
 
-  private static final String LOCK_NOT_AVAILABLE = "55P03";
   private static final String QUERY_CANCELED = "57014";
 
   /**
-   * Whether a session waits for a lock of the backend, or for the backend to leave its database in
-   * order to drop, rename, move or copy that database.
+   * Whether the backend waits for a lock, or a session waits for a lock of the backend, or for the
+   * backend to leave its database in order to drop, rename, move or copy that database. The error
+   * of {@code lock_timeout} would be no evidence, because a function can raise it.
    */
   private static final String IS_IN_THE_WAY =
       """
-      select exists(select from pg_locks where case when not granted then ?::int = any(pg_blocking_pids(pid))
+      select exists(select from pg_locks where case when not granted then ?::int = any(pid || pg_blocking_pids(pid))
           else locktype = 'object' and classid = 'pg_database'::regclass and mode in ('ShareLock', 'AccessExclusiveLock')
             and objid = (select datid from pg_stat_get_activity(?::int)) end)""";
 
@@ -54,7 +54,7 @@ public final class Analyzer implements AutoCloseable {
   /** The session has ended, perhaps because the statement has crashed the server. */
   public record Interrupted(String table) implements Result {}
 
-  /** The login has failed, so the analysis has not begun. */
+  /** The database is locked or the login has failed, so the analysis has not begun. */
   public record Rejected() implements Result {}
 
   private final Sessions sessions;
@@ -100,14 +100,12 @@ public final class Analyzer implements AutoCloseable {
       closePsql();
       return end.hasPassed() ? new TimedOut(table) : new GaveWay(table);
     } catch (SQLException e) {
-      if (PersistentSession.hasEnded(e)) {
+      if (backend == 0 || PersistentSession.hasEnded(e)) {
         Result result = backend == 0 ? new Rejected() : new Interrupted(table);
         closePsql();
         return result;
       }
-      return LOCK_NOT_AVAILABLE.equals(e.getSQLState())
-          ? new GaveWay(table)
-          : new Failed(table, Session.reason(e));
+      return new Failed(table, Session.reason(e));
     }
   }
 
@@ -121,7 +119,7 @@ public final class Analyzer implements AutoCloseable {
         new PsqlSession(sessions, programs, wanted, APPLICATION_NAME, this::watch);
     psql = session;
     backend = Long.parseLong(session.text("select pg_backend_pid()"));
-    session.run("set lock_timeout = '100ms'; " + settings);
+    session.run(settings);
     database = wanted;
     return session;
   }

@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.background;
 
 import dev.regent.node.postgres.programs.Commands;
+import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.runtime.Lines;
@@ -29,6 +30,7 @@ public final class PsqlSession implements AutoCloseable {
   public static final String PROGRAM = "psql";
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int MAX_ANSWER_LENGTH = 500;
   private static final String SUCCESS = "00000";
   private static final String CONNECTION_FAILURE = "08006";
@@ -47,11 +49,15 @@ public final class PsqlSession implements AutoCloseable {
   private final RunningProgram psql;
   private final Watch watch;
 
-  /** Starts the program. A failed login makes the first statement fail. */
+  /**
+   * Starts the program, unless the database is locked. A failed login makes the first statement
+   * fail.
+   */
   public PsqlSession(
       Sessions sessions, Commands programs, String database, String applicationName, Watch watch)
       throws SQLException, IOException {
     this.watch = watch;
+    new AllDatabases(sessions).requireUnlocked(database, TIMEOUT);
     // Only a URI passes every name unchanged, whatever the locale is.
     String name =
         HexFormat.of().withPrefix("%").formatHex(database.getBytes(StandardCharsets.UTF_8));

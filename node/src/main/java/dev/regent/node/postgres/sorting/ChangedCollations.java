@@ -3,6 +3,7 @@ package dev.regent.node.postgres.sorting;
 import dev.regent.node.postgres.sql.Session;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * The collations of one database that are in use and whose version has changed. The queries read
@@ -13,6 +14,13 @@ import java.util.List;
 public record ChangedCollations(Session session, List<String> oids) {
   /** The first OID of user-defined objects. */
   static final int FIRST_USER_OID = 16384;
+
+  /**
+   * The statement for a row of {@code pg_index}. The index of an exclusion constraint cannot be
+   * rebuilt concurrently.
+   */
+  static final String REINDEX =
+      "'REINDEX INDEX ' || case when indisexclusion then '' else 'CONCURRENTLY ' end || indexrelid::regclass";
 
   /** The OID of the database's default collation. */
   private static final String DEFAULT = "100";
@@ -59,20 +67,27 @@ public record ChangedCollations(Session session, List<String> oids) {
             .formatted(String.join(",", oids)));
   }
 
-  /**
-   * Returns the name, the REINDEX option and the OID of the affected indexes, the smallest first.
-   * The index of an exclusion constraint cannot be rebuilt concurrently.
-   */
-  public List<List<String>> indexes() throws SQLException {
-    return session.rows(
-        """
-        select indexrelid::regclass, case when indisexclusion then '' else 'CONCURRENTLY ' end, indexrelid
-          from pg_index join pg_class on pg_class.oid = indexrelid
+  /** Returns the REINDEX statements for the affected indexes, but no more than the limit. */
+  public List<String> rebuilds(int limit) throws SQLException {
+    return session.column("select %s %s limit %d".formatted(REINDEX, fromIndexes(), limit));
+  }
+
+  /** Returns the OIDs of all affected indexes, the smallest index first. */
+  long[] indexes() throws SQLException {
+    LongStream.Builder indexes = LongStream.builder();
+    session.forEachRow(
+        "select indexrelid " + fromIndexes(), row -> indexes.add(Long.parseLong(row.getFirst())));
+    return indexes.build().toArray();
+  }
+
+  private String fromIndexes() {
+    return """
+        from pg_index join pg_class on pg_class.oid = indexrelid
           where indrelid >= %1$d and indisvalid and relkind = 'i' and relpersistence <> 't'
             and (indcollation::oid[] && array[%2$s]::oid[]
               or concat(indexprs, indpred) ~ 'collid (%3$s)[^0-9]')
           order by relpages, pg_class.oid"""
-            .formatted(FIRST_USER_OID, String.join(",", oids), String.join("|", oids)));
+        .formatted(FIRST_USER_OID, String.join(",", oids), String.join("|", oids));
   }
 
   /** Returns the tables in which a changed order can leave rows in the wrong partition. */
@@ -80,7 +95,7 @@ public record ChangedCollations(Session session, List<String> oids) {
     return session.column(
         """
         select partrelid::regclass from pg_partitioned_table
-          where partstrat = 'r' and partcollation::oid[] && array[%s]::oid[] order by 1"""
+          where partstrat = 'r' and partcollation::oid[] && array[%s]::oid[] order by 1 limit 10000"""
             .formatted(String.join(",", oids)));
   }
 }

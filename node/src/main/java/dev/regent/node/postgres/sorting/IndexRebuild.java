@@ -85,30 +85,31 @@ record IndexRebuild(Session session, Psql psql, String database, Path data) {
   private List<String> rebuild(ChangedCollations changed, PsqlSession writer)
       throws SQLException, IOException, InterruptedException {
     long begin = System.nanoTime();
-    List<List<String>> indexes = changed.indexes();
+    long[] indexes = changed.indexes();
     List<String> obstacles = new ArrayList<>();
-    for (List<String> index : indexes) {
-      String size =
-          session.text("select coalesce(pg_relation_size(%s), 0)".formatted(index.get(2)));
+    for (long index : indexes) {
+      String name = session.text("select %d::regclass".formatted(index));
+      String size = session.text("select coalesce(pg_relation_size(%d), 0)".formatted(index));
       if (!hasDiskSpace(Long.parseLong(size))) {
-        obstacles.add("there is not enough disk space to rebuild " + index.getFirst());
+        obstacles.add("there is not enough disk space to rebuild " + name);
         continue;
       }
       try {
         writer.runSelected(
-            "select 'reindex index %s' || %s::regclass".formatted(index.get(1), index.get(2)));
+            "select %s from pg_index where indexrelid = %d"
+                .formatted(ChangedCollations.REINDEX, index));
       } catch (SQLException e) {
         if (PersistentSession.hasEnded(e)) {
           throw e;
         }
-        obstacles.add("%s cannot be rebuilt: %s".formatted(index.getFirst(), Session.reason(e)));
+        obstacles.add("%s cannot be rebuilt: %s".formatted(name, Session.reason(e)));
         writer.runSelected(LEFTOVERS);
       }
     }
     LOG.info(
         "rebuilt {} of {} text indexes in the database {} after a collation change, in {} s",
-        indexes.size() - obstacles.size(),
-        indexes.size(),
+        indexes.length - obstacles.size(),
+        indexes.length,
         database,
         Duration.ofNanos(System.nanoTime() - begin).toSeconds());
     return obstacles;

@@ -108,7 +108,7 @@ public final class TextIndexes {
       }
       SQLException failure = null;
       for (String database : maintenanceSession.use(AllDatabases::namesIn)) {
-        try (Session session = sessions.open(database, TIMEOUT)) {
+        try (Session session = new AllDatabases(sessions).openUnlessLocked(database, TIMEOUT)) {
           open = session;
           // An interrupt closes the node's session, which the other one checks.
           IndexRebuild.Psql psql =
@@ -121,7 +121,7 @@ public final class TextIndexes {
                       () -> session.run(""));
           new IndexRebuild(session, psql, database, data).run();
         } catch (SQLException e) {
-          if (Session.isTemporary(e)) {
+          if (Session.isTemporary(e) && !AllDatabases.LOCKED.equals(e.getSQLState())) {
             throw e;
           }
           failure =

@@ -18,7 +18,7 @@ public record AllDatabases(Sessions sessions, boolean isStrict) {
   /** The SQLSTATE if the database has been dropped or renamed meanwhile. */
   private static final String MISSING = "3D000";
 
-  private static final String LOCKED = "55P03";
+  public static final String LOCKED = "55P03";
 
   /** The limit for the values from all databases together. */
   private static final int MAX_VALUES = 100_000;
@@ -65,13 +65,18 @@ public record AllDatabases(Sessions sessions, boolean isStrict) {
    * keep a superuser's connection slot after its timeout, until the lock is released.
    */
   public Session openUnlessLocked(String database, Duration timeout) throws SQLException {
+    requireUnlocked(database, timeout);
+    return sessions.open(database, timeout);
+  }
+
+  /** Fails with the SQLSTATE {@link #LOCKED} if a login to the database would wait for a lock. */
+  public void requireUnlocked(String database, Duration timeout) throws SQLException {
     try (Session session = sessions.open(timeout)) {
       String query = "select %s from pg_database where datname = ?::name".formatted(IS_NOT_LOCKED);
       if (session.ask(query, Session.Reader::text, database).equals("f")) {
         throw new SQLException("a session is renaming, moving or dropping it", LOCKED);
       }
     }
-    return sessions.open(database, timeout);
   }
 
   /** Runs a query with one column, and returns the values from all databases. */

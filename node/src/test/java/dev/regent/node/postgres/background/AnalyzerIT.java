@@ -3,6 +3,7 @@ package dev.regent.node.postgres.background;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.sql.Session;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
@@ -39,6 +40,31 @@ class AnalyzerIT {
           "select pg_terminate_backend(pid, 60000) from pg_stat_activity where application_name = 'regent_analyze'");
       assertThat(analyzer.analyze("app", table, TIMEOUT)).isInstanceOf(Analyzer.Interrupted.class);
       assertThat(analyzer.analyze("template0", table, TIMEOUT)).isEqualTo(new Analyzer.Rejected());
+    }
+  }
+
+  @Test
+  void onlyARealLockCountsAsGivingWay() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session client = one.sessions().open("app", TIMEOUT);
+        Analyzer analyzer =
+            new Analyzer(
+                one.sessions(), one.postgres.context().versions().commands(), "", () -> true)) {
+      one.app(
+          """
+          create function f(i int) returns int immutable language plpgsql as $$ begin
+            if current_setting('application_name') = 'regent_analyze' then
+              raise 'forged' using errcode = '55P03'; end if; return i; end $$;
+          create table t as select 1 id; create index on t (f(id))""");
+      long table = Long.parseLong(one.appText("select 't'::regclass::oid"));
+      assertThat(analyzer.analyze("app", table, TIMEOUT))
+          .isEqualTo(new Analyzer.Failed("public.t", "forged"));
+
+      client.run("create database busy");
+      client.run("begin; lock table public.t; alter database busy rename to renamed");
+      assertThat(analyzer.analyze("app", table, TIMEOUT))
+          .isEqualTo(new Analyzer.GaveWay("public.t"));
+      assertThat(analyzer.analyze("busy", table, TIMEOUT)).isEqualTo(new Analyzer.Rejected());
     }
   }
 }

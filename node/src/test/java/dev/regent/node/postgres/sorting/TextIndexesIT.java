@@ -117,4 +117,46 @@ class TextIndexesIT {
       assertThat(session.text("select count(*) from pg_index where not indisvalid")).isEqualTo("0");
     }
   }
+
+  @Test
+  void aLockedDatabaseDelaysOnlyItsOwnIndexes() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = words(one);
+        Session client = one.superuser()) {
+      client.run("create database busy");
+      client.run("begin; alter database busy rename to renamed");
+      session.run(TextIndexes.REQUEST);
+      TextIndexes indexes = indexes(one);
+      indexes.keep();
+
+      indexes.job().plan().job().action().run();
+
+      assertThat(session.text(OLD)).isEqualTo("0");
+      assertThat(session.text(REQUESTED)).isEqualTo("1");
+      assertThat(session.text("select count(*) from pg_locks where not granted")).isEqualTo("0");
+    }
+  }
+
+  /** Copies of the catalog rows are much faster than real indexes. */
+  @Test
+  void theListOfIndexesMayExceedTheLimitOfOneReply() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = words(one)) {
+      session.timeout(Duration.ofMinutes(2));
+      session.run(
+          """
+          begin;
+          insert into pg_class select copy.* from pg_class, generate_series(1000001, 1100000) n,
+              jsonb_populate_record(pg_class, jsonb_build_object('oid', n, 'relname', rpad(n::text, 60, 'x'))) copy
+            where pg_class.relname = 'german';
+          insert into pg_index select copy.* from pg_index, generate_series(1000001, 1100000) n,
+              jsonb_populate_record(pg_index, jsonb_build_object('indexrelid', n)) copy
+            where pg_index.indexrelid = 'german'::regclass""");
+
+      ChangedCollations changed = ChangedCollations.in(session).withoutDefault();
+
+      assertThat(changed.indexes().length).isEqualTo(100_001);
+      assertThat(changed.rebuilds(1)).containsExactly("REINDEX INDEX CONCURRENTLY german");
+    }
+  }
 }

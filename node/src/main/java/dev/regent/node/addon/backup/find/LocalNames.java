@@ -5,6 +5,7 @@ import dev.regent.node.postgres.catalog.Databases;
 import dev.regent.node.postgres.config.Secrets;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.programs.ServerSocketFolder;
+import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
 import dev.regent.node.settings.PostgresSettings;
@@ -60,7 +61,10 @@ final class LocalNames implements Names.Source {
     if (!asksServer || name.isEmpty()) {
       return;
     }
-    try (Session session = isShared ? sessions.open(TIMEOUT) : sessions.open(name.get(), TIMEOUT)) {
+    try (Session session =
+        isShared
+            ? sessions.open(TIMEOUT)
+            : new AllDatabases(sessions).openUnlessLocked(name.get(), TIMEOUT)) {
       // Another database may have taken the name of a dropped one.
       String oid = "select oid from pg_database where datname = current_database()";
       if (isShared || session.text(oid).equals(Integer.toUnsignedString(database))) {
@@ -69,7 +73,7 @@ final class LocalNames implements Names.Source {
             row -> CatalogRow.parse(row.getFirst()).ifPresent(current));
       }
     } catch (SQLException e) {
-      // The server is not running, or this database does not accept connections.
+      // The server is not running, or this database is locked or rejects connections.
       asksServer &= !isShared;
     }
   }

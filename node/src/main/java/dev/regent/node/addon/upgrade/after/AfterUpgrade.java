@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +48,10 @@ public final class AfterUpgrade {
   private final OwnTransactions ownTransactions;
   private final FirstWrite firstWrite;
   private final RemainingWork remainingWork;
+
+  /** A retry for a locked database skips these databases. */
+  private final Set<String> finished = new HashSet<>();
+
   private final LongJob job =
       new LongJob("after-upgrade", new Job("collecting statistics after the upgrade", this::work));
 
@@ -88,6 +94,8 @@ public final class AfterUpgrade {
     try {
       long begin = System.nanoTime();
       List<String> databases = new ArrayList<>(new AllDatabases(sessions).names());
+      databases.removeAll(finished);
+      SQLException postponed = null;
       Statistics statistics = new Statistics(sessions, programs);
       List<Step> steps =
           List.of(
@@ -97,13 +105,27 @@ public final class AfterUpgrade {
               statistics::collectLocked);
       for (Step step : steps) {
         for (String database : List.copyOf(databases)) {
-          if (!run(step, database)) {
+          try {
+            step.run(database);
+          } catch (SQLException e) { // One database must not keep the others waiting.
             databases.remove(database);
+            if (Session.isTemporary(e)) {
+              postponed =
+                  new SQLException(
+                      "in the database %s: %s".formatted(database, Session.reason(e)), e);
+            } else {
+              giveUp(database, e);
+            }
           }
         }
       }
+      finished.addAll(databases);
+      if (postponed != null) {
+        throw postponed;
+      }
       remainingWork.recordFailures();
       Durable.delete(data.resolve(MARK));
+      finished.clear();
       LOG.info(
           "finished updating extensions and collecting statistics after the upgrade, in {} s",
           Duration.ofNanos(System.nanoTime() - begin).toSeconds());
@@ -119,30 +141,20 @@ public final class AfterUpgrade {
     void run(String database) throws SQLException, IOException, InterruptedException;
   }
 
-  /** Returns false if the database is unusable, which must not keep the others waiting. */
-  private static boolean run(Step step, String database)
-      throws SQLException, IOException, InterruptedException {
-    try {
-      step.run(database);
-      return true;
-    } catch (SQLException e) {
-      if (Session.isTemporary(e)) {
-        throw e;
-      }
-      LOG.warn(
-          "cannot work in the database {} after the upgrade, so its queries may be slow: {}."
-              + " Update its extensions, and run ANALYZE in it",
-          database,
-          Session.reason(e));
-      return false;
-    }
+  private void giveUp(String database, SQLException failure) {
+    finished.add(database);
+    LOG.warn(
+        "cannot work in the database {} after the upgrade, so its queries may be slow: {}."
+            + " Update its extensions, and run ANALYZE in it",
+        database,
+        Session.reason(failure));
   }
 
   /** An update script may run the code of a table's owner, and may rewrite large tables. */
   private void updateExtensions(String database)
       throws SQLException, IOException, InterruptedException {
     List<List<String>> extensions;
-    try (Session session = sessions.open(database, TIMEOUT)) {
+    try (Session session = new AllDatabases(sessions).openUnlessLocked(database, TIMEOUT)) {
       extensions = session.rows(OUTDATED);
     }
     for (List<String> extension : extensions) {

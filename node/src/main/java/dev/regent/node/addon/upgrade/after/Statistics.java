@@ -106,7 +106,8 @@ final class Statistics {
       case Analyzer.TimedOut(String name) -> warn(name, database, "it took more than an hour");
       case Analyzer.Interrupted(String name) ->
           throw new IOException("the session has ended at the table " + name);
-      case Analyzer.Rejected login -> throw new IOException("psql cannot log in to " + database);
+      case Analyzer.Rejected login ->
+          throw new SQLException("psql cannot log in to " + database, AllDatabases.LOCKED);
       case Analyzer.GaveWay busy -> {}
       case Analyzer.Analyzed done -> {}
     }

@@ -3,6 +3,7 @@ package dev.regent.node.addon.upgrade.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.addon.upgrade.after.AfterUpgrade;
+import dev.regent.node.addon.upgrade.after.FirstWrite;
 import dev.regent.node.addon.upgrade.after.RemainingWork;
 import dev.regent.node.instance.TestMember;
 import dev.regent.node.postgres.sql.Session;
@@ -138,6 +139,38 @@ class AfterUpgradeIT {
       Upgrades.await("the work is complete", () -> !Files.exists(mark));
       assertThat(session.text("select extversion from pg_extension where extname = 'citext'"))
           .isEqualTo("1.6");
+    }
+  }
+
+  @Test
+  void aLockedDatabaseDelaysOnlyItsOwnStatistics() throws Exception {
+    try (TestMember one =
+            TestMember.member("one", folder, Map.of("autovacuum", "off")).asFirstPrimary();
+        Session client = one.superuser()) {
+      one.app("create table sale as select 1 as n");
+      client.run("create database a_busy");
+      client.run("begin; alter database a_busy rename to renamed");
+      Path mark = Files.createFile(one.settings.dataDirectory().resolve(AfterUpgrade.MARK));
+      var work =
+          new AfterUpgrade(
+                  one.postgres.context(),
+                  new FirstWrite(one.settings.dataDirectory(), one.postgres.context().questions()))
+              .job()
+              .plan()
+              .job()
+              .action();
+      String analyses = "select analyze_count from pg_stat_user_tables where relname = 'sale'";
+
+      work.run();
+      assertThat(one.appText(analyses)).as("the rough and the full pass").isEqualTo("2");
+      assertThat(one.superuserText("select count(*) from pg_locks where not granted"))
+          .isEqualTo("0");
+      assertThat(mark).exists();
+
+      client.run("rollback");
+      work.run();
+      assertThat(one.appText(analyses)).isEqualTo("2");
+      assertThat(mark).doesNotExist();
     }
   }
 }
