@@ -99,7 +99,7 @@ final class CopiedPages {
   /** Watches the clone until it is closed. Does nothing if there is no old data to compare. */
   static CopiedPages watch(SideFolder side) {
     CopiedPages pages = new CopiedPages(side);
-    if (Files.exists(side.data.resolve("base"))) {
+    if (Files.exists(side.data.resolve("base")) || Files.exists(side.rewind.resolve("base"))) {
       try {
         WatchService events = side.clone.getFileSystem().newWatchService();
         pages.events = events;

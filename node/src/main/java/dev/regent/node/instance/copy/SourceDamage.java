@@ -72,7 +72,9 @@ record SourceDamage(DataFolder folder, Sessions sessions) {
   }
 
   private boolean isHere(String file) {
-    return !file.isEmpty() && folder.data.resolve(file).toFile().length() > 0;
+    return !file.isEmpty()
+        && Stream.of(folder.data, folder.side.rewind)
+            .anyMatch(it -> it.resolve(file).toFile().length() > 0);
   }
 
   /** Describes a file that the source has lost, and of which this may be the only intact copy. */

@@ -83,6 +83,18 @@ public final class KeptCopies {
     return folder.resolve(DATA);
   }
 
+  /** Sets aside a directory in which {@code pg_rewind} has failed or was interrupted. */
+  synchronized void keepRemainsOfRewind(Path remains, Optional<Reason> reason) throws IOException {
+    Path target = prepare(reason);
+    Durable.write(
+        target.resolveSibling("README.rewind"),
+        """
+        pg_rewind did not finish in this data directory, so it may mix the pages of two timelines.
+        Use it only to recover the rows of single files, and never as a member's data directory.
+        """);
+    Durable.rename(remains, target);
+  }
+
   /** Writes the README into a folder that has, or is about to get, the final name. */
   private static void explain(Path folder, Path finalName, Reason reason) throws IOException {
     String why =

@@ -337,7 +337,7 @@ public final class SideFolder {
    * Replaces the data directory with the finished clone. The old directory is kept at least until
    * the clone has started (S16), unless it is itself a clone that has never started. If it has an
    * older major version or holds the database from before a restore, it is kept so that the upgrade
-   * or restore can be rolled back.
+   * or restore can be rolled back. After a failed rewind, its remains are the old directory.
    *
    * @param reason why the old directory is set aside for longer
    */
@@ -345,7 +345,11 @@ public final class SideFolder {
       throws IOException, InterruptedException {
     Path place = reason.isPresent() ? old : placeOfReplaced();
     boolean isDoubtful = reason.flatMap(KeptCopies.Reason::doubt).isPresent();
-    boolean exists = Files.exists(data) && (reason.isPresent() || !isDataAbsent());
+    boolean hasRemains = Files.isDirectory(rewind) && isDataAbsent();
+    if (hasRemains) {
+      kept.keepRemainsOfRewind(rewind, reason);
+    }
+    boolean exists = !hasRemains && Files.exists(data) && (reason.isPresent() || !isDataAbsent());
     if (exists) {
       // Only a directory that its owner may write to can be moved to another parent.
       Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx------"));

@@ -9,6 +9,7 @@ import dev.regent.node.instance.directory.DataMove;
 import dev.regent.node.instance.process.Calls;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.directory.LossMark;
+import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.postgres.programs.Processes;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.values.DataDirectory;
@@ -340,6 +341,30 @@ class RewindIT {
       one.cloneFrom(two);
       assertThat(data.resolveSibling("data.regent/rewind")).doesNotExist();
       assertSame(one, two);
+      assertThat(data.resolveSibling("data.kept/replaced-1/data/base")).exists();
+      one.deleteReplacedData();
+      assertThat(data.resolveSibling("data.kept/replaced-1")).doesNotExist();
+      assertThat(data.resolveSibling("data.kept/diverged-1")).doesNotExist();
+    }
+  }
+
+  @Test
+  void s16TheRemainsOfARewindAreKeptIfTheSourceHasLostAFile() throws Exception {
+    try (TestMember one = rewindable("one");
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      one.app("create table small as select 1");
+      String table = one.appText("select pg_relation_filepath('small')");
+      one.checkpoint();
+      diverge(one, two);
+      two.checkpoint();
+      Files.delete(two.settings.dataDirectory().resolve(table));
+      new SideFolder(one.settings.dataDirectory()).moveAsideForRewind();
+
+      one.asStandbyOf(two);
+
+      Path kept = one.settings.dataDirectory().resolveSibling("data.kept/diverged-1");
+      assertThat(kept.resolve("data").resolve(table)).isNotEmptyFile();
+      assertThat(kept.resolve("README.rewind")).exists();
     }
   }
 

@@ -122,13 +122,19 @@ class DataFolderTest {
   }
 
   @Test
-  void aDirectoryFromAnInterruptedRewindIsKeptUntilACloneIsAdopted() throws Exception {
-    Files.createDirectories(folder.data);
+  void aDirectoryFromAnInterruptedRewindIsKeptUntilItWasCompared() throws Exception {
+    Files.createDirectories(folder.data.resolve("base"));
     folder.side.moveAsideForRewind();
     folder.side.restore();
     assertThat(names()).containsExactly("data.regent");
     Files.createDirectories(folder.side.clone.resolve("base"));
+    Files.createFile(folder.side.cloneNotes);
     folder.side.adoptClone(Optional.empty());
+    folder.side.kept.cloneStarted();
+    folder.side.deleteReplaced();
+    assertThat(parent.resolve("data.kept/replaced-1/data/base")).exists();
+    folder.side.kept.compared(folder.side.kept.uncompared().getFirst(), Optional.empty());
+    folder.side.deleteReplaced();
     assertThat(names()).containsExactly("data");
   }
 
