@@ -96,6 +96,7 @@ final class DirectoryOperations implements Directory {
             sessions,
             walStreams,
             logs,
+            files.operatorFiles(),
             files.settings().cloneLimit());
     newStandby =
         new NewStandby(
@@ -178,7 +179,6 @@ final class DirectoryOperations implements Directory {
           }
           finalArchiving.run();
           files.foreignFiles().moveUnwritable();
-          files.operatorFiles().save();
           return slots
               .copies()
               .reportingLostSlots(files.data(), primary, () -> rewinding.to(primary, attempt));

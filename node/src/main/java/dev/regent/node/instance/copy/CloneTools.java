@@ -2,6 +2,7 @@ package dev.regent.node.instance.copy;
 
 import dev.regent.node.instance.wal.WalStreams;
 import dev.regent.node.postgres.config.Conninfo;
+import dev.regent.node.postgres.directory.OperatorFiles;
 import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.programs.InstalledVersions;
 import dev.regent.node.postgres.sql.Sessions;
@@ -21,6 +22,7 @@ public record CloneTools(
     Sessions sessions,
     WalStreams streams,
     MemberLogs logs,
+    OperatorFiles operatorFiles,
     int limit) {
   /** Comparing files with the source proceeds at roughly this many MB per second. */
   private static final int COMPARISON_RATE = 100;

@@ -86,6 +86,7 @@ public record Cloning(CopyPreparation preparation, Replay replay, CloneTools too
         throw e;
       }
       attempt.begin(Attempt.Step.local("replacing the data directory"));
+      tools.operatorFiles().save(); // The operator may have changed them during the clone.
       tools.logs().restore(folder.side.clone);
       tools.streams().continueAtStart(folder.side.clone, source);
       wal.deliverTo(Optional.empty());

@@ -121,6 +121,7 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
    * checkpoint, {@code pg_rewind} might overlook some WAL of a server that was stopped in recovery.
    */
   private Path moveAside() throws IOException {
+    tools.operatorFiles().save();
     Path side = preparation.folder().side.moveAsideForRewind();
     new CopyFile(preparation.me(), side).forget();
     for (String file : List.of("standby.signal", "recovery.signal", "postmaster.pid")) {

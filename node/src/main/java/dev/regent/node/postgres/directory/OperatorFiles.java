@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,35 +33,64 @@ public record OperatorFiles(Path data, KeptFiles kept) {
 
   private static final String VERSION = "PG_VERSION";
 
+  /** The file that says from which data directory the files were saved. */
+  private static final String ORIGIN = "regent.origin";
+
   /** A larger file gets a hard link, which protects it unless the source has it too. */
   private static final long MAX_COPIED_BYTES = 16 << 20;
 
   /**
-   * Saves the files before a rewind or a clone. Those of an interrupted attempt are not replaced.
+   * Saves the files before a rewind or a clone, and updates the copies of an earlier call. If the
+   * data directory was replaced since then, it has the source's files, which overwrite no copy.
    */
   public void save() {
     if (!VersionFile.existsIn(data)) {
       return;
     }
     try {
-      OwnerOnly.makeFolder(saved());
+      byte[] origin = contentOf(data.resolve(CopyFile.NAME));
+      if (!isSavedFrom(origin)) {
+        keepReplaced();
+      }
+      if (!Files.exists(saved())) {
+        OwnerOnly.makeFolder(saved());
+        Durable.write(saved().resolve(ORIGIN), origin);
+      }
+      boolean mayUpdate = isSavedFrom(origin);
       for (Path file : Folders.list(data)) {
         Path copy = saved().resolve(file.getFileName());
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
             && !GENERATED.matcher(file.toFile().getName()).matches()
-            && Files.notExists(copy)) {
+            && (mayUpdate || Files.notExists(copy))) {
           save(file, copy);
         }
       }
       Durable.syncFolder(saved());
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) { // The directory may be damaged in any way.
       LOG.warn("cannot save your files in {}: {}", data, Failures.describe(e));
+    }
+  }
+
+  private boolean isSavedFrom(byte[] origin) {
+    Path file = saved().resolve(ORIGIN);
+    return Files.exists(file) && Arrays.equals(contentOf(file), origin);
+  }
+
+  private static byte[] contentOf(Path file) {
+    try {
+      return Files.readAllBytes(file);
+    } catch (IOException missingOrDamaged) {
+      return new byte[0];
     }
   }
 
   private static void save(Path file, Path copy) {
     try {
+      if (Files.exists(copy) && Files.mismatch(file, copy) < 0) {
+        return;
+      }
       if (Files.size(file) > MAX_COPIED_BYTES) {
+        Files.deleteIfExists(copy);
         Files.createLink(copy, file);
       } else {
         Durable.write(copy, Files.readAllBytes(file));
@@ -80,6 +110,7 @@ public record OperatorFiles(Path data, KeptFiles kept) {
         Durable.delete(saved().resolve("postgresql.conf"));
       }
       Durable.delete(saved().resolve(VERSION));
+      Durable.delete(saved().resolve(ORIGIN));
       for (Path copy : Folders.list(saved())) {
         if (isReplaced(copy)) {
           kept.moveReplaced(copy, data.resolve(copy.getFileName()));

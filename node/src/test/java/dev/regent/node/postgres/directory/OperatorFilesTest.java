@@ -42,6 +42,19 @@ class OperatorFilesTest {
   }
 
   @Test
+  void aFileThatChangesDuringACloneIsKeptInItsLastVersion() throws IOException {
+    files.save();
+    write("renewed", "server.key");
+    files.save();
+    write("source", "server.key", "regent.copy");
+
+    files.keepReplaced();
+
+    assertThat(folder.resolve("data.kept/files").toFile().list()).containsExactly("server.key.1");
+    assertThat(folder.resolve("data.kept/files/server.key.1")).hasContent("renewed");
+  }
+
+  @Test
   void aCloneOfAnotherMajorVersionLeavesNothingBehind() throws IOException {
     files.save();
     write("18", "PG_VERSION", "postgresql.conf");
