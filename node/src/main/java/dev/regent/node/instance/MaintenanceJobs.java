@@ -171,9 +171,10 @@ final class MaintenanceJobs {
       if (attempt.isWanted()) { // Otherwise the comparison begins again after the next start.
         throw e;
       }
-    }
-    if (attempt.isWanted()) {
-      files.folder().side.deleteReplaced();
+    } finally {
+      if (attempt.isWanted()) { // This spares every directory that still awaits its comparison.
+        files.folder().side.deleteReplaced();
+      }
     }
   }
 }

@@ -108,7 +108,16 @@ final class CloneSpace {
     return true;
   }
 
-  private String advice() {
+  private String advice() throws IOException {
+    String kept = side.kept.usage();
+    return kept.isEmpty()
+        ? adviceOnData()
+        : ("%s. In addition%s. Regent cannot delete that data, because it may have rows that no other"
+                + " member has, but you can stop this node and move it to another disk")
+            .formatted(adviceOnData(), kept.replaceFirst(";", ","));
+  }
+
+  private String adviceOnData() {
     return aside
         .flatMap(KeptCopies.Reason::doubt)
         .map(

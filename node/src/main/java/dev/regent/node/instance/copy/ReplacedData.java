@@ -46,23 +46,37 @@ public record ReplacedData(
   private static final String DEFAULT_TABLESPACE = "1663";
   private static final String GLOBAL_TABLESPACE = "1664";
 
-  /** Compares each directory that waits for it, and records the result. */
+  /**
+   * Compares each directory that waits for it, and records the result. A failure is thrown only
+   * after the other directories have had their turn.
+   */
   public void compare(Attempt attempt) throws Exception {
-    KeptCopies kept = folder.side.kept;
-    for (KeptCopies.Uncompared each : kept.uncompared()) {
-      CopiedPages.Notes notes = CopiedPages.Notes.read(each.notes());
-      Optional<String> damaged = Optional.empty();
-      try (Session session = sessions.open(TIMEOUT);
-          RunningServer server = new RunningServer(session, attempt)) {
-        if (mayBeSameDatabase(each.data())
-            && session.text("show block_size").equals(Integer.toString(PageChecksums.PAGE))) {
-          damaged =
-              new CloneComparison(each.data(), folder.data, notes, server).damagedFile(attempt);
-        }
+    Exception failure = null;
+    for (KeptCopies.Uncompared each : folder.side.kept.uncompared()) {
+      try {
+        compare(each, attempt);
+      } catch (SQLException | IOException | RuntimeException e) {
+        attempt.requireWanted();
+        failure = e;
       }
-      attempt.requireWanted(); // The data directory may have been replaced meanwhile.
-      kept.compared(each, damaged.map(file -> SourceDamage.doubt(file, notes.source())));
     }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  private void compare(KeptCopies.Uncompared each, Attempt attempt) throws Exception {
+    CopiedPages.Notes notes = CopiedPages.Notes.read(each.notes());
+    Optional<String> damaged = Optional.empty();
+    try (Session session = sessions.open(TIMEOUT);
+        RunningServer server = new RunningServer(session, attempt)) {
+      if (mayBeSameDatabase(each.data())
+          && session.text("show block_size").equals(Integer.toString(PageChecksums.PAGE))) {
+        damaged = new CloneComparison(each.data(), folder.data, notes, server).damagedFile(attempt);
+      }
+    }
+    attempt.requireWanted(); // The data directory may have been replaced meanwhile.
+    folder.side.kept.compared(each, damaged.map(file -> SourceDamage.doubt(file, notes.source())));
   }
 
   /** After a restore or an upgrade, files of the same name have other pages. */

@@ -7,6 +7,7 @@ import dev.regent.node.postgres.directory.KeptCopies;
 import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.postgres.directory.Tablespaces;
 import dev.regent.protocol.values.MemberId;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -68,6 +69,16 @@ class CloneSpaceTest {
     Supplier<Optional<String>> forecast = forecast();
     copy(120, 100, 600);
     assertThat(forecast.get()).isEmpty();
+  }
+
+  @Test
+  void theMessageNamesACopyThatAwaitsItsComparison() throws Exception {
+    Path kept = Files.createDirectories(folder.resolve("data.kept/replaced-1"));
+    Files.write(kept.resolve("awaits-comparison"), new byte[3 << 20]);
+    Tablespaces.Places none = new Tablespaces.Places(Map.of(), Map.of());
+    assertThatThrownBy(() -> space(Optional.empty()).require(1L << 60, none))
+        .hasMessageContaining("In addition, the data that was set aside in %s takes 3 MB.", kept);
+    assertThat(kept).exists();
   }
 
   @Test

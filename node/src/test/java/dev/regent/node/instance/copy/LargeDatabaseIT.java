@@ -129,6 +129,37 @@ class LargeDatabaseIT {
   }
 
   @Test
+  void aFileThatTheOperatorAddsDuringACloneIsKept() throws Exception {
+    try (TestMember one = primary(1);
+        TestMember two = member("two").asStandbyOf(one)) {
+      two.ask("stop", two.postgres.server().stop());
+      Path hold = hold(two, "initdb", "--sync-only*");
+      CompletableFuture<?> clone = beginClone(two, one);
+      awaitReached(hold);
+      Files.writeString(two.settings.dataDirectory().resolve("dump.sql"), "late");
+      Files.delete(hold);
+      clone.join();
+      assertFollows(two, one);
+      assertThat(folder.resolve("two/data.kept/files/dump.sql.1")).hasContent("late");
+    }
+  }
+
+  @Test
+  void aComparisonThatFailsKeepsOnlyItsOwnDirectory() throws Exception {
+    try (TestMember one = primary(1)) {
+      Path draft = folder.resolve("draft"); // The background job must not see it half-built.
+      Files.createDirectories(draft.resolve("replaced-1/awaits-comparison")); // Reading it fails.
+      Files.createDirectories(draft.resolve("replaced-2/data"));
+      Files.createFile(draft.resolve("replaced-2/awaits-comparison"));
+      Path kept = Files.move(draft, folder.resolve("one/data.kept"));
+
+      assertThatThrownBy(one::deleteReplacedData).hasMessageContaining("directory");
+
+      assertThat(kept.toFile().list()).containsExactly("replaced-1");
+    }
+  }
+
+  @Test
   void aCloneGetsItsWalWhileItStartsEvenAfterARestart() throws Exception {
     try (TestMember one = primary(1);
         TestMember two = member("two")) {
