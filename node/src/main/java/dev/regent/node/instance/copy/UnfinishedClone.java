@@ -8,6 +8,7 @@ import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.postgres.values.Upstream;
+import dev.regent.node.postgres.wal.ArchiveStatus;
 import dev.regent.node.postgres.wal.Timelines;
 import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.MemberId;
@@ -118,8 +119,7 @@ public final class UnfinishedClone {
   /** The source may already have removed a segment that has arrived completely. */
   private Optional<WalSegment> continuation(Session source, WalSegment newest)
       throws SQLException, IOException {
-    boolean isWhole =
-        Files.exists(clone.resolve("pg_wal/archive_status/" + newest.name() + ".done"));
+    boolean isWhole = new ArchiveStatus(clone).isWhole(newest.name());
     byte[] own = local(newest.name(), SEGMENT_HEADER);
     for (WalSegment each : isWhole ? List.of(newest, newest.next()) : List.of(newest)) {
       byte[] other = remote(source, each.name(), SEGMENT_HEADER);

@@ -77,7 +77,6 @@ record IncomingWal(Path folder) {
     String name = file.toFile().getName();
     Path target = directory.resolve("pg_wal").resolve(name);
     OwnerOnly.makeFolder(target.resolveSibling("archive_status"));
-    new ArchiveStatus(directory).done(name); // The source is responsible for archiving it.
     try {
       Durable.rename(file, target);
     } catch (AtomicMoveNotSupportedException separateDisk) {
@@ -89,5 +88,9 @@ record IncomingWal(Path folder) {
       Durable.rename(draft, target);
       Files.delete(file);
     }
+    // The source is responsible for archiving the file. The marker also says that the file is
+    // whole,
+    // so it must not be written while the target may be an earlier, incomplete copy.
+    new ArchiveStatus(directory).done(name);
   }
 }

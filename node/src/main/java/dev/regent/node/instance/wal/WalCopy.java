@@ -5,6 +5,7 @@ import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.values.MissingWalException;
+import dev.regent.node.postgres.wal.ArchiveStatus;
 import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
@@ -32,7 +33,7 @@ public final class WalCopy {
   public void copyThrough(Lsn end) throws SQLException, IOException {
     WalSegment last = WalSegment.at(next.timeline(), new Lsn(end.value() - 1), next.size());
     while (next.number() <= last.number()) {
-      copyNext();
+      copyNext(!next.end().isAfter(end));
     }
   }
 
@@ -41,7 +42,7 @@ public final class WalCopy {
     for (RemoteFiles.Entry entry : remote.list(FOLDER)) {
       if (entry.name().matches(HISTORY)) {
         if (entry.size() > 0) {
-          copy(remote, entry.name(), entry.size(), to);
+          copy(remote, entry.name(), entry.size(), to, true);
         } else {
           reserve(to.resolve(entry.name()));
         }
@@ -60,8 +61,8 @@ public final class WalCopy {
     }
   }
 
-  private void copyNext() throws SQLException, IOException {
-    long copied = copy(remote, next.name(), next.size(), to);
+  private void copyNext(boolean isWhole) throws SQLException, IOException {
+    long copied = copy(remote, next.name(), next.size(), to, isWhole);
     if (copied != next.size()) {
       throw new MissingWalException(
           "the source's WAL segment %s %s".formatted(next.name(), ProcessFailure.WAL_REMOVED));
@@ -72,16 +73,20 @@ public final class WalCopy {
   /**
    * Copies a WAL file and marks it as archived, because the source server is responsible for
    * archiving it.
+   *
+   * @param isWhole whether the source has finished writing the file
    */
-  private static long copy(RemoteFiles remote, String name, long size, Path to)
+  private static long copy(RemoteFiles remote, String name, long size, Path to, boolean isWhole)
       throws SQLException, IOException {
     Path done = to.resolve("archive_status");
     OwnerOnly.makeFolder(to);
     OwnerOnly.makeFolder(done);
+    Files.deleteIfExists(done.resolve(name + ".done"));
     Files.deleteIfExists(to.resolve(name)); // An incomplete file may already exist.
     long copied = remote.copyFile(FOLDER + "/" + name, size, to.resolve(name), () -> {});
     Files.deleteIfExists(done.resolve(name + ".ready"));
-    Durable.write(done.resolve(name + ".done"), "");
+    Durable.write(
+        done.resolve(name + ".done"), isWhole && copied == size ? "" : ArchiveStatus.PARTIAL);
     return copied;
   }
 }

@@ -20,6 +20,12 @@ import org.jspecify.annotations.Nullable;
  * off.
  */
 public final class ArchiveStatus {
+  /**
+   * The content of the {@code .done} file of a segment that was copied before it was complete.
+   * Without that file, PostgreSQL might archive the incomplete segment.
+   */
+  public static final String PARTIAL = "partial\n";
+
   private static final String READY = ".ready";
   private static final String DONE = ".done";
   private static final String SEGMENT = "[0-9A-F]{24}";
@@ -122,6 +128,12 @@ public final class ArchiveStatus {
   public void done(String name) throws IOException {
     Durable.write(status.resolve(name + DONE), "");
     Files.deleteIfExists(status.resolve(name + READY));
+  }
+
+  /** Whether a segment of an unfinished clone is known to have arrived completely. */
+  public boolean isWhole(String name) throws IOException {
+    Path marker = status.resolve(name + DONE);
+    return Files.exists(marker) && Files.size(marker) == 0;
   }
 
   /**
