@@ -95,7 +95,8 @@ public final class ReinitCommand extends ResultCommand {
       return ExitStatus.USAGE;
     }
     return switch (node.sendWithRetries(command, ORDER_TIMEOUT)) {
-      case Outcome.Declined declined -> notDone(declined.reason());
+      case Outcome.Declined declined ->
+          notDone(cancel ? explainCancel(node, declined.reason()) : declined.reason());
       case Outcome.Accepted(String sentence, var document) -> {
         say(sentence);
         if (cancel) {
@@ -104,6 +105,24 @@ public final class ReinitCommand extends ResultCommand {
         yield cancel ? ExitStatus.OK : await(node, before.get());
       }
     };
+  }
+
+  /** An older node rejects the command over HTTP, and ignores it if another member forwards it. */
+  private String explainCancel(NodeClient node, String reason) {
+    String advice = "update it to Regent 0.7.0 or later, or stop the node of %s".formatted(name);
+    if (reason.startsWith("unknown order")) {
+      return "this member's node is too old to cancel a clone: " + advice;
+    }
+    boolean isIgnored =
+        reason.equals(name + " does not answer")
+            && node.status()
+                .flatMap(it -> it.member(name))
+                .filter(MemberRow::reachable)
+                .isPresent();
+    return isIgnored
+        ? "%s is running but ignores the command, so it is probably too old to cancel a clone: %s"
+            .formatted(name, advice)
+        : reason;
   }
 
   private boolean isConfirmed() {

@@ -99,6 +99,21 @@ class ReinitCommandTest {
   }
 
   @Test
+  void cancelSaysThatAMemberIsTooOld() {
+    member.answer = "{\"accepted\": false, \"reason\": \"unknown order \\\"cancel-clone\\\"\"}";
+    assertThat(member.exec(folder, "reinit", "s", "--cancel").err())
+        .contains("this member's node is too old to cancel a clone");
+
+    member.answer = "{\"accepted\": false, \"reason\": \"s does not answer\"}";
+    assertThat(member.exec(folder, "reinit", "s", "--cancel").err())
+        .isEqualTo("regent: s does not answer\n");
+
+    member.before = "{\"member\": \"s\", \"reachable\": true}";
+    assertThat(member.exec(folder, "reinit", "s", "--cancel").err())
+        .contains("s is running but ignores the command", "too old", "Regent 0.7.0");
+  }
+
+  @Test
   @ResourceLock("System.in")
   void noCommandIsSentWithoutAConfirmation() {
     InputStream terminal = System.in;
