@@ -50,6 +50,11 @@ public final class RecordFormat {
 
   private static final String UNVERIFIED = "unverified";
 
+  private static final String RESIGNATION = "resignation";
+
+  /** No safety rule depends on this field of a resignation, so it is not worth a new format. */
+  private static final String NOT_STORED = "afterSlowShutdown";
+
   private static final String BOOKMARK = "bookmark";
   private static final String CLUSTER_STATE = "clusterState";
   private static final String UPGRADE = "upgrade";
@@ -101,6 +106,9 @@ public final class RecordFormat {
     if (!hasUpgrade && fields.path(CLUSTER_STATE) instanceof ObjectNode state) {
       state.remove(UPGRADE); // Omit the field, so that earlier versions can read the record.
     }
+    if (fields.path(RESIGNATION) instanceof ObjectNode resignation) {
+      resignation.remove(NOT_STORED);
+    }
     boolean isNew = MemberSites.omitEmpty(fields) || hasUpgrade;
     if (fields.findValue(UNVERIFIED) != null) {
       return JSON.createObjectNode()
@@ -144,6 +152,9 @@ public final class RecordFormat {
       }
       if (fields.path(CLUSTER_STATE) instanceof ObjectNode state && !state.has(UPGRADE)) {
         state.putNull(UPGRADE);
+      }
+      if (fields.path(RESIGNATION) instanceof ObjectNode resignation) {
+        resignation.put(NOT_STORED, false);
       }
       Optional<Bookmark> bookmark =
           format == BOOKMARK_FORMAT || (format == UNVERIFIED_FORMAT && fields.has(BOOKMARK))
