@@ -144,9 +144,12 @@ final class AdministratorHabitsIT {
 
   @Test
   void autovacuumKnowsTheDeadRowsAfterASwitchover() throws Exception {
+    // The dead rows stay just below the threshold, so that no vacuum removes them meanwhile.
     cluster.sql(
         primary,
-        "create table visit with (autovacuum_enabled = off) as select generate_series(1, 10000) id");
+        """
+        create table visit with (autovacuum_vacuum_threshold = 10000, autovacuum_vacuum_insert_threshold = -1)
+          as select generate_series(1, 10000) id""");
     cluster.sql(primary, "delete from visit where id > 1000");
 
     output("switchover", "--warm-up=0");
