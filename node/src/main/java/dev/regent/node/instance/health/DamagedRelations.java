@@ -49,7 +49,7 @@ final class DamagedRelations {
 
   private static final int MAX_SIGHTINGS = 1000;
 
-  /** A client can create files that need a checkpoint, so this limits the load that it causes. */
+  /** A client can make the node request a checkpoint, so the node does that only this often. */
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(30);
 
   /** The access method of an extension may leave its files empty. */
