@@ -9,6 +9,7 @@ import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.repository.BackupSection;
+import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
@@ -23,9 +24,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A member with a real PostgreSQL that archives to a repository, but without a node. */
 public final class BackedUp implements AutoCloseable {
@@ -87,6 +90,28 @@ public final class BackedUp implements AutoCloseable {
   /** Returns the lines for a repository in the folder, followed by further settings. */
   public static String repositoryAnd(Path folder, String lines) {
     return "backup.repository = \"%s\"\n%s".formatted(folder.resolve("repository"), lines);
+  }
+
+  /** Opens a repository whose commands are canceled after five seconds without progress. */
+  public static Repository impatient(Repository repository) throws Exception {
+    BackupSettings usual = repository.settings();
+    return Repository.of(
+        new BackupSettings(
+            usual.node(),
+            usual.repository(),
+            false,
+            usual.stanza(),
+            usual.retentionDays(),
+            new BackupSettings.Schedule(
+                LocalTime.MIDNIGHT,
+                Optional.of(Duration.ofSeconds(1)),
+                Duration.ofDays(7),
+                Optional.empty()),
+            usual.program(),
+            usual.port(),
+            usual.options(),
+            usual.isSecond(),
+            Optional.empty()));
   }
 
   /** Creates the database and the stanza. */

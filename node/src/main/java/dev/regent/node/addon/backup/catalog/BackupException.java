@@ -43,7 +43,7 @@ public final class BackupException extends IOException {
     /** Replay needed the content of a page that the restore has left empty. */
     INVALID_PAGES("references to invalid pages"),
 
-    /** The backup has copied no file for too long. */
+    /** The command was canceled, because it made no progress or lost its connection. */
     STALLED,
 
     /** The primary did not answer a request, or runs a version that does not know the request. */

@@ -3,6 +3,7 @@ package dev.regent.node.addon.backup.member;
 import dev.regent.node.addon.backup.member.BackupProblems.Activity;
 import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.DeadConnections;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.PgBackRestNetwork;
 import dev.regent.node.addon.backup.repository.PgBackRestOptions;
@@ -11,6 +12,7 @@ import dev.regent.node.certificates.Credentials;
 import dev.regent.node.certificates.SpareCredentials;
 import dev.regent.node.disk.GeneratedFile;
 import dev.regent.node.postgres.sql.Sessions;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Lines;
 import dev.regent.node.runtime.Output;
 import dev.regent.node.runtime.RunningProgram;
@@ -24,6 +26,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs {@code pgbackrest server}, to which the data members connect. To take a backup, a standby
@@ -31,11 +35,14 @@ import org.jspecify.annotations.Nullable;
  * members connect to the pgBackRest server of that arbiter, and run none themselves.
  */
 final class PgBackRestServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PgBackRestServer.class);
+
   /** A server that is still running after this time is assumed to have opened its port. */
   private static final Duration STARTUP = Duration.ofMillis(500);
 
   private final BackupProblems problems;
   private final Backoff backoff = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
+  private final Deadline nextSessionCheck = Deadline.after(Duration.ofSeconds(15));
   private @Nullable RunningProgram process;
 
   /**
@@ -57,7 +64,7 @@ final class PgBackRestServer implements AutoCloseable {
   }
 
   /**
-   * Starts, restarts or stops the server as the settings require.
+   * Starts, restarts or stops the server as the settings require, and ends its dead sessions.
    *
    * @param clients the names of the members that may connect
    */
@@ -81,6 +88,19 @@ final class PgBackRestServer implements AutoCloseable {
       close();
       inputs = wanted;
       start(settings, clients);
+    }
+    endDeadSessions();
+  }
+
+  /** A session whose client is gone would keep the lock of the backups or of the archive. */
+  private void endDeadSessions() {
+    RunningProgram server = process;
+    if (server != null && port > 0 && nextSessionCheck.hasPassed()) {
+      nextSessionCheck.renew();
+      for (ProcessHandle session : DeadConnections.owners(server, port)) {
+        LOG.warn("stopping the pgBackRest process {}, whose connection is lost", session.pid());
+        session.destroy();
+      }
     }
   }
 

@@ -90,8 +90,8 @@ final class RepositoryJobs {
     Job schedule = new Job("running the %sbackup schedule".formatted(words), this::runSchedule);
     return List.of(
         new Plan(which + "repository-watch", read, TICK, Duration.ofHours(1), this::isOpen),
-        // A large backup takes days. An overdue one is reported much earlier.
-        new Plan(which + "backup-schedule", schedule, TICK, Duration.ofDays(7), this::isOpen));
+        // A large backup over a slow link takes weeks. One that hangs is canceled much earlier.
+        new Plan(which + "backup-schedule", schedule, TICK, Duration.ofDays(90), this::isOpen));
   }
 
   private void readRepository() throws InterruptedException {

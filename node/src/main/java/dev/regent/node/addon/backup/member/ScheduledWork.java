@@ -195,7 +195,7 @@ final class ScheduledWork {
   private static String remedy(Throwable failure, String command) {
     String advice =
         failure instanceof IOException e && BackupException.Kind.STALLED.matches(e)
-            ? "the backup hung, and Regent repeats it. If it hangs again, check the repository's storage, and whether a checkpoint on the primary ends"
+            ? "Regent tries again. If that hangs too, check the repository's storage, the network link, and whether a checkpoint on the primary ends"
             : RepositoryRemedies.of(Failures.describe(failure));
     return "%s. Then run %s on this member".formatted(advice, command);
   }

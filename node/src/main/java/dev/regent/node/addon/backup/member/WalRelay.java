@@ -56,7 +56,7 @@ final class WalRelay {
   private @Nullable RelayPosition position;
 
   /** The first segment to send while the repository has no backup of this database system. */
-  private long start;
+  private long start = Long.MAX_VALUE;
 
   private boolean wasBehind;
   private volatile Optional<Lsn> sentUntil = Optional.empty();
@@ -121,9 +121,11 @@ final class WalRelay {
       }
       Optional<Stanza> usable =
           stanza.filter(it -> it.current().equals(Optional.of(current.system())));
-      if (usable.isEmpty() || oldestBackup(usable.get(), current).isPresent()) {
-        start = end.getAsLong();
-      }
+      // A first backup can take days, and needs all WAL since its start despite any outage.
+      boolean keepsStart =
+          repository.settings().isBackupRunning()
+              && usable.flatMap(it -> oldestBackup(it, current)).isEmpty();
+      start = keepsStart ? Math.min(start, end.getAsLong()) : end.getAsLong();
       if (usable.isEmpty()) {
         position = null; // The repository that returns may have other contents.
         problems.clear(Activity.RELAY);
@@ -176,7 +178,6 @@ final class WalRelay {
             size);
     if (!next.equals(source)) {
       source = next;
-      start = end;
       forgetPosition();
       unsent.clear();
       failures.reset();

@@ -2,9 +2,11 @@ package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.postgres.programs.ServerEnvironment;
 import dev.regent.node.runtime.Program;
+import dev.regent.node.runtime.RunningProgram;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Describes the programs of backups and restores, which must not outlive this process. */
 public final class BackupProgram {
@@ -25,5 +27,11 @@ public final class BackupProgram {
         .tiedToThisProcess(stopSignal, STOP_TIMEOUT)
         .withWorkers()
         .outputGrace(OUTPUT_GRACE);
+  }
+
+  /** Lists a program's processes, without the shell that ties it to this process. */
+  static Stream<ProcessHandle> processes(RunningProgram program) {
+    return ProcessHandle.of(program.pid()).filter(it -> program.isRunning()).stream()
+        .flatMap(ProcessHandle::descendants);
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.node.addon.backup.repository;
 
+import dev.regent.node.disk.Folders;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.syntax.Quoted;
 import dev.regent.protocol.values.MemberId;
@@ -238,7 +239,7 @@ public record BackupSettings(
                   List.of(MAX_DELAY, Collections.max(List.of(it, MIN_OVERDUE.minus(it))))));
     }
 
-    /** Returns how long a backup may go without copying a file before it is canceled. */
+    /** Returns how long a backup or a restore may make no progress before it is canceled. */
     Duration stallLimit() {
       return interval
           .map(it -> it.multipliedBy(5))
@@ -256,6 +257,11 @@ public record BackupSettings(
   /** Returns the file that makes pgBackRest refuse to write to the stanza, while it exists. */
   public Path stopFile() {
     return locks().resolve(stanza + ".stop");
+  }
+
+  /** Whether this member has the lock file of a backup, which a killed one leaves behind. */
+  public boolean isBackupRunning() {
+    return Folders.names(locks()).anyMatch(name -> name.startsWith(stanza + "-backup"));
   }
 
   Path locks() {

@@ -35,6 +35,7 @@ public final class LiveCluster {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
   private final Repository repository;
+  private final PgBackRest pgBackRest;
 
   /**
    * The options that tell pgBackRest how to reach the primary; empty if this member is the primary.
@@ -44,7 +45,12 @@ public final class LiveCluster {
   /** The primary, if it must run the commands for this member. */
   private final Optional<MemberRow> delegate;
 
-  private LiveCluster(Repository repository, List<String> primary, Optional<MemberRow> delegate) {
+  private LiveCluster(
+      Repository repository,
+      PgBackRest pgBackRest,
+      List<String> primary,
+      Optional<MemberRow> delegate) {
+    this.pgBackRest = pgBackRest;
     this.delegate = delegate;
     this.repository = repository;
     this.primary = primary;
@@ -86,7 +92,7 @@ public final class LiveCluster {
       return onPrimary(repository);
     }
     if (settings.requiresPrimary()) {
-      return new LiveCluster(repository, List.of(), Optional.of(primary));
+      return new LiveCluster(repository, repository.pgBackRest(), List.of(), Optional.of(primary));
     }
     Answer<DatabaseHost> answer =
         MemberHttp.of(settings.node())
@@ -98,6 +104,7 @@ public final class LiveCluster {
         && settings.repository().isPresent()) {
       return new LiveCluster(
           repository,
+          repository.pgBackRest().connectingTo(host.backupPort()),
           new PgBackRestOptions(settings).ofRemoteDatabase(primary.host(), host),
           Optional.empty());
     }
@@ -109,7 +116,7 @@ public final class LiveCluster {
 
   /** Creates an instance for a member that is known to be the primary. */
   public static LiveCluster onPrimary(Repository repository) {
-    return new LiveCluster(repository, List.of(), Optional.empty());
+    return new LiveCluster(repository, repository.pgBackRest(), List.of(), Optional.empty());
   }
 
   /** Returns the member whose files a backup reads. */
@@ -125,7 +132,7 @@ public final class LiveCluster {
     if (delegate.isPresent()) {
       var unused = askPrimary(new PrimaryTask(PrimaryTask.ARCHIVE, ""), line -> {});
     } else {
-      repository.pgBackRest().run(withPrimary("check", "--archive-timeout=60"));
+      pgBackRest.run(withPrimary("check", "--archive-timeout=60"));
     }
   }
 
@@ -201,25 +208,21 @@ public final class LiveCluster {
       throws IOException, InterruptedException {
     Progress files = new Progress(progress);
     Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    Duration limit = repository.settings().schedule().stallLimit();
-    Deadline stall = Deadline.after(limit);
-    repository
-        .pgBackRest()
-        .with("TZ", zone)
-        .copy(
-            arguments,
-            percent -> {
-              stall.renew();
-              files.report("Copied %d %% of the files.".formatted(percent));
-            },
-            () -> {
-              if (stall.hasPassed()) {
-                throw new BackupException(
-                    BackupException.Kind.STALLED,
-                    "the backup that started on %s at %s was canceled, because it copied no file for %s"
-                        .formatted(source(), Formats.time(start), Formats.duration(limit)));
-              }
-            });
+    try {
+      pgBackRest
+          .with("TZ", zone)
+          .copy(
+              arguments,
+              percent -> files.report("Copied %d %% of the files.".formatted(percent)),
+              () -> {});
+    } catch (BackupException e) {
+      throw Kind.STALLED.matches(e)
+          ? new BackupException(
+              "%s (it started on %s at %s)"
+                  .formatted(e.getMessage(), source(), Formats.time(start)),
+              e)
+          : e;
+    }
   }
 
   private List<String> withPrimary(String... arguments) {

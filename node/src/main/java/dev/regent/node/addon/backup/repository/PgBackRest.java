@@ -2,6 +2,7 @@ package dev.regent.node.addon.backup.repository;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
+import dev.regent.node.addon.backup.repository.StallWatch.Limits;
 import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.KnownSecrets;
 import dev.regent.node.runtime.Lines;
@@ -31,10 +32,11 @@ import java.util.stream.Stream;
  * @param words the program, and the options that select its configuration and the stanza
  * @param environment additional environment variables
  * @param withheld the variables of this process that pgBackRest must not see
+ * @param limits when a backup or a restore is canceled
  */
 public record PgBackRest(
-    List<String> words, Map<String, String> environment, List<String> withheld) {
-  /** The timeout of a command that copies no data. */
+    List<String> words, Map<String, String> environment, List<String> withheld, Limits limits) {
+  /** How long a command other than a backup, a restore or an expiry may make no progress. */
   private static final Duration SHORT = Duration.ofMinutes(10);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -43,6 +45,9 @@ public record PgBackRest(
 
   /** Matches the progress in the line that pgBackRest logs for each copied file. */
   private static final Pattern PERCENT = Pattern.compile(", (\\d{1,3})(?:\\.\\d+)?%\\)");
+
+  /** A backup logs this after its last file. It waits {@code archive-timeout} for each segment. */
+  private static final String AWAITS_WAL = "INFO: check archive for segment(s) ";
 
   private static final Pattern LOG_PREFIX =
       Pattern.compile("(?m)^(\\d{4}-\\S+ \\S+ )?(P\\d\\d)? +");
@@ -62,14 +67,19 @@ public record PgBackRest(
   }
 
   public PgBackRest(List<String> words) {
-    this(words, Map.of(), List.of());
+    this(words, Map.of(), List.of(), new Limits(SHORT, 0));
   }
 
   /** Returns an instance whose commands also have this environment variable. */
   PgBackRest with(String variable, String value) {
     Map<String, String> more = new HashMap<>(environment);
     more.put(variable, value);
-    return new PgBackRest(words, more, withheld);
+    return new PgBackRest(words, more, withheld, limits);
+  }
+
+  /** Returns an instance whose commands connect to a pgBackRest server on this port. */
+  PgBackRest connectingTo(int port) {
+    return new PgBackRest(words, environment, withheld, new Limits(limits.stall(), port));
   }
 
   /** Whether the program's version is 2.{@code minor} or later. */
@@ -117,10 +127,11 @@ public record PgBackRest(
 
   private void await(RunningProgram child, List<String> arguments, BoundedText errors)
       throws BackupException, InterruptedException {
-    if (!child.await(SHORT)) {
-      throw new BackupException(
-          "pgbackrest %s did not finish within %d minutes"
-              .formatted(arguments.getFirst(), SHORT.toMinutes()));
+    StallWatch stall =
+        new StallWatch(
+            "pgbackrest " + arguments.getFirst(), new Limits(SHORT, limits.serverPort()));
+    while (!child.await(POLL_INTERVAL)) {
+      stall.check(child);
     }
     requireSuccess(child, arguments, errors);
   }
@@ -131,22 +142,31 @@ public record PgBackRest(
   }
 
   /**
-   * Runs a backup, a restore or an expiry, without a timeout, and reports its progress in percent.
+   * Runs a backup, a restore or an expiry, and reports its progress in percent. Cancels the command
+   * if it hangs.
    */
   public void copy(List<String> arguments, IntConsumer percent, Watchdog watchdog)
       throws IOException, InterruptedException {
     BoundedText errors = new BoundedText();
     List<String> detailed = List.of("--log-level-console=detail", "--log-level-stderr=warn");
+    StallWatch stall = new StallWatch("pgbackrest " + arguments.getFirst(), limits);
+    if (arguments.getFirst().equals("expire")) {
+      stall.expectNoData();
+    }
     Consumer<String> log =
         line -> {
           Matcher progress = PERCENT.matcher(line);
           if (progress.find()) {
+            stall.renew();
             percent.accept(Integer.parseInt(progress.group(1)));
+          } else if (line.contains(AWAITS_WAL)) {
+            stall.expectNoData();
           }
         };
     try (RunningProgram child = start(detailed, arguments, new Lines(log), errors)) {
       while (!child.await(POLL_INTERVAL)) {
         watchdog.check();
+        stall.check(child);
       }
       requireSuccess(child, arguments, errors);
     }

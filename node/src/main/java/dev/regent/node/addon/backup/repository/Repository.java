@@ -57,7 +57,9 @@ public final class Repository {
         new PgBackRest(
             words,
             Map.of(),
-            System.getenv().keySet().stream().filter(settings::withholds).toList());
+            System.getenv().keySet().stream().filter(settings::withholds).toList(),
+            new StallWatch.Limits(
+                settings.schedule().stallLimit(), settings.isOnArbiter() ? settings.port() : 0));
     this.stanza = stanza;
     this.settings = settings;
     this.wal = new PgBackRestWalArchive(pgBackRest, settings.folder());

@@ -8,6 +8,7 @@ import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.catalog.TimelineHistory;
 import dev.regent.node.addon.backup.repository.PgBackRest;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
+import dev.regent.node.addon.backup.repository.StallWatch;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.postgres.directory.ControlFile;
@@ -40,11 +41,13 @@ final class Recovery {
   private final RestorePlan plan;
   private final Path directory;
   private final Path tablespaceLinks;
+  private final StallWatch stall;
   private final List<Path> aliases = new ArrayList<>();
   private volatile boolean reachedTarget;
   private volatile boolean createsTablespace;
 
-  Recovery(RestorePlan plan, Path directory) {
+  Recovery(RestorePlan plan, Path directory, StallWatch.Limits limits) {
+    this.stall = new StallWatch("the replay of WAL", limits);
     this.plan = plan;
     this.directory = directory;
     this.tablespaceLinks = directory.resolve("pg_tblspc");
@@ -100,7 +103,11 @@ final class Recovery {
     List<UnusableDatabase> unusable;
     try (SideServer server =
         new SideServer(binaries, directory, settings, line -> read(line, replayedSegments))) {
-      server.awaitReady(watchdog);
+      server.awaitReady(
+          () -> {
+            watchdog.check();
+            server.check(stall);
+          });
       unusable = UnusableDatabase.find(server.client());
       server.shutDown();
     } catch (BackupException e) {
@@ -158,6 +165,7 @@ final class Recovery {
   private void read(String line, LongConsumer replayedSegments) {
     Matcher fetched = FETCHED.matcher(line);
     if (fetched.find()) {
+      stall.renew();
       // The lines are not counted, because PostgreSQL fetches some segments twice, and reads ahead.
       Lsn start = WalSegment.named(fetched.group(1), plan.segmentSize()).start();
       replayedSegments.accept(Math.min(plan.segmentsUpTo(start.value()), plan.segments()));

@@ -248,7 +248,7 @@ public final class Restore {
     progress.accept(
         "Replaying WAL to %s on timeline %d."
             .formatted(Formats.time(plan.time()), plan.timeline()));
-    Recovery recovery = new Recovery(plan, directory);
+    Recovery recovery = new Recovery(plan, directory, repository.pgBackRest().limits());
     recovery.prepare();
     Map<String, String> settings = recovery.settings(repository.pgBackRest());
     // Replay fails if the WAL has more prepared transactions than max_prepared_transactions allows,

@@ -3,6 +3,7 @@ package dev.regent.node.addon.backup.restore;
 import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.repository.BackupProgram;
 import dev.regent.node.addon.backup.repository.PgBackRest.Watchdog;
+import dev.regent.node.addon.backup.repository.StallWatch;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.directory.ControlFile;
@@ -136,6 +137,11 @@ final class SideServer implements AutoCloseable {
       }
       watchdog.check();
     }
+  }
+
+  /** Throws if the server hangs. */
+  void check(StallWatch stall) throws BackupException {
+    stall.check(process);
   }
 
   private boolean isReady() {

@@ -100,6 +100,7 @@ public final class Verifier {
       // An unknown error counts against the backup, because that stops the expiry of older ones.
       // A repository that has disappeared, or a backup that has expired, looks like missing files.
       if (Kind.ENVIRONMENT.matches(e)
+          || Kind.STALLED.matches(e)
           || repository.stanza().backups().stream()
               .noneMatch(it -> it.label().equals(plan.backup().label()))) {
         throw e;

@@ -1,12 +1,14 @@
 package dev.regent.node.addon.backup.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.member.RepositoryWatch.View;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.Repository;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.observation.doctor.check.Archiving;
 import dev.regent.node.postgres.programs.Processes;
 import dev.regent.node.postgres.values.WalUsage;
@@ -151,6 +153,31 @@ class RepositoryOutageIT {
 
       assertThat(limited.settings().stopFile()).doesNotExist();
       watched.fillSegments(4);
+      watched.awaitArchiver(() -> watched.waitingFiles() <= 2);
+    }
+  }
+
+  /** The manual warns that older versions do not enforce the limit in this case. */
+  @Test
+  void theLimitAppliesToParallelArchivingOfAFailingSegmentFromVersion259() throws Exception {
+    String lines =
+        BackedUp.repositoryAnd(
+            folder, "backup.options { archive-async = y, archive-push-queue-max = 8MiB }");
+    try (BackedUp one = new BackedUp("one", folder, lines, VERSION).asFirstPrimary()) {
+      assumeTrue(one.repository.pgBackRest().isAtLeast(59), "SKIPPED: needs pgBackRest 2.59");
+      Watched watched = new Watched(one);
+      one.backUp();
+      one.commit("create table sale (id int)");
+      String failing =
+          one.member.superuserText("select pg_walfile_name(pg_current_wal_insert_lsn())");
+      Path archive = Folders.list(folder.resolve("repository/archive/regent"), "*-1").getFirst();
+      Files.createFile(
+          archive
+              .resolve(failing.substring(0, 16))
+              .resolve(failing + "-" + "0".repeat(40) + ".zst"));
+
+      watched.fillSegments(12);
+
       watched.awaitArchiver(() -> watched.waitingFiles() <= 2);
     }
   }

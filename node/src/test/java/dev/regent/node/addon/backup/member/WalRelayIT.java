@@ -1,12 +1,16 @@
 package dev.regent.node.addon.backup.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.backup.BackedUp;
 import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.member.BackupProblems.Activity;
 import dev.regent.node.addon.backup.repository.BackupSection;
+import dev.regent.node.addon.backup.repository.LiveCluster;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.network.tls.TestCertificates;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.FreePorts;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
@@ -20,6 +24,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +92,32 @@ class WalRelayIT {
       second.isFirstAvailable = true;
       second.runUntil(() -> second.repository.catalog().reachesEnd());
       assertThat(second.rows(time)).containsExactly("1");
+    }
+  }
+
+  @Test
+  void theFirstBackupSurvivesAnOutageOfTheRelayAndWaitsForTheBacklog() throws Exception {
+    try (BackedUp one = start()) {
+      Relayed second = new Relayed(one);
+      second.catchUp();
+      LiveCluster impatient = LiveCluster.onPrimary(BackedUp.impatient(second.repository));
+      FutureTask<Backup> backup = new FutureTask<>(() -> impatient.backUp("full", line -> {}));
+      Threads.platform("backup", backup);
+      // The manifest appears after the backup has found the segment before its start.
+      second.runUntil(
+          () ->
+              Folders.list(folder.resolve("second/backup/regent")).stream()
+                  .anyMatch(it -> Files.exists(it.resolve("backup.manifest.copy"))));
+
+      Watched watched = new Watched(one);
+      for (int i = 0; i < 3; i++) {
+        watched.fillSegments(1);
+        second.relay.run(second.repository, Optional.empty());
+      }
+      assertThatThrownBy(() -> backup.get(20, TimeUnit.SECONDS))
+          .isInstanceOf(TimeoutException.class);
+      second.runUntil(backup::isDone);
+      assertThat(backup.get().isFull()).isTrue();
     }
   }
 

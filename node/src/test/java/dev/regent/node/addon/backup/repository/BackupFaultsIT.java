@@ -8,15 +8,17 @@ import dev.regent.node.addon.backup.catalog.Backup;
 import dev.regent.node.addon.backup.catalog.Catalog;
 import dev.regent.node.addon.backup.restore.Verifier;
 import dev.regent.node.postgres.programs.Processes;
+import dev.regent.node.runtime.Program;
 import dev.regent.protocol.values.Epoch;
 import dev.regent.testing.Area;
 import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalTime;
 import java.time.Year;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -26,9 +28,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes backups under unfavorable conditions. */
 @NeedsPostgres
@@ -63,38 +68,68 @@ class BackupFaultsIT {
   @Test
   void aBackupThatHangsIsCanceledAndReleasesItsLock() throws Exception {
     try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
-      BackupSettings usual = one.repository.settings();
-      BackupSettings.Schedule everySecond =
-          new BackupSettings.Schedule(
-              LocalTime.MIDNIGHT,
-              Optional.of(Duration.ofSeconds(1)),
-              Duration.ofDays(7),
-              Optional.empty());
-      Repository impatient =
-          Repository.of(
-              new BackupSettings(
-                  usual.node(),
-                  usual.repository(),
-                  false,
-                  usual.stanza(),
-                  14,
-                  everySecond,
-                  usual.program(),
-                  0,
-                  Map.of(),
-                  false,
-                  Optional.empty()));
+      Repository impatient = BackedUp.impatient(one.repository);
       long checkpointer = one.processOf("checkpointer");
       Processes.signal("STOP", checkpointer);
       try {
         assertThatThrownBy(() -> LiveCluster.onPrimary(impatient).backUp("full", line -> {}))
-            .hasMessageContainingAll("started on one at 2", "copied no file for 5.0 s");
+            .hasMessageContainingAll("started on one at 2", "made no progress for 5.0 s");
       } finally {
         Processes.signal("CONT", checkpointer);
       }
 
       assertThat(one.backUp().isFull()).isTrue();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Restoring backup, /bundle/1, pgbackrest restore",
+    "Replaying WAL to, /archive.info, the replay of WAL"
+  })
+  void aRestoreTestThatHangsIsCanceledAndDoesNotCountAgainstTheBackup(
+      String step, String name, String subject) throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+      one.backUp();
+      File file;
+      try (Stream<Path> files = Files.walk(folder.resolve("repository"))) {
+        file = files.filter(it -> it.toString().endsWith(name)).findFirst().orElseThrow().toFile();
+      }
+      // A process that opens the pipe hangs, as on a dead mount.
+      File pipe = folder.resolve("pipe").toFile();
+      assertThat(Program.of("mkfifo", pipe.toString()).run(Duration.ofMinutes(1))).hasValue(0);
+      Path kept = Files.copy(file.toPath(), folder.resolve("kept"));
+      Verifier verifier =
+          new Verifier(
+              RepositoryWriter.onPrimary(BackedUp.impatient(one.repository)),
+              line -> {
+                if (line.startsWith(step)) {
+                  assertThat(pipe.renameTo(file)).isTrue();
+                }
+              });
+
+      assertThatThrownBy(() -> verifier.verify(() -> {}))
+          .hasMessage(subject + " was canceled, because it made no progress for 5.0 s");
+
+      Files.move(kept, file.toPath(), StandardCopyOption.ATOMIC_MOVE);
+      assertThat(one.repository.stanza().lastVerification()).isEmpty();
+    }
+  }
+
+  @Test
+  void aCommandThatIsSlowWithOneLargeFileIsNotCanceled() throws Exception {
+    String slow = "for i in 1 2 3 4 5 6 7 8; do head -c %d /dev/zero >/dev/null; sleep 1; done";
+    IntFunction<PgBackRest> copying =
+        bytes ->
+            new PgBackRest(
+                List.of("sh", "-c", slow.formatted(bytes)),
+                Map.of(),
+                List.of(),
+                new StallWatch.Limits(Duration.ofSeconds(3), 0));
+
+    copying.apply(2 << 20).copy(List.of("backup"), percent -> {}, () -> {});
+    assertThatThrownBy(() -> copying.apply(100).copy(List.of("backup"), percent -> {}, () -> {}))
+        .hasMessageContaining("made no progress");
   }
 
   @Test
@@ -178,6 +213,29 @@ class BackupFaultsIT {
 
       assertThat(archive.resolve("00000004.history")).isEmptyFile();
       assertThat(real).isNotEmptyFile();
+    }
+  }
+
+  /** A crash can leave such a file, which stops the asynchronous uploads of pgBackRest 2.59.0. */
+  @Test
+  void anEmptyBackupHistoryFileDoesNotStopParallelArchiving() throws Exception {
+    String lines = BackedUp.repositoryAnd(folder, "backup.options.archive-async = y");
+    try (BackedUp one = new BackedUp("one", folder, lines).asFirstPrimary()) {
+      one.archiveNow();
+      String name = "000000010000000000000001.00000028.backup";
+      Path wal = one.member.settings.dataDirectory().resolve("pg_wal");
+      Files.createFile(wal.resolve(name));
+      Path marker = Files.createFile(wal.resolve("archive_status/" + name + ".ready"));
+
+      one.archiveNow();
+      new Await().until(Duration.ofMinutes(2), () -> !Files.exists(marker));
+      one.archiveNow();
+
+      assertThat(
+              one.member.superuserText(
+                  "select last_failed_wal is distinct from '%s' from pg_stat_archiver"
+                      .formatted(name)))
+          .isEqualTo("t");
     }
   }
 
