@@ -10,6 +10,7 @@ import dev.regent.node.addon.backup.catalog.BackupException;
 import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
+import dev.regent.node.addon.backup.repository.BackupSettingsBuilder;
 import dev.regent.node.addon.backup.repository.LiveCluster;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
@@ -94,24 +95,14 @@ public final class BackedUp implements AutoCloseable {
 
   /** Opens a repository whose commands are canceled after five seconds without progress. */
   public static Repository impatient(Repository repository) throws Exception {
-    BackupSettings usual = repository.settings();
+    BackupSettings.Schedule everySecond =
+        new BackupSettings.Schedule(
+            LocalTime.MIDNIGHT,
+            Optional.of(Duration.ofSeconds(1)),
+            Duration.ofDays(7),
+            Optional.empty());
     return Repository.of(
-        new BackupSettings(
-            usual.node(),
-            usual.repository(),
-            false,
-            usual.stanza(),
-            usual.retentionDays(),
-            new BackupSettings.Schedule(
-                LocalTime.MIDNIGHT,
-                Optional.of(Duration.ofSeconds(1)),
-                Duration.ofDays(7),
-                Optional.empty()),
-            usual.program(),
-            usual.port(),
-            usual.options(),
-            usual.isSecond(),
-            Optional.empty()));
+        BackupSettingsBuilder.from(repository.settings()).schedule(everySecond).build());
   }
 
   /** Creates the database and the stanza. */

@@ -15,14 +15,12 @@ import java.util.stream.Stream;
 
 /** Reports an edit of pgBackRest's generated configuration, and keeps it once it is replaced. */
 record EditedConfiguration(Path folder) implements Check {
-  private static final String SETTING = "regent.backup.options";
-
   @Override
   public List<Finding> findings() throws IOException {
     List<Finding> findings = new ArrayList<>();
     for (GeneratedFile file : files()) {
       if (file.isEdited()) {
-        findings.add(KeptFiles.edited(file.path(), SETTING));
+        findings.add(KeptFiles.edited(file.path(), setting(file)));
       }
     }
     return findings;
@@ -36,12 +34,17 @@ record EditedConfiguration(Path folder) implements Check {
     for (GeneratedFile file : files()) {
       List<Path> copies = file.copies();
       for (Path copy : copies) {
-        kept.copyEdited(file.path(), Files.readAllBytes(copy), SETTING);
+        kept.copyEdited(file.path(), Files.readAllBytes(copy), setting(file));
       }
       for (Path copy : copies.reversed()) { // A gap in the numbers would hide the later ones.
         Durable.delete(copy);
       }
     }
+  }
+
+  private static String setting(GeneratedFile file) {
+    boolean isSecond = file.path().toFile().getName().startsWith(BackupSettings.SECOND);
+    return isSecond ? "regent.backup.second.options" : "regent.backup.options";
   }
 
   private List<GeneratedFile> files() {

@@ -122,7 +122,7 @@ final class RelayPosition {
     } else if (place == Place.NOWHERE) {
       if (segment.number() != lostUntil) {
         LOG.info(
-            "the second repository lacks WAL from segment {} on, which is neither in pg_wal nor in the first repository",
+            "the second repository lacks WAL from segment {} on, which is not in pg_wal, and is missing or damaged in the first repository",
             segment.name());
       }
       lostUntil = segment.number() + 1;

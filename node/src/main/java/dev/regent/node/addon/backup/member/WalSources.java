@@ -2,6 +2,7 @@ package dev.regent.node.addon.backup.member;
 
 import dev.regent.node.addon.backup.catalog.ArchivedSystem;
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.BackupException.Kind;
 import dev.regent.node.addon.backup.catalog.TimelineHistory;
 import dev.regent.node.addon.backup.catalog.WalFiles;
 import dev.regent.node.addon.backup.repository.Repository;
@@ -15,7 +16,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -28,6 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class WalSources {
   private static final Logger LOG = LoggerFactory.getLogger(WalSources.class);
+  private static final int MAX_DOWNLOADS = 2;
 
   private final Path wal;
   private final ArchivedSystem system;
@@ -35,6 +39,9 @@ final class WalSources {
   private final int segmentSize;
   private final Supplier<Optional<Repository>> first;
   private final Backoff firstFailures = new Backoff(Duration.ofSeconds(10), Duration.ofMinutes(10));
+
+  /** How often the download of each segment has failed. */
+  private final Map<Long, Integer> failedDownloads = new HashMap<>();
 
   private WalFiles inFirst = new WalFiles();
 
@@ -93,7 +100,9 @@ final class WalSources {
         return Place.UNKNOWN;
       }
     }
+    // A segment that fails again after a new listing is damaged, and must not hold back the others.
     return inFirst.has(segment.timeline(), segment.number())
+            && failedDownloads.getOrDefault(segment.number(), 0) < MAX_DOWNLOADS
         ? Place.FIRST_REPOSITORY
         : Place.NOWHERE;
   }
@@ -119,6 +128,9 @@ final class WalSources {
       firstFailures.reset();
       return Optional.of(copy);
     } catch (BackupException e) {
+      if (!Kind.ENVIRONMENT.matches(e) && !Kind.STALLED.matches(e)) {
+        failedDownloads.merge(segment.number(), 1, Integer::sum);
+      }
       fail(e);
       return Optional.empty();
     }

@@ -80,7 +80,9 @@ public final class BackupSection {
             false,
             Optional.empty());
     BackupSettings settings =
-        first.withSecond(new BackupSection(section.section(SECOND)).second(first));
+        BackupSettingsBuilder.from(first)
+            .second(new BackupSection(section.section(SECOND)).second(first))
+            .build();
     checkArbiter(settings);
     if (settings.port() == 0 && settings.all().stream().anyMatch(BackupSettings::isOnArbiter)) {
       section.reportError("port", "a repository on an arbiter requires a fixed port");
@@ -102,18 +104,13 @@ public final class BackupSection {
       }
     }
     BackupSettings second =
-        new BackupSettings(
-            first.node(),
-            Locations.read(section),
-            first.isReadOnly(),
-            first.stanza(),
-            retentionDays(),
-            schedule(),
-            first.program(),
-            first.port(),
-            options,
-            true,
-            Optional.empty());
+        BackupSettingsBuilder.from(first)
+            .repository(Locations.read(section))
+            .retentionDays(retentionDays())
+            .schedule(schedule())
+            .options(options)
+            .isSecond(true)
+            .build();
     section.rejectUnknownKeys();
     if (second.repository().isEmpty()) {
       return Optional.empty();

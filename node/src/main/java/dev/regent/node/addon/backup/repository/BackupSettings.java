@@ -4,6 +4,7 @@ import dev.regent.node.disk.Folders;
 import dev.regent.node.settings.NodeSettings;
 import dev.regent.node.settings.syntax.Quoted;
 import dev.regent.protocol.values.MemberId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
  * @param second the settings of the second repository; empty if there is none, or if this is that
  *     repository
  */
+@RecordBuilder
 public record BackupSettings(
     NodeSettings node,
     Optional<Location> repository,
@@ -67,21 +69,6 @@ public record BackupSettings(
 
   public BackupSettings {
     options = Map.copyOf(options);
-  }
-
-  BackupSettings withSecond(Optional<BackupSettings> other) {
-    return new BackupSettings(
-        node,
-        repository,
-        isReadOnly,
-        stanza,
-        retentionDays,
-        schedule,
-        program,
-        port,
-        options,
-        isSecond,
-        other);
   }
 
   /** Returns these settings, and those of the second repository if there is one. */

@@ -13,13 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EditedConfigurationTest {
   @ParameterizedTest
-  @ValueSource(strings = {"pgbackrest.conf", "command.conf", "server.conf"})
-  void anEditIsReportedAndEntersTheHistoryWhenItIsReplaced(String name, @TempDir Path folder)
-      throws IOException {
+  @CsvSource({
+    "pgbackrest.conf, backup.options",
+    "command.conf, backup.options",
+    "server.conf, backup.options",
+    "second-pgbackrest.conf, backup.second.options"
+  })
+  void anEditIsReportedAndEntersTheHistoryWhenItIsReplaced(
+      String name, String setting, @TempDir Path folder) throws IOException {
     Path file = folder.resolve(name);
     EditedConfiguration check = new EditedConfiguration(folder);
     KeptFiles kept = new KeptFiles(folder.resolve("data"));
@@ -29,7 +34,7 @@ class EditedConfigurationTest {
     assertThat(check.findings()).isEmpty();
 
     Files.writeString(file, "process-max=8\n", StandardOpenOption.APPEND);
-    assertThat(check.findings().getFirst().remedy()).contains("regent.backup.options");
+    assertThat(check.findings().getFirst().remedy()).contains("regent." + setting);
 
     assertThat(new GeneratedFile(file).replace("[global]\n")).isPresent();
     check.moveReplacedTo(kept);

@@ -19,6 +19,7 @@ import dev.regent.protocol.values.MemberId;
 import dev.regent.testing.Area;
 import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,14 +128,7 @@ class WalRelayIT {
       Relayed second = new Relayed(one);
       second.backUp();
       one.commit("insert into sale values (1)");
-      String lost = recycleCurrentSegment(one);
-      try (Stream<Path> files = Files.walk(folder.resolve("repository/archive"))) {
-        Files.delete(
-            files
-                .filter(it -> it.toFile().getName().startsWith(lost + "-"))
-                .findFirst()
-                .orElseThrow());
-      }
+      Files.delete(archived("repository", recycleCurrentSegment(one)).orElseThrow());
       second.catchUp();
       assertThat(second.read().findings())
           .extracting(Finding::problem)
@@ -146,6 +140,19 @@ class WalRelayIT {
       assertThat(second.read().findings()).isEmpty();
       assertThat(second.repository.catalog().ranges()).hasSize(2);
       assertThat(second.rows(next.stop())).containsExactly("1");
+    }
+  }
+
+  @Test
+  void aDamagedSegmentInTheFirstRepositoryDoesNotHoldBackTheLaterOnes() throws Exception {
+    try (BackedUp one = start()) {
+      Relayed second = new Relayed(one);
+      second.backUp();
+      Path damaged = archived("repository", recycleCurrentSegment(one)).orElseThrow();
+      Files.writeString(damaged, "damaged");
+      String later = recycleCurrentSegment(one);
+
+      second.runUntil(() -> archived("second", later).isPresent());
     }
   }
 
@@ -199,6 +206,12 @@ management.host = 127.0.0.3
       second.catchUp();
 
       assertThat(second.rows(time)).containsExactly("1");
+    }
+  }
+
+  private Optional<Path> archived(String repository, String segment) throws IOException {
+    try (Stream<Path> files = Files.walk(folder.resolve(repository).resolve("archive"))) {
+      return files.filter(it -> it.toFile().getName().startsWith(segment + "-")).findFirst();
     }
   }
 
