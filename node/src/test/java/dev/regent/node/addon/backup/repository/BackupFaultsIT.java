@@ -118,11 +118,11 @@ class BackupFaultsIT {
 
   @Test
   void aCommandThatIsSlowWithOneLargeFileIsNotCanceled() throws Exception {
-    String slow = "for i in 1 2 3 4 5 6 7 8; do head -c %d /dev/zero >/dev/null; sleep 1; done";
+    String slow = "for i in 1 2 3 4 5 6 7 8; do head -c $0 /dev/zero >/dev/null; sleep 1; done";
     IntFunction<PgBackRest> copying =
         bytes ->
             new PgBackRest(
-                List.of("sh", "-c", slow.formatted(bytes)),
+                List.of("sh", "-c", slow, Integer.toString(bytes)),
                 Map.of(),
                 List.of(),
                 new StallWatch.Limits(Duration.ofSeconds(3), 0));
