@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -152,16 +153,22 @@ public final class Catalog {
         && windows.getLast().reach().equals(periods.getLast().end());
   }
 
+  /** Plans a restore to a time without reporting progress or warnings. */
+  public RestorePlan plan(Instant time) throws IOException, InterruptedException {
+    return plan(time, line -> {}, line -> {});
+  }
+
   /**
-   * Plans a restore from the newest backup that can reach the given time.
+   * Plans a restore from the newest backup that can reach the given time. Reads all later WAL.
    *
    * @throws BackupException if the time cannot be restored
    */
-  public RestorePlan plan(Instant time) throws IOException, InterruptedException {
+  public RestorePlan plan(Instant time, Consumer<String> progress, Consumer<String> warnings)
+      throws IOException, InterruptedException {
     for (int i = windows.size() - 1; i >= 0; i--) {
       if (windows.get(i).contains(time)) {
-        return new TimeTarget(archive, time, Instant.now())
-            .plan(windows.get(i), windows.subList(i, windows.size()));
+        return new TimeTarget(archive, time, windows.get(i), windows.subList(i + 1, windows.size()))
+            .plan(progress, warnings);
       }
     }
     throw new BackupException(
@@ -186,7 +193,7 @@ public final class Catalog {
       return last.plan(archive, last.reach(), Optional.of(end));
     }
     Instant time = Collections.max(List.of(last.from(), last.until()));
-    return new TimeTarget(archive, time, Instant.now()).plan(last, List.of());
+    return new TimeTarget(archive, time, last, List.of()).plan(line -> {}, line -> {});
   }
 
   /**

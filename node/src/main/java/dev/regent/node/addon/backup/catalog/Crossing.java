@@ -24,9 +24,6 @@ final class Crossing {
   private final Instant target;
   private final Predicate<Instant> isInFuture;
 
-  private @Nullable Stamp firstEnd;
-  private @Nullable Stamp lastEnd;
-
   /** The first transaction end after the target, other than one with a time in the future. */
   private @Nullable Stamp after;
 
@@ -47,7 +44,7 @@ final class Crossing {
     this.isInFuture = isInFuture;
   }
 
-  static boolean isSetBack(Stamp earlier, Stamp later) {
+  private static boolean isSetBack(Stamp earlier, Stamp later) {
     return later.time().isBefore(earlier.time().minus(DISORDER));
   }
 
@@ -57,8 +54,6 @@ final class Crossing {
     if (!stamp.endsTransaction()) {
       return;
     }
-    firstEnd = firstEnd == null ? stamp : firstEnd;
-    lastEnd = stamp;
     boolean isUpToTarget = !stamp.time().isAfter(target);
     lastUpToTarget = isUpToTarget ? stamp : lastUpToTarget;
     if (after != null) {
@@ -80,8 +75,7 @@ final class Crossing {
 
   /** Returns a few timestamps that have the same effect on another instance as all of them. */
   List<Stamp> significant() {
-    return Stream.of(
-            firstEnd, before, future, after, lastUpToTarget, earliest, earliestLater, lastEnd)
+    return Stream.of(before, future, after, lastUpToTarget, earliest, earliestLater)
         .filter(Objects::nonNull)
         .distinct()
         .sorted(Comparator.comparing(Stamp::position))

@@ -60,7 +60,8 @@ public final class CurrentHistory {
   /** Returns the parts of the ranges that have the commits between two times, oldest first. */
   public List<WalRange> between(Instant from, Optional<Instant> until)
       throws IOException, InterruptedException {
-    Lsn start = startOf(from);
+    // A search from before the oldest backup must read everything, whatever the clock did.
+    Lsn start = from.isBefore(start()) ? Lsn.ZERO : startOf(from);
     Lsn end = until.isPresent() ? endOf(until.get()) : ranges.getLast().until();
     return ranges.stream()
         .map(it -> it.startingAt(start).endingAt(end))
@@ -91,7 +92,7 @@ public final class CurrentHistory {
   /** Returns the position after the last transaction end that precedes a time. */
   private Lsn startOf(Instant time) throws IOException, InterruptedException {
     for (WalRange range : ranges) {
-      Crossing crossing = new TargetSearch(archive, range, time, any -> false).run();
+      Crossing crossing = new TargetSearch(archive, time, now).nearby(range);
       if (crossing.firstExcluded().isPresent() || range.equals(ranges.getLast())) {
         return crossing.lastIncluded().map(CurrentHistory::after).orElse(range.from());
       }
@@ -102,7 +103,7 @@ public final class CurrentHistory {
   /** Returns a position that follows every transaction end with a time up to the given one. */
   private Lsn endOf(Instant time) throws IOException, InterruptedException {
     for (WalRange range : ranges.reversed()) {
-      Crossing crossing = new TimeTarget(archive, time, now).search(range);
+      Crossing crossing = new TargetSearch(archive, time, now).nearby(range);
       if (crossing.lastUpToTarget().isPresent() || range.equals(ranges.getFirst())) {
         return Lsn.max(
             crossing.firstExcluded().map(Stamp::position).orElse(range.until()),

@@ -1,94 +1,149 @@
 package dev.regent.node.addon.backup.catalog;
 
 import dev.regent.node.addon.backup.catalog.SystemWal.Period;
+import dev.regent.node.disk.Bytes;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * Converts the time of a restore to a position. It fails instead of omitting a commit that may be
- * from before that time, which is possible if the primary's clock was wrong.
- *
- * @param now the time on this member's clock
+ * Converts the time of one restore to a position. It reads all later WAL, and fails instead of
+ * omitting a commit that may be from before that time, which is possible if a clock was wrong.
  */
-record TimeTarget(WalArchive archive, Instant time, Instant now) {
+final class TimeTarget {
+  private final TargetSearch search;
+  private final Crossing crossing;
+  private final Window window;
+  private final List<Window> later;
+  private long readBytes;
 
   /**
-   * Plans the restore from a window that contains the time.
+   * Prepares a restore from a window that contains the time.
    *
    * @param later the windows that follow it in the catalog
    */
-  RestorePlan plan(Window window, List<Window> later) throws IOException, InterruptedException {
-    Crossing crossing = search(window.wal());
-    Optional<Stamp> excluded = crossing.firstExcluded();
-    Lsn before = excluded.map(Stamp::position).orElse(window.reach());
-    Optional<String> doubt = crossing.doubt();
-    if (doubt.isEmpty() && excluded.isEmpty() && isInFuture(window.until())) {
-      doubt =
-          Optional.of(
-              "the archive ends with the time %s, which is in the future"
-                  .formatted(Formats.time(window.until())));
-    }
-    if (doubt.isEmpty()) {
-      doubt = doubtInLaterWal(window, later);
-    }
-    if (doubt.isPresent()) {
-      throw new BackupException(
-          ("%s cannot be restored, because a clock was wrong: %s. Restore to a position instead:"
-                  + " --lsn %s stops where the WAL first passes the target time%s. regent backup find"
-                  + " shows other positions, and --latest restores all commits")
-              .formatted(Formats.time(time), doubt.get(), before, otherChoice(crossing, before)));
-    }
-    return window.plan(archive, before, Optional.of(time));
+  TimeTarget(WalArchive archive, Instant time, Window window, List<Window> later) {
+    this.search = new TargetSearch(archive, time, Instant.now());
+    this.crossing = search.newCrossing();
+    this.window = window;
+    this.later = later;
   }
 
-  private static String otherChoice(Crossing crossing, Lsn first) {
-    return crossing
-        .lastUpToTarget()
-        .map(Stamp::position)
-        .filter(last -> last.isAfter(first))
-        .map(last -> new Lsn(last.value() + 1))
-        .map(", and --lsn %s includes the last commit with a time up to the target"::formatted)
-        .orElse("");
+  /** Plans the restore. {@code progress} receives a sentence after each segment. */
+  RestorePlan plan(Consumer<String> progress, Consumer<String> warnings)
+      throws IOException, InterruptedException {
+    WalRange own = window.wal().startingAt(search.bisect(window.wal()).from());
+    List<WalRange> others = laterRanges();
+    long segments = own.segments() + others.stream().mapToLong(WalRange::segments).sum();
+    Runnable report = () -> progress.accept(nextReport(segments));
+    Crossing elsewhere = search.newCrossing();
+    boolean hasReadOwn = false;
+    try {
+      search.read(own, crossing, report);
+      hasReadOwn = true;
+      for (WalRange range : others) {
+        search.read(range, elsewhere, report);
+      }
+    } catch (BackupException e) {
+      // Damage after the target must not prevent the restore, as a gap does not either.
+      if (!hasReadOwn && crossing.firstExcluded().isEmpty()) {
+        throw e;
+      }
+      warnings.accept(
+          "Warning: the later WAL was not fully checked for a wrong clock, because %s."
+              .formatted(e.getMessage()));
+    }
+    Optional<String> doubt = doubt(elsewhere);
+    if (doubt.isPresent()) {
+      throw new BackupException(
+          "%s cannot be restored, because a clock was wrong: %s. %s"
+              .formatted(Formats.time(search.target()), doubt.get(), choices()));
+    }
+    return window.plan(search.archive(), position(), Optional.of(search.target()));
+  }
+
+  private Lsn position() {
+    return crossing.firstExcluded().map(Stamp::position).orElse(window.reach());
   }
 
   /**
-   * Searches the WAL after the next promotions and gaps, because the window may seem to contain the
+   * Returns the WAL after the next promotions and gaps, because the window may seem to contain the
    * time only through a clock that was ahead at its end.
    */
-  private Optional<String> doubtInLaterWal(Window own, List<Window> later)
-      throws IOException, InterruptedException {
-    Window searched = own;
-    long segments = 0;
-    for (Window window : later) {
-      Period period = window.period();
-      Lsn from = period.equals(searched.period()) ? searched.reach() : period.firstPosition();
-      WalRange range = window.wal().startingAt(from);
-      if (!range.isEmpty() && segments < TargetSearch.FOLLOWING) {
-        Optional<Stamp> earlier = search(range).lastUpToTarget();
-        if (earlier.isPresent()) {
-          return Optional.of(
-              "later WAL on timeline %d has a commit with the time %s at %s"
-                  .formatted(
-                      period.timeline(),
-                      Formats.time(earlier.get().time()),
-                      earlier.get().position()));
-        }
-        searched = window;
-        segments += range.segments();
+  private List<WalRange> laterRanges() {
+    List<WalRange> ranges = new ArrayList<>();
+    Window previous = window;
+    for (Window next : later) {
+      Period period = next.period();
+      Lsn from = period.equals(previous.period()) ? previous.reach() : period.firstPosition();
+      WalRange range = next.wal().startingAt(from);
+      if (!range.isEmpty()) {
+        ranges.add(range);
+        previous = next;
       }
     }
-    return Optional.empty();
+    return ranges;
   }
 
-  Crossing search(WalRange range) throws IOException, InterruptedException {
-    return new TargetSearch(archive, range, time, this::isInFuture).run();
+  private String nextReport(long segments) {
+    int size = window.wal().segmentSize();
+    readBytes += size;
+    boolean canSkip = crossing.doubt().isEmpty() && crossing.firstExcluded().isPresent();
+    return "Checked %s of %s of WAL for commits up to the target time.%s"
+        .formatted(
+            Bytes.format(readBytes),
+            Bytes.format(segments * size),
+            canSkip && isOnCurrentHistory(position())
+                ? " If the clock was never wrong, --lsn %s skips this check.".formatted(position())
+                : "");
   }
 
-  /** If the target itself is in the future, this member's clock is behind and proves nothing. */
-  private boolean isInFuture(Instant other) {
-    return Backup.isInFuture(other, now) && !Backup.isInFuture(time, now);
+  private Optional<String> doubt(Crossing elsewhere) {
+    if (crossing.firstExcluded().isEmpty() && search.isInFuture(window.until())) {
+      return Optional.of(
+          "the archive ends with the time %s, which is in the future"
+              .formatted(Formats.time(window.until())));
+    }
+    return crossing
+        .doubt()
+        .or(
+            () ->
+                elsewhere
+                    .lastUpToTarget()
+                    .map(
+                        it ->
+                            "the WAL after a promotion or a gap has a commit with the time %s at %s"
+                                .formatted(Formats.time(it.time()), it.position())));
+  }
+
+  private String choices() {
+    String first =
+        !isOnCurrentHistory(position())
+            ? "Choose another time"
+            : "Restore to a position instead: --lsn %s stops where the WAL first passes the target time"
+                .formatted(position());
+    String second =
+        crossing
+            .lastUpToTarget()
+            .map(last -> new Lsn(last.position().value() + 1))
+            .filter(end -> end.isAfter(position()) && isOnCurrentHistory(end))
+            .map(", and --lsn %s includes the last commit with a time up to the target"::formatted)
+            .orElse("");
+    return first
+        + second
+        + ". regent backup find shows other positions, and --latest restores all commits";
+  }
+
+  /** Whether {@code --lsn} would restore the window's data. Other histories repeat positions. */
+  private boolean isOnCurrentHistory(Lsn position) {
+    Period own = window.period();
+    Period newest = later.isEmpty() ? own : later.getLast().period();
+    return newest.equals(own)
+        || (newest.system().equals(own.system())
+            && newest.path().end(own.timeline()).filter(it -> !position.isAfter(it)).isPresent());
   }
 }

@@ -42,6 +42,10 @@ public record WalRange(
         system, path, from, until.isAfter(position) ? position : until, segmentSize);
   }
 
+  public boolean contains(Lsn position) {
+    return !from.isAfter(position) && until.isAfter(position);
+  }
+
   public boolean isEmpty() {
     return !until.isAfter(from);
   }

@@ -9,6 +9,7 @@ import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.repository.BackupSection;
 import dev.regent.node.addon.backup.repository.BackupSettings;
 import dev.regent.node.addon.backup.repository.LiveCluster;
+import dev.regent.node.addon.backup.repository.Progress;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.RepositoryWriter;
 import dev.regent.node.addresses.AddressFile;
@@ -161,7 +162,7 @@ abstract class RepositoryCommand extends ResultCommand {
           "%s is in the future: the time is now %s"
               .formatted(Formats.time(time.get()), Formats.time(now)));
     }
-    return catalog.plan(time.get());
+    return catalog.plan(time.get(), new Progress(this::progress)::report, this::progress);
   }
 
   /** Reads the catalog after the primary has archived its newest WAL, if it can. */

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +37,8 @@ class CatalogTest {
   private final Map<List<Object>, Timeline> timelines = new HashMap<>();
   private final List<Backup> backups = new ArrayList<>();
   private int archiveId = 1;
-  private int reads;
+  private final AtomicInteger reads = new AtomicInteger();
+  private long damaged = -1;
   private Optional<Instant> tablespaceCreated = Optional.empty();
 
   @Test
@@ -175,14 +177,68 @@ class CatalogTest {
   }
 
   @Test
-  void aPlanReadsFewSegmentsOfALargeArchive() throws Exception {
+  void aPlanReadsFewSegmentsBeforeItsTimeAndASearchFewAtAll() throws Exception {
     Timeline only = new Timeline(OLD, 2, 0).backup(110, 10).archive(0, 10_000);
     for (long segment = 2; segment <= 10_000; segment++) {
       only.commit(segment * SIZE, 10 + segment);
     }
 
-    assertThat(plan(3010).segments()).isEqualTo(3000);
-    assertThat(reads).isLessThan(70);
+    assertThat(plan(9010).segments()).isEqualTo(9000);
+    assertThat(reads.getAndSet(0)).isLessThan(1040);
+    assertThat(
+            catalog()
+                .currentHistory()
+                .between(Instant.ofEpochSecond(3010), Optional.of(Instant.ofEpochSecond(3020))))
+        .map(it -> List.of(it.from(), it.until()))
+        .containsExactly(List.of(new Lsn(300_001), new Lsn(301_100)));
+    assertThat(reads.get()).isLessThan(70);
+  }
+
+  @Test
+  void oneCommitWithAnEarlierTimeIsFoundAnywhereInTheLaterWal() throws Exception {
+    Timeline first = new Timeline(OLD, 2, 0).backup(110, 10).archive(0, 999);
+    for (long segment = 2; segment < 1000; segment++) {
+      first.commit(segment * SIZE, 10 + segment);
+    }
+    Timeline second = first.promote(3, 100_010, 2000).archive(1000, 1999);
+    for (long segment = 1001; segment < 2000; segment++) {
+      second.commit(segment * SIZE, 1000 + segment);
+    }
+    List<String> progress = new ArrayList<>();
+    catalog().plan(Instant.ofEpochSecond(100), progress::add, progress::add);
+    assertThat(progress.getLast()).contains("--lsn %s skips this check".formatted(new Lsn(9100)));
+
+    second.commit(177_750, 90);
+    assertThatThrownBy(() -> plan(100)).hasMessageContaining("at " + new Lsn(177_750));
+    first.commit(77_750, 90);
+    assertThatThrownBy(() -> plan(100)).hasMessageContaining("--lsn " + new Lsn(77_751));
+  }
+
+  @Test
+  void aDamagedSegmentAfterTheTargetOnlyCausesAWarning() throws Exception {
+    Timeline only = new Timeline(OLD, 2, 0).backup(110, 10).archive(0, 100);
+    for (long segment = 2; segment <= 100; segment++) {
+      only.commit(segment * SIZE, 10 + segment);
+    }
+    damaged = 60;
+    List<String> warnings = new ArrayList<>();
+
+    assertThat(catalog().plan(Instant.ofEpochSecond(30), line -> {}, warnings::add).lastRecord())
+        .contains(new Lsn(2000));
+    assertThat(warnings).singleElement().asString().contains("it is damaged");
+    assertThatThrownBy(() -> plan(72)).hasMessageContaining("it is damaged");
+  }
+
+  @Test
+  void noPositionIsOfferedForDataThatPositionsCannotRestore() throws Exception {
+    Timeline old = new Timeline(OLD, 2, 0).backup(110, 10).commit(150, 40).commit(160, 20);
+    old.commit(170, 50).archive(0, 1);
+    archiveId = 2;
+    new Timeline(NEW, 3, 60).backup(110, 70).commit(150, 80).archive(0, 1);
+
+    assertThatThrownBy(() -> plan(30))
+        .hasMessageContaining("a clock was wrong")
+        .hasMessageNotContaining("--lsn");
   }
 
   @Test
@@ -463,8 +519,12 @@ class CatalogTest {
 
     @Override
     public SegmentSummary read(
-        ArchivedSystem system, WalSegment segment, Lsn before, Consumer<Stamp> stamps) {
-      reads++;
+        ArchivedSystem system, WalSegment segment, Lsn before, Consumer<Stamp> stamps)
+        throws BackupException {
+      reads.incrementAndGet();
+      if (segment.number() == damaged) {
+        throw new BackupException("it is damaged");
+      }
       assertThat(
               Objects.requireNonNull(files.get(system)).has(segment.timeline(), segment.number()))
           .as("%s is archived", segment)

@@ -61,13 +61,10 @@ class SegmentReaderTest {
             Lsn.ZERO,
             new Lsn(2 * SIZE),
             SIZE);
-    assertThat(new TargetSearch(archive, range, TIME, any -> false).run().lastIncluded())
+    assertThat(new TargetSearch(archive, TIME, TIME).nearby(range).lastIncluded())
         .map(Stamp::position)
         .contains(new Lsn(SIZE - bytesInFirst));
-    assertThat(
-            new TargetSearch(archive, range, TIME.minusMillis(1), any -> false)
-                .run()
-                .firstExcluded())
+    assertThat(new TargetSearch(archive, TIME.minusMillis(1), TIME).nearby(range).firstExcluded())
         .map(Stamp::position)
         .contains(new Lsn(SIZE - bytesInFirst));
   }
