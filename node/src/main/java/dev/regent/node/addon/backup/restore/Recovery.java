@@ -147,7 +147,8 @@ final class Recovery {
    * Returns a {@code restore_command} that fetches WAL segments but no history files. PostgreSQL
    * would otherwise ask the archive for the history file of every skipped timeline number. The
    * command aborts the recovery on any error other than a missing file. Otherwise PostgreSQL would
-   * treat the segment as missing and continue with the segment of an older timeline.
+   * treat the segment as missing and continue with the segment of an older timeline. A segment
+   * after the target may fail, because PostgreSQL only reads ahead in it.
    */
   private String restoreCommand(PgBackRest pgBackRest) {
     String fetch =
@@ -157,9 +158,13 @@ final class Recovery {
                 "--no-archive-async",
                 "--log-level-file=off",
                 "archive-get"));
+    long last = plan.backup().startLsn().value() / plan.segmentSize() + plan.segments() - 1;
+    String withoutTimeline = new WalSegment(1, last, plan.segmentSize()).name().substring(8);
     return "case %f in *.history) exit 1;; esac; "
         + fetch.replace("%", "%%")
-        + " %f \"%p\" || { test $? = 1 && exit 1; exit 255; }";
+        + " %f \"%p\" || { test $? = 1 && exit 1; name=%f;"
+        + " test $((0x${name#????????} > 0x%s)) = 1 && exit 1; exit 255; }"
+            .formatted(withoutTimeline);
   }
 
   private void read(String line, LongConsumer replayedSegments) {
