@@ -6,6 +6,7 @@ import dev.regent.node.addon.backup.catalog.Formats;
 import dev.regent.node.addon.backup.catalog.WalRange;
 import dev.regent.node.addon.backup.find.Event;
 import dev.regent.node.addon.backup.find.EventFilter;
+import dev.regent.node.addon.backup.find.Findings;
 import dev.regent.node.addon.backup.find.WalSearch;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.cli.command.ExitStatus;
@@ -97,7 +98,7 @@ final class FindCommand extends RepositoryCommand {
     Repository repository = repository();
     CurrentHistory history = newestCatalog(repository).currentHistory();
     List<WalRange> ranges = history.between(start, end);
-    WalSearch.Result result =
+    Findings.Result result =
         new WalSearch(repository, history, this::progress)
             .run(
                 ranges,
@@ -120,7 +121,7 @@ final class FindCommand extends RepositoryCommand {
   }
 
   private static List<String> warnings(
-      Instant start, CurrentHistory history, List<WalRange> ranges, WalSearch.Result result) {
+      Instant start, CurrentHistory history, List<WalRange> ranges, Findings.Result result) {
     List<String> warnings = new ArrayList<>();
     if (start.isBefore(history.start())) {
       warnings.add(
@@ -136,14 +137,11 @@ final class FindCommand extends RepositoryCommand {
       warnings.add(
           "the newest WAL was not searched, because a gap in the archive keeps it from being restored");
     }
-    if (!result.isExact()) {
-      warnings.add(
-          "some rows were not counted, because too many transactions or subtransactions were open");
-    }
+    warnings.addAll(result.warnings());
     return warnings;
   }
 
-  private void printTable(WalSearch.Result result, String period) {
+  private void printTable(Findings.Result result, String period) {
     if (result.events().isEmpty()) {
       say(
           "The WAL %s has no matching event. Search further back with --since%s."

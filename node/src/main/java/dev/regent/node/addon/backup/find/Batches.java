@@ -1,36 +1,26 @@
 package dev.regent.node.addon.backup.find;
 
 import dev.regent.node.addon.backup.catalog.BackupException;
+import dev.regent.node.addon.backup.catalog.Downloads;
 import dev.regent.node.addon.backup.catalog.WalRange;
 import dev.regent.node.addon.backup.repository.Repository;
 import dev.regent.node.addon.backup.repository.Scratch;
 import dev.regent.node.disk.Bytes;
 import dev.regent.node.postgres.wal.WalPage;
 import dev.regent.node.postgres.wal.WalSegment;
-import dev.regent.node.runtime.Deadline;
-import dev.regent.node.runtime.Failures;
-import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Queue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Downloads a range of WAL into a scratch directory, one batch ahead of its reader. All files get
  * the name of the last timeline, because {@code pg_waldump} cannot follow a timeline switch.
  */
-final class Batches implements AutoCloseable {
+final class Batches implements RawRecord.Source, AutoCloseable {
   private static final long BATCH_BYTES = 128L << 20;
-  private static final int DOWNLOADS = 4;
 
   /** The disk space in bytes that a search must leave free for the member's own server. */
   private static final long RESERVE = 256L << 20;
@@ -42,14 +32,11 @@ final class Batches implements AutoCloseable {
   private final WalRange range;
   private final long batchSize;
   private final Scratch scratch;
-  private final ExecutorService downloads =
-      Threads.boundedPool("fetching WAL", DOWNLOADS, Duration.ofSeconds(10));
-  private final Queue<Future<Path>> pending = new ArrayDeque<>();
+  private final Downloads<Path> downloads;
 
   // These are segment numbers.
   private long oldest;
   private long available;
-  private long requested;
 
   Batches(Repository repository, WalRange range) throws IOException {
     this.repository = repository;
@@ -57,7 +44,6 @@ final class Batches implements AutoCloseable {
     batchSize = Math.max(1, BATCH_BYTES / range.segmentSize());
     oldest = range.first();
     available = oldest - 1;
-    requested = available;
     Path folder = repository.settings().folder();
     Scratch.deleteAbandoned(folder);
     long needed = Math.min(range.segments(), 2 * batchSize + 1) * range.segmentSize() + RESERVE;
@@ -67,6 +53,7 @@ final class Batches implements AutoCloseable {
               .formatted(Bytes.format(needed), folder));
     }
     scratch = new Scratch(folder);
+    downloads = new Downloads<>(range, this::fetch);
   }
 
   Path folder() {
@@ -85,21 +72,19 @@ final class Batches implements AutoCloseable {
     for (; oldest < available; oldest++) {
       Files.delete(file(oldest));
     }
-    while (requested < Math.min(available + 2 * batchSize, range.last())) {
-      long number = ++requested;
-      pending.add(downloads.submit(() -> fetch(number)));
-    }
-    for (long end = Math.min(available + batchSize, range.last()); available < end; available++) {
-      try {
-        var unused = pending.remove().get();
-      } catch (ExecutionException e) {
-        throw new BackupException(
-            "the WAL segment %s cannot be read: %s"
-                .formatted(range.segment(available + 1).name(), Failures.describeRootCause(e)),
-            e);
-      }
+    long horizon = Math.min(available + 2 * batchSize, range.last());
+    // A batch that ended in the middle of a long commit would hide it from both batches.
+    for (long end = Math.min(available + batchSize, horizon);
+        available < end || (available < horizon && isWithinOneRecord(available));
+        available++) {
+      var unused = downloads.next(horizon);
     }
     return range.segment(available).end();
+  }
+
+  /** Whether the record at the beginning of a segment may fill it. Page headers take under 1 %. */
+  private boolean isWithinOneRecord(long number) throws IOException {
+    return page(range.segment(number).start().value()).remaining() > range.segmentSize() * 0.99;
   }
 
   private Path fetch(long number) throws IOException, InterruptedException {
@@ -119,8 +104,8 @@ final class Batches implements AutoCloseable {
     return page(segmentStart.value()).remaining() > 0;
   }
 
-  /** Reads a record that {@code pg_waldump} has printed, or the beginning of a long one. */
-  RawRecord read(Lsn position) throws IOException {
+  @Override
+  public RawRecord read(Lsn position) throws IOException {
     WalPage page = page(position.value());
     int pageSize = page.bytes().capacity();
     ByteBuffer rest = page.bytes().position((int) (position.value() % pageSize));
@@ -150,8 +135,7 @@ final class Batches implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (scratch) {
-      downloads.shutdownNow();
-      Deadline.despiteInterrupts(() -> downloads.awaitTermination(1, TimeUnit.MINUTES));
+      downloads.close();
     }
   }
 }

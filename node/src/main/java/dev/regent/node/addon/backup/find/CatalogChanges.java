@@ -38,7 +38,7 @@ final class CatalogChanges {
   }
 
   /** Examines a record that changes a block of this file. */
-  void read(DumpLine line, RelationFile file, Batches files) throws IOException {
+  void read(DumpLine line, RelationFile file, RawRecord.Source files) throws IOException {
     int catalog = names.oidOfFile(file.database(), file.number());
     if (catalog != CatalogRow.DATABASES && !CatalogRow.OF_DATABASE.contains(catalog)) {
       return;

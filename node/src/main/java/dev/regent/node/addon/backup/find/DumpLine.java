@@ -17,7 +17,12 @@ record DumpLine(String text, int transaction, Lsn position, int description) {
   private static final String BLOCK = "blkref #0: rel ";
 
   /** The file of a relation. Its database is 0 for a shared catalog. */
-  record RelationFile(int database, int number) {}
+  record RelationFile(int database, int number) {
+    /** Whether this is certainly a catalog. A rewrite gives a catalog an ordinary file number. */
+    boolean isCatalog() {
+      return database == NameStore.SHARED || CatalogRow.isBuiltIn(number);
+    }
+  }
 
   /** Parses a line that begins with {@link #PREFIX}. */
   static DumpLine parse(String text) {
@@ -34,6 +39,16 @@ record DumpLine(String text, int transaction, Lsn position, int description) {
 
   static int number(String text, int from, int until) {
     return Integer.parseUnsignedInt(text, from, until, 10);
+  }
+
+  /** Returns the number that follows this beginning of the description. */
+  int numberAfter(String beginning) {
+    int from = description + beginning.length();
+    int until = from;
+    while (until < text.length() && Character.isDigit(text.charAt(until))) {
+      until++;
+    }
+    return number(text, from, until);
   }
 
   /** Whether the record belongs to this resource manager, whose name must end with a space. */
@@ -65,7 +80,7 @@ record DumpLine(String text, int transaction, Lsn position, int description) {
   /** Returns the transaction that a commit or an abort ends, which may have been prepared. */
   int endedTransaction() {
     return isEndOfPrepared()
-        ? number(text, text.indexOf(' ', description) + 1, text.indexOf(':', description))
+        ? numberAfter(isCommit() ? "COMMIT_PREPARED " : "ABORT_PREPARED ")
         : transaction;
   }
 
@@ -98,6 +113,11 @@ record DumpLine(String text, int transaction, Lsn position, int description) {
       items.accept(text.substring(from, until));
       from = until + 1;
     }
+  }
+
+  /** Whether a commit was too long to be read up to the last list that a search uses. */
+  boolean lacksItems() {
+    return text.endsWith(" more)") && !text.contains("; inval msgs:");
   }
 
   boolean hasBlock() {

@@ -5,18 +5,21 @@ import dev.regent.node.addon.backup.find.Names.Entry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * Keeps the events that a search will list: the largest deletes and updates, and the newest of each
  * other kind. Each kind has its own limit, so that frequent ones cannot displace a rare one.
  */
-final class Findings {
+public final class Findings {
   static final int MAX_NAMES = 10;
+  private static final int MAX_WARNINGS = 20;
 
   private static final Comparator<Change> LEAST_IMPORTANT_FIRST =
       Comparator.comparing(Change::rows).thenComparing(Change::position);
@@ -25,7 +28,17 @@ final class Findings {
   private final EventFilter filter;
   private final Map<Kind, PriorityQueue<Change>> changes = new EnumMap<>(Kind.class);
   private final List<Event> restorePoints = new ArrayList<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
   private long omitted;
+
+  /**
+   * The result of a search.
+   *
+   * @param events sorted oldest first
+   * @param omitted how many events exceeded the limit
+   * @param warnings why events may be inexact
+   */
+  public record Result(List<Event> events, long omitted, List<String> warnings) {}
 
   Findings(Names names, EventFilter filter) {
     this.names = names;
@@ -81,18 +94,20 @@ final class Findings {
     }
   }
 
-  /** Returns how many events exceeded the limit. */
-  long omitted() {
-    return omitted;
+  void warn(String warning) {
+    if (warnings.size() < MAX_WARNINGS) {
+      warnings.add(warning);
+    }
   }
 
-  /** Returns the events in the order of the WAL. */
-  List<Event> events() {
-    return Stream.concat(
-            changes.values().stream().flatMap(PriorityQueue::stream).flatMap(this::named),
-            restorePoints.stream())
-        .sorted(Comparator.comparing(Event::position))
-        .toList();
+  Result result() {
+    List<Event> events =
+        Stream.concat(
+                changes.values().stream().flatMap(PriorityQueue::stream).flatMap(this::named),
+                restorePoints.stream())
+            .sorted(Comparator.comparing(Event::position))
+            .toList();
+    return new Result(events, omitted, List.copyOf(warnings));
   }
 
   private Stream<Event> named(Change change) {

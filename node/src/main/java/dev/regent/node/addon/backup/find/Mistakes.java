@@ -8,6 +8,7 @@ import dev.regent.node.addon.backup.find.OpenTransactions.Work;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,23 +42,20 @@ final class Mistakes implements WalDump.Visitor {
     this.catalogs = new CatalogChanges(names, range.system().major());
   }
 
-  /** Whether all counts include every row in the WAL that was read. */
-  boolean isExact() {
-    return !open.hasForgotten();
-  }
-
   @Override
-  public void visit(DumpLine line, Batches files) throws IOException {
+  public void visit(DumpLine line, RawRecord.Source files) throws IOException {
     databases.read(line);
     if (line.isOf("Transaction ")) {
       if (line.isCommit()) {
         commit(line);
       } else if (line.isAbort()) {
         var unused = open.end(line);
+      } else if (line.does("ASSIGNMENT ")) {
+        open.assign(line);
       }
     } else if (line.isRestorePoint()) {
       TargetLookup.restorePoint(line, files)
-          .filter(it -> isInRange(line))
+          .filter(it -> range.contains(line.position()))
           .ifPresent(findings::addRestorePoint);
     } else if (line.isOf("Storage ")) {
       // The path of another fork has a suffix, such as _init.
@@ -70,7 +68,7 @@ final class Mistakes implements WalDump.Visitor {
         return;
       }
       catalogs.read(line, file, files);
-      if (line.isOf("Heap ") && !CatalogRow.isBuiltIn(file.number())) {
+      if (line.isOf("Heap ") && !file.isCatalog()) {
         if (line.does("DELETE")) {
           open.of(line.transaction(), file).deleted++;
         } else if (line.does("UPDATE") || line.does("HOT_UPDATE")) {
@@ -80,24 +78,36 @@ final class Mistakes implements WalDump.Visitor {
     }
   }
 
-  private boolean isInRange(DumpLine line) {
-    return !range.from().isAfter(line.position()) && range.until().isAfter(line.position());
-  }
-
   private void commit(DumpLine line) {
     Map<RelationFile, Work> work = open.end(line);
     Optional<DatabaseDrops.Drop> drop = databases.end(line.transaction());
-    if (!isInRange(line)) {
+    if (!range.contains(line.position())) {
       return;
     }
-    drop.filter(it -> findings.wantsDatabase(it.database()))
-        .ifPresent(it -> add(line, Kind.DROP_DATABASE, it.database(), List.of(), 0, it.position()));
+    if (!open.isExact()) {
+      findings.warn("row counts may be wrong, because too many subtransactions were open");
+    }
+    if (line.lacksItems()) {
+      findings.warn(
+          "transaction %s has too many tables or subtransactions: a table that it dropped may be missing, or listed as truncated"
+              .formatted(Integer.toUnsignedString(line.endedTransaction())));
+    }
+    drop.filter(it -> findings.wantsDatabase(it.database())).ifPresent(it -> addDrop(line, it));
     if (!work.isEmpty()) {
       countRows(line, Kind.DELETE, work, it -> it.deleted);
       countRows(line, Kind.UPDATE, work, it -> it.updated);
     }
     if (line.text().indexOf(';', line.description()) >= 0) {
       removedTables(line, work);
+    }
+  }
+
+  private void addDrop(DumpLine commit, DatabaseDrops.Drop drop) {
+    add(commit, Kind.DROP_DATABASE, drop.database(), List.of(), 0, drop.position());
+    if (!drop.isComplete()) {
+      findings.warn(
+          "--lsn %s is too late to restore the dropped database, because DROP DATABASE began before the searched WAL: use --before-xid %s instead"
+              .formatted(drop.position(), Integer.toUnsignedString(commit.transaction())));
     }
   }
 
@@ -159,16 +169,18 @@ final class Mistakes implements WalDump.Visitor {
           }
         });
     Set<RelationFile> emptied = new LinkedHashSet<>();
+    boolean hasUnknownDrops = !unknownDrops.isEmpty();
     line.forEachItem(
         "; rels:",
         path -> {
           RelationFile file = DumpLine.file(path);
-          if (isCreated(work, file) || CatalogRow.isBuiltIn(file.number())) {
+          if (isCreated(work, file) || file.isCatalog()) {
             return;
           }
           Optional<Entry> known = names.get(file.database(), file.number());
-          if (known.isEmpty() && !unknownDrops.isEmpty()) {
+          if (known.isEmpty() && hasUnknownDrops) {
             dropped.addAll(unknownDrops);
+            unknownDrops.clear();
           } else if (known.filter(Entry::isMaterializedView).isEmpty()) {
             emptied.add(known.map(it -> new RelationFile(file.database(), it.oid)).orElse(file));
           }
@@ -185,17 +197,19 @@ final class Mistakes implements WalDump.Visitor {
 
   /** Reports the wanted tables, except for partitions whose parent is reported too. */
   private void list(DumpLine line, Kind kind, Set<RelationFile> relations) {
-    List<RelationFile> wanted =
-        relations.stream().filter(it -> findings.wants(it.database(), it.number())).toList();
-    Set<RelationFile> all = Set.copyOf(wanted);
+    relations.removeIf(it -> !findings.wants(it.database(), it.number()));
+    // Only the first tables are named, so those with a known name come first.
     List<Integer> tables =
-        wanted.stream()
-            .filter(it -> !hasAncestorIn(all, it))
+        relations.stream()
+            .filter(it -> !hasAncestorIn(relations, it))
+            .sorted(
+                Comparator.comparing(
+                        (RelationFile it) -> names.get(it.database(), it.number()).isEmpty())
+                    .thenComparing(RelationFile::number, Integer::compareUnsigned))
             .map(RelationFile::number)
-            .sorted(Integer::compareUnsigned)
             .toList();
     if (!tables.isEmpty()) {
-      add(line, kind, wanted.getFirst().database(), tables, 0, line.position());
+      add(line, kind, relations.iterator().next().database(), tables, 0, line.position());
     }
   }
 

@@ -2,12 +2,16 @@ package dev.regent.node.addon.backup.find;
 
 import dev.regent.node.runtime.BoundedMap;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tables and databases that a search knows. OIDs and file numbers come from one counter, so a
@@ -17,12 +21,21 @@ final class Names {
   /** The most OIDs and file numbers that are known at a time. Others are shown as numbers. */
   private static final int MAX_NUMBERS = 60_000;
 
+  private static final int MAX_PINNED = 10_000;
   private static final int MAX_FORMER_NAMES = 8;
   private static final int MAX_DEPTH = 16;
+  private static final char UNDECODED = '\uFFFD';
+  private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}+");
 
   private final BoundedMap<Long, Entry> entries = new BoundedMap<>(MAX_NUMBERS);
+
+  /** The databases and the wanted tables, which a large catalog must not displace. */
+  private final Map<Long, Entry> pinned = new HashMap<>();
+
+  private final Optional<String> wantedTable;
   private final Set<Integer> loaded = new HashSet<>();
   private final Source source;
+  private boolean hasLateName;
 
   /** Supplies what is known about a database before the WAL is read. */
   interface Source {
@@ -45,6 +58,9 @@ final class Names {
     /** Whether the name and the parent are the present ones, which older rows must not replace. */
     private boolean isCurrent;
 
+    /** Whether its names have kept an event from being listed. */
+    private boolean wasRejected;
+
     private Entry(int oid) {
       this.oid = oid;
     }
@@ -63,18 +79,25 @@ final class Names {
     }
   }
 
-  Names(Source source) {
+  Names(Source source, Optional<String> wantedTable) {
+    this.wantedTable = wantedTable;
     this.source = source;
   }
 
   /** Returns the relation with this OID or file number, or the schema or database with this OID. */
   Optional<Entry> get(int database, int number) {
     load(database);
-    return Optional.ofNullable(entries.get(key(database, number)));
+    return Optional.ofNullable(find(key(database, number)));
+  }
+
+  private @Nullable Entry find(long key) {
+    Entry entry = pinned.get(key);
+    return entry == null ? entries.get(key) : entry;
   }
 
   private void load(int database) {
     if (loaded.add(database)) {
+      load(NameStore.SHARED);
       source.read(database, this, row -> add(database, row), row -> add(database, row, true));
     }
   }
@@ -86,7 +109,7 @@ final class Names {
   }
 
   private void add(int database, CatalogRow row, boolean isCurrent) {
-    Entry known = entries.get(key(database, row.oid()));
+    Entry known = find(key(database, row.oid()));
     if (row.catalog() == CatalogRow.PARENTS) {
       if (known != null && (isCurrent || !known.isCurrent)) {
         known.parent = row.owner();
@@ -94,6 +117,10 @@ final class Names {
       return;
     }
     Entry entry = known != null && known.oid == row.oid() ? known : new Entry(row.oid());
+    boolean isPinned =
+        row.catalog() == CatalogRow.DATABASES
+            || wantedTable.filter(it -> mayEndWith(it, row.name())).isPresent();
+    hasLateName |= isPinned && entry.wasRejected && !entry.names.contains(row.name());
     boolean replaces = isCurrent || !entry.isCurrent;
     Stream<String> name = Stream.of(row.name());
     entry.names =
@@ -109,9 +136,17 @@ final class Names {
       entry.parent = isCurrent ? 0 : entry.parent;
       entry.isCurrent = isCurrent;
     }
-    entries.putLast(key(database, row.oid()), entry);
+    put(key(database, row.oid()), entry, isPinned);
     if (row.file() != 0) {
-      entries.putLast(key(database, row.file()), entry);
+      put(key(database, row.file()), entry, isPinned);
+    }
+  }
+
+  private void put(long key, Entry entry, boolean isPinned) {
+    if (pinned.containsKey(key) || (isPinned && pinned.size() < MAX_PINNED)) {
+      pinned.put(key, entry);
+    } else {
+      entries.putLast(key, entry);
     }
   }
 
@@ -138,13 +173,44 @@ final class Names {
     return lineage;
   }
 
-  /** Whether the table has or had this name, with or without its schema. */
+  /** Whether the table has or had this name, with or without its schema, which may be unknown. */
   boolean isNamed(int database, Entry table, String wanted) {
-    List<String> schemas =
-        get(database, table.schema).map(it -> it.names).orElse(List.of("public"));
-    return table.names.contains(wanted)
-        || table.names.stream()
-            .anyMatch(name -> schemas.stream().anyMatch(it -> wanted.equals(it + "." + name)));
+    Optional<Entry> schema = get(database, table.schema);
+    for (String name : table.names) {
+      if (mayEndWith(wanted, name)
+          && (mayEqual(wanted, name)
+              || schema.stream()
+                  .allMatch(
+                      it ->
+                          it.names.stream().anyMatch(own -> mayEqual(wanted, own + "." + name))))) {
+        return true;
+      }
+    }
+    table.wasRejected = true;
+    return false;
+  }
+
+  /** Whether later WAL has revealed that a rejected table or database may be the wanted one. */
+  boolean hasLateName() {
+    return hasLateName;
+  }
+
+  private static boolean mayEndWith(String wanted, String name) {
+    return comparable("." + wanted, name).endsWith(comparable("." + name, wanted));
+  }
+
+  private static boolean mayEqual(String wanted, String name) {
+    return comparable(wanted, name).equals(comparable(name, wanted));
+  }
+
+  /**
+   * Keeps only the ASCII characters if one of two names could not be decoded, because the database
+   * or the operator's locale does not use UTF-8.
+   */
+  private static String comparable(String name, String other) {
+    return name.indexOf(UNDECODED) < 0 && other.indexOf(UNDECODED) < 0
+        ? name
+        : NOT_ASCII.matcher(name).replaceAll("?");
   }
 
   /** Returns the table's name, with its schema unless that is {@code public}. */
@@ -163,6 +229,11 @@ final class Names {
 
   /** Whether the database has or had this name, or its name is unknown. */
   boolean mayBeDatabase(int oid, String wanted) {
-    return get(NameStore.SHARED, oid).map(it -> it.names.contains(wanted)).orElse(true);
+    Entry entry = get(NameStore.SHARED, oid).orElse(null);
+    if (entry == null || entry.names.stream().anyMatch(name -> mayEqual(wanted, name))) {
+      return true;
+    }
+    entry.wasRejected = true;
+    return false;
   }
 }

@@ -2,6 +2,8 @@ package dev.regent.node.addon.backup.find;
 
 import dev.regent.node.postgres.catalog.CatalogFile;
 import dev.regent.node.postgres.wal.WalRecord;
+import dev.regent.protocol.values.Lsn;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +39,11 @@ final class RawRecord {
   private final ByteBuffer bytes;
   private final List<Header> headers = new ArrayList<>();
   private final int mainData;
+
+  /** Reads a record that {@code pg_waldump} has printed, or the beginning of a long one. */
+  interface Source {
+    RawRecord read(Lsn position) throws IOException;
+  }
 
   /**
    * A block that the record changes.

@@ -36,7 +36,7 @@ public final class TargetLookup {
   }
 
   /** Reads the record of a restore point. Returns empty for one of pgBackRest. */
-  static Optional<Event> restorePoint(DumpLine line, Batches files) throws IOException {
+  static Optional<Event> restorePoint(DumpLine line, RawRecord.Source files) throws IOException {
     RawRecord record = files.read(line.position());
     return Optional.of(record.restorePointName())
         .filter(name -> !name.equals(OWN_POINT))
@@ -61,7 +61,7 @@ public final class TargetLookup {
           range,
           List.of("XLOG"),
           (line, files) -> {
-            if (line.isRestorePoint() && !range.from().isAfter(line.position())) {
+            if (line.isRestorePoint() && range.contains(line.position())) {
               restorePoint(line, files)
                   .filter(it -> it.names().contains(name))
                   .ifPresent(points::add);
@@ -116,6 +116,11 @@ public final class TargetLookup {
           "transaction %d was rolled back at %s, so it changed nothing: regent backup find lists committed transactions"
               .formatted(id, Formats.time(transaction.end.time())));
     }
+    if (!transaction.isSettled()) {
+      dump.progress()
+          .accept(
+              "Warning: this DROP DATABASE began before the searched WAL, so the restore may lack the database. Omit --since, or restore an earlier time.");
+    }
     return transaction.drop.map(DatabaseDrops.Drop::position).orElse(transaction.end.position());
   }
 
@@ -139,9 +144,11 @@ public final class TargetLookup {
     void read(WalRange part) throws IOException, InterruptedException {
       DatabaseDrops drops = new DatabaseDrops();
       String text = Integer.toUnsignedString(id);
+      // Most records belong to Heap, and only the beginning of a DROP DATABASE is among them.
+      boolean readsHeap = drop.isPresent();
       dump.read(
           part,
-          List.of("Transaction", "Standby", "Heap", "Database"),
+          List.of("Transaction", "Database", readsHeap ? "Heap" : "Standby"),
           (line, files) -> {
             drops.read(line);
             if (line.isCommit() || line.isAbort()) {
@@ -152,12 +159,13 @@ public final class TargetLookup {
                 drop = own;
               }
             } else if (line.isOf("Standby ") && line.does(NEXT_ID)) {
-              int from = line.description() + NEXT_ID.length();
               // The difference is signed, because transaction IDs wrap around.
-              wasUnassigned |=
-                  id - DumpLine.number(line.text(), from, line.text().indexOf(' ', from)) >= 0;
+              wasUnassigned |= id - line.numberAfter(NEXT_ID) >= 0;
             }
           });
+      if (drop.isPresent() && !readsHeap) {
+        read(part);
+      }
     }
   }
 }

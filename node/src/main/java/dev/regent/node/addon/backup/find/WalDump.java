@@ -38,12 +38,12 @@ record WalDump(Repository repository, Consumer<String> progress) {
   private static final Duration BATCH_TIMEOUT = Duration.ofMinutes(30);
 
   /** A commit lists its subtransactions and files. This is enough for 200,000 subtransactions. */
-  private static final int MAX_LINE_BYTES = 2 << 20;
+  static final int MAX_LINE_BYTES = 2 << 20;
 
   /** Receives each record once, in the order of the WAL. */
   interface Visitor {
     /** Examines a record. {@code files} can read it only during this call. */
-    void visit(DumpLine line, Batches files) throws IOException;
+    void visit(DumpLine line, RawRecord.Source files) throws IOException;
   }
 
   /** Reads the records of these resource managers in all segments of a range. */

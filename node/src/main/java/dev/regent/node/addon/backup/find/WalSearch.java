@@ -14,30 +14,29 @@ import java.util.function.Consumer;
  */
 public record WalSearch(Repository repository, CurrentHistory history, Consumer<String> progress) {
 
-  /**
-   * The result of a search.
-   *
-   * @param events sorted oldest first
-   * @param omitted how many events exceeded the limit
-   * @param isExact false if so many transactions were open that some rows were not counted
-   */
-  public record Result(List<Event> events, long omitted, boolean isExact) {}
-
   /** Searches parts of the history, which must be sorted oldest first. */
-  public Result run(List<WalRange> ranges, EventFilter filter)
+  public Findings.Result run(List<WalRange> ranges, EventFilter filter)
       throws IOException, InterruptedException {
     String system = history.ranges().getFirst().system().id();
-    Names names = new Names(new LocalNames(repository.settings(), system));
+    Names names = new Names(new LocalNames(repository.settings(), system), filter.table());
+    Findings.Result result = search(ranges, filter, names);
+    if (!names.hasLateName()) {
+      return result;
+    }
+    progress.accept("A table or database was renamed, so the WAL is searched again.");
+    return search(ranges, filter, names);
+  }
+
+  private Findings.Result search(List<WalRange> ranges, EventFilter filter, Names names)
+      throws IOException, InterruptedException {
     Findings findings = new Findings(names, filter);
-    boolean isExact = true;
     for (WalRange range : ranges) {
       WalRange read = history.withMargins(range);
       progress.accept(
           "Searching %s of WAL.".formatted(Bytes.format(read.segments() * read.segmentSize())));
-      Mistakes mistakes = new Mistakes(range, names, findings);
-      new WalDump(repository, progress).read(read, Mistakes.MANAGERS, mistakes);
-      isExact &= mistakes.isExact();
+      new WalDump(repository, progress)
+          .read(read, Mistakes.MANAGERS, new Mistakes(range, names, findings));
     }
-    return new Result(findings.events(), findings.omitted(), isExact);
+    return findings.result();
   }
 }

@@ -4,16 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.addon.backup.BackedUp;
+import dev.regent.node.addon.backup.catalog.RestorePlan;
 import dev.regent.node.addon.backup.catalog.WalRange;
 import dev.regent.node.addon.backup.repository.Scratch;
+import dev.regent.node.addon.backup.restore.Dump;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.protocol.KnownVersions;
+import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +60,9 @@ class FindIT {
           "create table sale (id int primary key, body text); insert into sale values (1), (2)");
       one.commit("reindex table sale");
       one.commit("vacuum full pg_class");
+      one.commit("vacuum full pg_authid");
+      one.commit("vacuum full pg_authid");
+      one.commit("create role clerk; drop role clerk");
       one.commit("vacuum full sale");
       one.commit("update sale set body = 'x'");
       one.commit("alter table sale rename to old; drop table old");
@@ -96,6 +107,139 @@ class FindIT {
           .map(Event::describe)
           .containsExactly("deleted 100,000 rows of sale");
       assertThat(Scratch.find(one.repository.settings().folder(), "")).isEmpty();
+    }
+  }
+
+  @Test
+  void aLoopOfSubtransactionsIsCountedAndHidesNoOtherDelete() throws Exception {
+    try (BackedUp one = start(0, "")) {
+      one.commit("create table sale as select 1 as id");
+      one.commit(
+          "create table item as select generate_series(0, 99999) as id; create index on item (id); analyze item");
+      one.backUp();
+      try (Session session = one.member.sessions().open("app", Duration.ofMinutes(5))) {
+        session.run("begin; delete from public.sale");
+        one.commit(
+            """
+            do $$ begin for n in 0..99999 loop
+              begin delete from item where id = n; assert n % 10 > 0;
+              exception when assert_failure then null; end;
+            end loop; end $$""");
+        session.run("commit");
+      }
+      one.archiveNow();
+
+      assertThat(new Searched(one.repository).events())
+          .map(Event::describe)
+          .containsExactly("deleted 90,000 rows of item", "deleted 1 row of sale");
+    }
+  }
+
+  @Test
+  void aBatchDoesNotEndWithinALongRecord() throws Exception {
+    try (BackedUp one = start(0, "")) {
+      one.backUp();
+      for (int segment = 0; segment < 6; segment++) {
+        one.commit("select pg_logical_emit_message(false, 'p', ''), pg_switch_wal()");
+      }
+      one.commit("select pg_logical_emit_message(false, 'long', repeat('x', 70000000))");
+      one.archiveNow();
+      List<Lsn> found = new ArrayList<>();
+
+      // This record stands for a commit of that length, which would take minutes to produce.
+      new WalDump(one.repository, line -> {})
+          .read(
+              new Searched(one.repository).history().ranges().getFirst(),
+              List.of("LogicalMessage"),
+              (line, files) -> {
+                if (line.text().contains("prefix \"long\"")) {
+                  found.add(line.position());
+                }
+              });
+
+      assertThat(found).hasSize(1);
+    }
+  }
+
+  @Test
+  void aDamagedOrMissingSegmentAffectsOnlyTheWorkThatNeedsIt() throws Exception {
+    try (BackedUp one = start(0, "")) {
+      one.commit("create table sale as select generate_series(1, 3) as id");
+      one.backUp();
+      one.commit("delete from sale where id = 1; select pg_switch_wal()");
+      Instant first = one.commit("select pg_switch_wal()");
+      one.commit("delete from sale where id = 2");
+      for (int segment = 0; segment < 3; segment++) {
+        one.commit("select pg_create_restore_point('p'), pg_switch_wal()");
+      }
+      one.commit("delete from sale");
+      String name = one.member.superuserText("select pg_walfile_name(pg_switch_wal() - 1)");
+      for (int segment = 0; segment < 3; segment++) {
+        one.commit("insert into sale values (4)");
+        one.archiveNow();
+      }
+      Path archived;
+      try (Stream<Path> files = Files.walk(folder.resolve("repository/archive"))) {
+        archived = files.filter(it -> it.toString().contains(name + "-")).findFirst().orElseThrow();
+      }
+      Searched searched = new Searched(one.repository);
+      RestorePlan latest = one.repository.catalog().planLatest();
+
+      Files.writeString(archived, "damaged");
+      assertThatThrownBy(searched::events).hasMessageContaining(name + " cannot be read");
+      assertThat(Scratch.find(one.repository.settings().folder(), "")).isEmpty();
+      assertThat(one.numbers(first, "app")).containsExactly("2", "3");
+      assertThatThrownBy(
+              () ->
+                  new Dump("app", List.of())
+                      .write(one.repository, latest, OutputStream.nullOutputStream(), line -> {}))
+          .hasMessageContaining("could not restore file \"" + name);
+
+      Files.delete(archived);
+      searched = new Searched(one.repository);
+      assertThat(searched.history().reachesEnd()).isFalse();
+      assertThat(searched.events()).filteredOn(it -> it.kind() == Event.Kind.DELETE).hasSize(2);
+    }
+  }
+
+  /** The newest version has no pg_waldump in the tests, but its catalogs can be read. */
+  @Test
+  void theNamesOfTheNewestVersionAreReadFromItsFilesAndItsServer() throws Exception {
+    try (BackedUp one =
+        new BackedUp("one", folder, BackedUp.repositoryAnd(folder, ""), KnownVersions.NEWEST)) {
+      one.member.asFirstPrimary();
+      one.commit("create table sale (id int) partition by list (id)");
+      one.commit("create table part partition of sale default; create temp table x (id int)");
+      one.member.checkpoint();
+      int app =
+          Integer.parseInt(
+              one.member.superuserText("select oid from pg_database where datname = 'app'"));
+      String system = one.member.superuserText("select system_identifier from pg_control_system()");
+      LocalNames source = new LocalNames(one.repository.settings(), system);
+      List<CatalogRow> inFiles = new ArrayList<>();
+      List<CatalogRow> inServer = new ArrayList<>();
+
+      source.read(app, new Names(source, Optional.empty()), inFiles::add, inServer::add);
+
+      assertThat(inServer).map(CatalogRow::name).contains("sale", "part", "public");
+      assertThat(inFiles).containsAll(inServer).noneMatch(it -> it.name().equals("x"));
+    }
+  }
+
+  @Test
+  void aNameThatOnlyLaterWalRevealsFindsTheEarlierEvents() throws Exception {
+    try (BackedUp one = start(0, "")) {
+      one.commit("create table draft as select 1 as id");
+      one.backUp();
+      one.commit("delete from draft");
+      one.commit("alter table draft rename to sale");
+      one.commit("alter table sale rename to old");
+      one.commit("vacuum full pg_class");
+      one.archiveNow();
+
+      assertThat(new Searched(one.repository).events("sale"))
+          .map(Event::describe)
+          .containsExactly("deleted 1 row of old");
     }
   }
 

@@ -35,7 +35,7 @@ class OpenTransactionsTest {
       open.of(3, SALE).deleted++;
     }
 
-    assertThat(open.hasForgotten()).isTrue();
+    assertThat(open.isExact()).isFalse();
     assertThat(open.end(end("COMMIT_PREPARED 10: " + TIME))).isEmpty();
     assertThat(open.end(end("COMMIT_PREPARED 3: " + TIME)).values())
         .map(it -> it.deleted)
