@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.playground.Operator.Outcome;
 import dev.regent.playground.cluster.Member;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -18,11 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Types the commands of the page "I deleted data by mistake", and uses the other targets. */
-@OnPlayground(started = false)
+@OnPlayground(started = false, fresh = true)
 @Area("backup")
 final class DeletedDataIT {
   private static final Logger LOG = LoggerFactory.getLogger(DeletedDataIT.class);
 
+  private static final String SECOND = "--repository=second";
   private static final String ROWS = "select string_agg(id::text, ',' order by id) from sale";
 
   @Test
@@ -77,6 +80,52 @@ final class DeletedDataIT {
     Outcome alone = archived.succeed(standby, "backup", "find", "--table=public.sale");
     assertThat(alone.out()).contains("updated 4 rows of sale");
     assertThat(alone.err()).contains("The newest WAL may be missing");
+  }
+
+  @Test
+  void newMachinesFindAMistakeInTheSecondRepositoryAndRestoreToIt(ProcessCluster cluster)
+      throws Exception {
+    ArchivedCluster lost = ArchivedCluster.start(cluster);
+    Path first = lost.processes.folder().resolve("repository");
+    Path second = first.resolveSibling("second");
+    lost.processes.plan().account().makeFolder(second);
+    lost.configure(
+        "regent.backup.second { repository = \"%s\", verify-interval = off }".formatted(second));
+    Member member = cluster.standby();
+    lost.succeed(cluster.primary(), "reload");
+    new Await(Duration.ofSeconds(2))
+        .until(
+            Duration.ofMinutes(3), () -> lost.run(member, "backup", "find", SECOND).status() == 0);
+    lost.sql("create table sale as select generate_series(1, 3) as id");
+    lost.sql("delete from sale where id > 1");
+    String mistake = "deleted 2 rows of sale +--lsn (\\S+)";
+    String lsn = first(mistake, lost.succeed(member, "backup", "find", SECOND).out());
+    lost.processes.members().forEach(Member::kill);
+    Files.move(first, first.resolveSibling("lost"));
+
+    try (ProcessCluster replacement =
+        ProcessCluster.open(getClass().getAnnotation(OnPlayground.class))) {
+      ArchivedCluster restored = new ArchivedCluster(replacement);
+      lost.processes.plan().account().makeFolder(first);
+      restored.configure(
+          "regent.backup { repository = \"%s\", second.repository = \"%s\", stanza = \"%s\", port = 0 }"
+              .formatted(first, second, second.resolve("backup").toFile().list()[0]));
+      restored.configure("regent.backup { verify-interval = off, second.verify-interval = off }");
+      Member founder = restored.processes.dataMembers().getFirst();
+      JsonNode event =
+          restored.succeed(founder, "backup", "find", SECOND, "--json").json().at("/events/0");
+      assertThat(event.path("lsn").asText()).isEqualTo(lsn);
+      assertThat(restored.run(founder, "restore", SECOND, "--lsn=FF/0", "--yes").err())
+          .contains("cannot be restored")
+          .doesNotContain("Restoring");
+      assertThat(
+              restored
+                  .succeed(founder, "restore", SECOND, "--before-xid=" + event.path("xid"), "--yes")
+                  .err())
+          .contains("The target is --lsn " + lsn);
+      restored.processes.start();
+      assertThat(restored.query(ROWS)).isEqualTo("1,2,3");
+    }
   }
 
   /** Runs shell commands with Regent on the standby and psql on the primary. Returns all output. */

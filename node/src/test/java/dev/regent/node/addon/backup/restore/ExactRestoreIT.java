@@ -15,9 +15,12 @@ import dev.regent.protocol.values.Epoch;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +56,39 @@ class ExactRestoreIT {
       assertThat(one.numbers(beforeDrop, "shop")).containsExactly("1", "2", "3", "4");
       assertThatThrownBy(() -> one.numbers(afterDrop, "shop"))
           .hasMessageContaining("\"shop\" does not exist");
+    }
+  }
+
+  /** Regent turns the setting on, but a repository may have WAL from before a migration. */
+  @Test
+  void aDumpRestoresTheOtherDatabasesIfTheirWalHasNoPageImages() throws Exception {
+    try (BackedUp one = new BackedUp("one", folder).asFirstPrimary()) {
+      one.commit("create database shop");
+      one.commit(
+          "shop",
+          "create table item as select generate_series(1, 1000) as id; create index on item (id)");
+      one.commit("create table sale as select 1 as id");
+      one.backUp();
+      Files.writeString(
+          one.member.settings.dataDirectory().resolve("postgresql.auto.conf"),
+          "full_page_writes = off\n",
+          StandardOpenOption.APPEND);
+      one.commit("select pg_reload_conf()");
+      one.member.checkpoint();
+      one.member.checkpoint();
+      assertThat(one.member.superuserText("select full_page_writes from pg_control_checkpoint()"))
+          .startsWith("f");
+      one.commit("shop", "update item set id = -id");
+      Instant time = one.commit("insert into sale values (2)");
+      one.archiveNow();
+      List<String> progress = new ArrayList<>();
+      ByteArrayOutputStream dump = new ByteArrayOutputStream();
+
+      new Dump("app", List.of())
+          .write(one.repository, one.repository.catalog().plan(time), dump, progress::add);
+
+      assertThat(dump.toString(StandardCharsets.UTF_8)).contains("\n1\n2\n");
+      assertThat(progress).anyMatch(it -> it.contains("they are restored too"));
     }
   }
 
