@@ -162,7 +162,7 @@ class RepositoryOutageIT {
   void theLimitAppliesToParallelArchivingOfAFailingSegmentFromVersion259() throws Exception {
     String lines =
         BackedUp.repositoryAnd(
-            folder, "backup.options { archive-async = y, archive-push-queue-max = 8MiB }");
+            folder, "backup.options { archive-async = y, archive-push-queue-max = 32MiB }");
     try (BackedUp one = new BackedUp("one", folder, lines, VERSION).asFirstPrimary()) {
       assumeTrue(one.repository.pgBackRest().isAtLeast(59), "SKIPPED: needs pgBackRest 2.59");
       Watched watched = new Watched(one);
@@ -178,7 +178,7 @@ class RepositoryOutageIT {
 
       watched.fillSegments(12);
 
-      watched.awaitArchiver(() -> watched.waitingFiles() <= 2);
+      watched.awaitArchiver(() -> watched.waitingFiles() <= 8);
     }
   }
 
