@@ -44,7 +44,8 @@ record Result(
     line(
         screen,
         "unknown",
-        "%d, of which %d exist".formatted(verdict.unknown(), verdict.unknownPresent()));
+        "%d rows were sent but not acknowledged (committed: %d)"
+            .formatted(verdict.unknown(), verdict.unknownPresent()));
     line(screen, "write outage", seconds(verdict.outage()));
     line(screen, "primary", change(before.primary().orElse("?"), after.primary().orElse("?")));
     line(screen, "epoch", change(before.epoch(), after.epoch()));
