@@ -33,6 +33,14 @@ FROM database AS patroni
 RUN apt-get install -qq --no-install-recommends patroni python3-etcd etcd-server haproxy openjdk-25-jre-headless >/dev/null \
  && systemctl disable etcd haproxy && pg_dropcluster 17 main
 
+# The same machine with what it needs to become a virtual machine, and to run it. Its firewalld is not enabled.
+FROM database AS kernel
+RUN apt-get install -qq --no-install-recommends initramfs-tools udev >/dev/null \
+ && echo MODULES=list >/etc/initramfs-tools/conf.d/modules \
+ && printf '%s\n' virtio_pci virtio_blk ext4 crc32c_generic >>/etc/initramfs-tools/modules \
+ && apt-get install -qq --no-install-recommends linux-image-amd64 firewalld qemu-system-x86 e2fsprogs socat >/dev/null \
+ && systemctl disable firewalld
+
 # A plain machine with a name server.
 FROM plain AS names
 RUN apt-get install -qq --no-install-recommends dnsmasq >/dev/null

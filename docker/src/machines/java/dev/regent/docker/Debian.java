@@ -33,6 +33,11 @@ public enum Debian {
     return image("patroni");
   }
 
+  /** Builds the image of a machine with PostgreSQL, a kernel and QEMU, and returns its name. */
+  String withKernel() {
+    return image("kernel");
+  }
+
   /** Builds the image of a machine with the name server dnsmasq, and returns its name. */
   public String withNameServer() {
     return image("names");

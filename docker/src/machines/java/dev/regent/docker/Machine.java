@@ -97,6 +97,7 @@ public record Machine(String name, int number) {
                     // These units would replace the host's binfmt handlers and kernel parameters.
                     "--env=SYSTEMD_PROC_CMDLINE=systemd.mask=systemd-binfmt.service"
                         + " systemd.mask=systemd-sysctl.service",
+                    "--device-cgroup-rule=c 10:200 rw", // A VirtualMachine needs a tap device.
                     "--volume=/disk",
                     "--volume=" + SHARED_VOLUME + ":/shared",
                     "--tmpfs=/run",
