@@ -92,6 +92,19 @@ require_postgres() {
   done
 }
 
+# conda-forge has no PostgreSQL 19, and Maven's lacks most programs. Debian's needs the C library of Debian unstable.
+require_newest_postgres() {
+  local root=$PWD/target/postgresql/19 libraries program
+  [ ! -e "$root/bin" ] || return 0
+  debian_packages patchelf && SUITE=experimental unpack deb "$root" postgresql-19 postgresql-client-19 libpq5 &&
+    SUITE=sid unpack deb "$root" libc6 libstdc++6 libicu78 libldap2 libnuma1 libreadline8t64 libssl3t64 liburing2 libxml2-16 || return
+  libraries=$(echo "$root"/usr/lib/*-linux-gnu)
+  for program in "$root"/usr/lib/postgresql/19/bin/*; do
+    patchelf --set-interpreter "$(echo "$libraries"/ld-linux*.so.*)" --force-rpath --set-rpath "$libraries" "$program" || return
+  done
+  ln -s usr/lib/postgresql/19/bin "$root/bin"
+}
+
 # The pooler's tests need the image's PgBouncer.
 require_pgbouncer() {
   trixie_program target/tools/bin/pgbouncer pgbouncer libssl3t64 libevent-2.1-7t64 libcares2 libsystemd0 libcap2 libzstd1 zlib1g

@@ -103,8 +103,8 @@ area_random-faults() {
 
 area_newest-backrest() {
   local names='RandomRestores|ExactRestore|Restore|Staging|PgBackRest|RepositoryWatch|RepositoryOutage|BackupFaults|WalRelay|Retention'
-  verify_classes "$(find node/src -name '*IT.java' | grep -E "/($names)IT\.java")" -Dtests.tools=newest-pgbackrest/bin \
-    -Dtests.area=any "$@"
+  verify_classes "$(find node/src -name '*IT.java' | grep -E "/($names|Find|RandomMistakes)IT\.java")" -Dtests.area=any \
+    -Dtests.tools=newest-pgbackrest/bin "-Dpostgres.binaries=$PWD/target/postgresql/19/bin" -Dmistakes.version=19 "$@"
 }
 
 area_limits() { verify_classes "$(classes_with @Timed)" -Dtests.area=limits -Dtests.limits=true "$@"; }

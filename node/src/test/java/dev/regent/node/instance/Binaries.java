@@ -68,6 +68,11 @@ public final class Binaries {
     return newest;
   }
 
+  /** Whether {@code -Dpostgres.binaries} names the programs of this major version. */
+  static boolean isChosen(int major) throws Exception {
+    return !System.getProperty(PROPERTY, "").isEmpty() && majorVersion(installed()) == major;
+  }
+
   /** Returns a directory with only the programs that an embedded distribution has. */
   static Path bare(Path folder) throws Exception {
     CLEANUP_LOG.setLevel(Level.SEVERE);

@@ -178,7 +178,8 @@ public final class TestMember implements AutoCloseable {
   }
 
   private static Path binaries(int major, Path folder) throws Exception {
-    return major == KnownVersions.NEWEST ? Binaries.newest(folder) : Binaries.of(major);
+    boolean isFromMaven = major == KnownVersions.NEWEST && !Binaries.isChosen(major);
+    return isFromMaven ? Binaries.newest(folder) : Binaries.of(major);
   }
 
   private static void assumeNotRoot() {

@@ -59,10 +59,12 @@ class RandomMistakesIT {
       List<Long> ids,
       List<String> before) {}
 
-  /** The build has the newest version only without pg_waldump and pg_dump. */
+  /** The newest version needs the newest pgBackRest, so the area newest-backrest selects it. */
   static IntStream versions() {
-    return IntStream.range(KnownVersions.OLDEST, KnownVersions.NEWEST)
-        .filter(major -> major == Integer.getInteger("mistakes.version", major));
+    Integer chosen = Integer.getInteger("mistakes.version");
+    return chosen == null
+        ? IntStream.range(KnownVersions.OLDEST, KnownVersions.NEWEST)
+        : IntStream.of(chosen);
   }
 
   @ParameterizedTest
