@@ -89,7 +89,9 @@ public final class KnownSecrets {
     FOLDERS.add(folder);
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, Files::isRegularFile)) {
       for (Path file : files) {
-        if (Files.isReadable(file) && Files.size(file) <= MAX_FILE_BYTES) {
+        // An SFTP server's name and public keys are no secrets, and its errors must name it.
+        boolean isPublic = file.toString().endsWith("-known-hosts");
+        if (!isPublic && Files.isReadable(file) && Files.size(file) <= MAX_FILE_BYTES) {
           add(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
         }
       }

@@ -3,7 +3,11 @@ package dev.regent.node.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.node.runtime.KnownSecrets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,6 +40,16 @@ class SecretSettingsTest {
     assertThat(KnownSecrets.hide(command))
         .isEqualTo(
             "PGPASSWORD='(hidden)' /opt/tools2031/upload --api-key (hidden) ftp://me:(hidden)@store %p");
+  }
+
+  @Test
+  void anSftpServersKeyIsHiddenButNotItsName(@TempDir Path secrets) throws IOException {
+    Files.writeString(secrets.resolve("second-sftp-key"), "b3BlbnNzaC1r");
+    Files.writeString(secrets.resolve("second-sftp-known-hosts"), "backup01 ssh-ed25519 AAAAC3Nz");
+    KnownSecrets.addFiles(secrets);
+
+    assertThat(KnownSecrets.hide("backup01 rejects b3BlbnNzaC1r"))
+        .isEqualTo("backup01 rejects (hidden)");
   }
 
   @Test

@@ -42,8 +42,8 @@ final class InitCommand extends RepositoryCommand {
             .runOn(primary, MemberHttp.ofOperator(repository.settings().node()), this::progress);
     printJson(new Initialized(repository.toString()));
     say(
-        "The cluster uses the repository %s. If it needs a new backup, wait for the schedule or run regent backup%s."
-            .formatted(repository, repository.settings().isSecond() ? " --repository second" : ""));
+        "The cluster uses the repository %s. If it needs a new backup, wait for the schedule or run %s."
+            .formatted(repository, repository.settings().command("backup")));
     return ExitStatus.OK;
   }
 

@@ -76,6 +76,11 @@ public record BackupSettings(
     return Stream.concat(Stream.of(this), second.stream()).toList();
   }
 
+  /** Returns the command line that runs a command, such as {@code backup}, on this repository. */
+  public String command(String words) {
+    return "regent " + words + (isSecond ? " --repository second" : "");
+  }
+
   /** Returns the name that a file has for this repository. */
   public String fileName(String name) {
     return isSecond ? SECOND + name : name;

@@ -59,9 +59,12 @@ public final class Verifier {
     RestorePlan plan = catalog.planLatest();
     if (!catalog.reachesEnd()) {
       throw new BackupException(
-          "no backup can be replayed to the end of the WAL archive, because WAL is missing, a"
-              + " tablespace is new or PostgreSQL was upgraded: see regent backup list for the times that can be"
-              + " restored, and take a new backup with regent backup");
+          ("no backup can be replayed to the end of the WAL archive, because WAL is missing, a"
+                  + " tablespace is new or PostgreSQL was upgraded: see %s for the times that can be"
+                  + " restored, and take a new backup with %s")
+              .formatted(
+                  repository.settings().command("backup list"),
+                  repository.settings().command("backup")));
     }
     Backup.Verification result = test(plan, watchdog);
     try {

@@ -157,11 +157,12 @@ public final class ClusterRestore {
     if (!dialog.confirm("Disconnect all clients and switch to the restored database?")) {
       throw new BackupException(
           ("not confirmed, so the cluster was not changed. The restored database is kept on this"
-                  + " member: run regent restore --time '%s'%s --yes to switch to it, or run regent restore"
+                  + " member: run %s --yes to switch to it, or run regent restore"
                   + " --cancel to delete it")
               .formatted(
-                  staged.formattedTime(),
-                  repository.settings().isSecond() ? " --repository second" : ""));
+                  repository
+                      .settings()
+                      .command("restore --time '%s'".formatted(staged.formattedTime()))));
     }
   }
 
@@ -226,8 +227,8 @@ public final class ClusterRestore {
       return new Result(staged, primary, inSync, backup, Optional.empty());
     } catch (BackupException e) {
       String problem =
-          "the cluster is restored, but has no backup of its new commits: %s. Run regent backup"
-              .formatted(e.getMessage());
+          "the cluster is restored, but has no backup of its new commits: %s. Run %s"
+              .formatted(e.getMessage(), repository.settings().command("backup"));
       return new Result(staged, primary, inSync, Optional.empty(), Optional.of(problem));
     }
   }

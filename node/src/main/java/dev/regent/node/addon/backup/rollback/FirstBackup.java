@@ -71,7 +71,8 @@ record FirstBackup(Repository repository, ClusterWatch cluster, Dialog dialog) {
               .noneMatch(it -> it.system().id().equals(systemId))) {
         dialog.tell(
             "The restored database has no backup yet, so the commits since the restore cannot be"
-                + " recovered afterwards. To keep them restorable, run regent backup first.");
+                + " recovered afterwards. To keep them restorable, run %s first."
+                    .formatted(settings.command("backup")));
       }
     } catch (IOException e) {
       dialog.tell(
