@@ -7,7 +7,10 @@ import dev.regent.playground.cluster.Members;
 import dev.regent.protocol.status.MemberRow;
 import dev.regent.protocol.status.SavedWalFolder;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
+import dev.regent.testing.cluster.TestCluster;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +29,7 @@ final class CancelledCommitIT {
     Member standby = cluster.standby();
     Path password = cluster.processes().passwordFile();
     cluster.run("config set autovacuum off"); // The commit of an analyze would be counted too.
+    awaitAppliedPasswords(standby, password);
     try (SqlSession client = SqlSession.of(primary, password)) {
       client.run("create table paid (id int)");
       Members.holdBackWal(primary);
@@ -56,5 +60,20 @@ final class CancelledCommitIT {
         .doesNotContain("WAL_KEPT");
     assertThat(operator.exec("status", "--json").json().path("findings").toString())
         .doesNotContain("WAL_KEPT");
+  }
+
+  /**
+   * A new cluster's node records two passwords after a few seconds, and those commits count too.
+   */
+  private static void awaitAppliedPasswords(Member standby, Path password) throws SQLException {
+    try (SqlSession session = SqlSession.superuser(standby, "regent_members", password)) {
+      new Await()
+          .until(
+              "the passwords are recorded",
+              TestCluster.TIMEOUT,
+              () ->
+                  session.text("select to_regclass('applied_passwords') is not null").equals("t")
+                      && session.text("select count(*) from applied_passwords").equals("2"));
+    }
   }
 }
