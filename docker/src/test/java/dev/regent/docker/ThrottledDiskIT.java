@@ -33,7 +33,7 @@ final class ThrottledDiskIT {
       """
           .formatted(WAL_LIMIT_MEGABYTES);
 
-  /** Limits the container $1 to 8 MB per second on Docker's disk, with cgroup v1 or v2. */
+  /** Limits the container $1 to $2 bytes per second on Docker's disk, with cgroup v1 or v2. */
   private static final String THROTTLE =
       """
       source=$(findmnt -nvo SOURCE --target "$(docker info --format '{{.DockerRootDir}}')")
@@ -41,9 +41,9 @@ final class ThrottledDiskIT {
       disk=$(lsblk -dno MAJ:MIN "${parent:+/dev/}${parent:-$source}" | tr -d ' ')
       groups=/proc/$(docker inspect --format '{{.State.Pid}}' "$1")/cgroup
       if group=$(grep -oP ':blkio:\\K.*' $groups); then
-        echo "$disk 8388608" | tee "/sys/fs/cgroup/blkio$group"/blkio.throttle.{read,write}_bps_device
+        echo "$disk ${2/max/0}" | tee "/sys/fs/cgroup/blkio$group"/blkio.throttle.{read,write}_bps_device
       else
-        echo "$disk rbps=8388608 wbps=8388608" >"/sys/fs/cgroup$(grep -oP '^0::\\K.*' $groups)/io.max"
+        echo "$disk rbps=$2 wbps=$2" >"/sys/fs/cgroup$(grep -oP '^0::\\K.*' $groups)/io.max"
       fi""";
 
   /** Writes 2 MB of WAL per second, until the container stops. */
@@ -66,15 +66,10 @@ final class ThrottledDiskIT {
         "create table big with (fillfactor = 10) as select n, repeat('x', 700) from generate_series(1, 50000) n");
     cluster.awaitRedundant();
     long clones = count(cluster, "cloned \\d+ MB");
-    Program.run(
-            List.of("bash", "-euc", THROTTLE, "-", Compose.container(PG_SLAVE)),
-            Map.of(),
-            "",
-            Duration.ofMinutes(1))
-        .orFail();
     RunningWriter rows = cluster.write();
     Process load = cluster.start(PG_MASTER, Output.file("logs", "wal.log"), "sh", "-c", WRITE);
     try {
+      throttle(String.valueOf(8 << 20));
       String before = cluster.sql(PG_MASTER, "select pg_current_wal_lsn()");
 
       cluster.run("reinit pg-slave --force --yes --timeout " + TestCluster.TIMEOUT.toSeconds());
@@ -90,8 +85,15 @@ final class ThrottledDiskIT {
       rows.finish().assertNothingLost();
     } finally {
       load.destroy();
+      throttle("max"); // A process that waits for the disk cannot be killed.
     }
     cluster.down();
+  }
+
+  private static void throttle(String bytesPerSecond) {
+    List<String> command =
+        List.of("bash", "-euc", THROTTLE, "-", Compose.container(PG_SLAVE), bytesPerSecond);
+    Program.run(command, Map.of(), "", Duration.ofMinutes(1)).orFail();
   }
 
   private static long count(ContainerCluster cluster, String pattern) {

@@ -144,9 +144,14 @@ public final class Durable {
     if (Files.isDirectory(entry)) {
       LOCAL.force(entry);
     } else if (!Files.isSymbolicLink(entry)) {
-      try (FileChannel channel = FileChannel.open(entry, StandardOpenOption.WRITE)) {
-        channel.force(true);
-      }
+      syncFile(entry);
+    }
+  }
+
+  /** Forces a file's contents to disk, but not its name. */
+  public static void syncFile(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.force(true);
     }
   }
 

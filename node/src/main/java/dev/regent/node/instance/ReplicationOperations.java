@@ -362,7 +362,8 @@ final class ReplicationOperations implements Replication {
           dataAge.seen(seen, System.nanoTime());
           walRate.seen(seen, System.nanoTime());
           slots.physical().seen(seen, from);
-          streamCheck.seen(seen, from.filter(source -> !remote.backlog()));
+          streamCheck.seen(
+              seen, from.filter(source -> !remote.backlog() && process.postmaster().runs()));
           failoverSlots.poll(seen, from, this::correctUpstream);
           slotStatus.poll();
           unreplayedWal.seen(seen);

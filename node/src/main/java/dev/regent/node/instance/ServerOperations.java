@@ -23,6 +23,7 @@ import dev.regent.node.instance.wal.WalStream;
 import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.LongJob;
 import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.LossMark;
 import dev.regent.node.postgres.directory.SwitchoverMark;
 import dev.regent.node.postgres.sql.Checkpoints;
@@ -168,7 +169,9 @@ final class ServerOperations implements Server {
     Optional<WalStream> stream = directory.walStreams.resume(isCurrent);
     if (stream.isPresent()) {
       try {
-        runStartup(isCurrent);
+        do {
+          runStartup(isCurrent);
+        } while (replaysBacklog(stream.get()) && isCurrent.getAsBoolean() && process.isRunning());
       } finally {
         stream.get().close();
       }
@@ -178,6 +181,13 @@ final class ServerOperations implements Server {
       }
     }
     return runStartup(isCurrent);
+  }
+
+  /** A delayed standby never catches up. */
+  private boolean replaysBacklog(WalStream stream) throws IOException, InterruptedException {
+    return files.settings().remote().delay().isZero()
+        && stream.awaitReplayOfBacklog(
+            process.watch()::replayActivity, ControlFile.of(files.data()).segmentSize());
   }
 
   /** Reports a failure that the node itself has found in the data, as PostgreSQL would log it. */

@@ -2,6 +2,7 @@ package dev.regent.node.instance.copy;
 
 import static dev.regent.node.instance.copy.PageChecksums.PAGE;
 
+import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.postgres.directory.SideFolder;
@@ -119,9 +120,8 @@ final class CopiedPages {
 
   static void noteBackup(SideFolder side, MemberId source, Lsn start) throws IOException {
     append(side.cloneNotes, "\nbackup of %s from %d;".formatted(source, start.value()));
-    try (FileChannel file = FileChannel.open(side.cloneNotes, StandardOpenOption.WRITE)) {
-      file.force(true); // Without this file, the old directory would not wait for the comparison.
-    }
+    // Without this file, the old directory would not wait for the comparison.
+    Durable.syncFile(side.cloneNotes);
   }
 
   private void register(Path folder, WatchService events) throws IOException {

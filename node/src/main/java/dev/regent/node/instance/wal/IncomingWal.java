@@ -6,12 +6,10 @@ import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.postgres.wal.ArchiveStatus;
 import dev.regent.node.postgres.wal.WalSegment;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -78,19 +76,17 @@ record IncomingWal(Path folder) {
     Path target = directory.resolve("pg_wal").resolve(name);
     OwnerOnly.makeFolder(target.resolveSibling("archive_status"));
     try {
+      Durable.syncFile(file); // A server must not replay WAL that a power cut could remove.
       Durable.rename(file, target);
     } catch (AtomicMoveNotSupportedException separateDisk) {
       Path draft = target.resolveSibling("regent.incoming");
       Files.copy(file, draft, StandardCopyOption.REPLACE_EXISTING);
-      try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-        channel.force(true);
-      }
+      Durable.syncFile(draft);
       Durable.rename(draft, target);
       Files.delete(file);
     }
     // The source is responsible for archiving the file. The marker also says that the file is
-    // whole,
-    // so it must not be written while the target may be an earlier, incomplete copy.
+    // whole, so it must not be written while the target may be an earlier, incomplete copy.
     new ArchiveStatus(directory).done(name);
   }
 }

@@ -41,6 +41,7 @@ public record ReceiverProgram(InstalledVersions versions, Conninfo conninfo, Mem
                 "--directory=" + folder,
                 "--status-interval=1",
                 "--no-loop",
+                "--no-sync", // A flush would wait behind that of the clone. IncomingWal flushes.
                 "--no-password"));
     try (Session session = slot.sessions().replicator(source, TIMEOUT)) {
       if (advancesSlot && (slot.start(session).isPresent() || slot.reserveOn(source))) {

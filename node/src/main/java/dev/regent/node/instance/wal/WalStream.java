@@ -27,6 +27,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,14 @@ public final class WalStream implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalStream.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
+  private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
+
+  /** Replay has caught up if at most this many further segments have arrived. */
+  private static final int MAX_BACKLOG = 2;
+
+  /** This is three times the interval at which a server looks for new segments. */
+  private static final Duration REPLAY_TIMEOUT = Duration.ofSeconds(15);
 
   /** The receiver pauses if less than this is free, or less than a twentieth of a small disk. */
   private static final long RESERVE = 1L << 30;
@@ -126,6 +136,30 @@ public final class WalStream implements AutoCloseable {
     } finally {
       delivering.unlock();
     }
+  }
+
+  /**
+   * Returns true if a server that waits for WAL continues with a backlog. The server also waits
+   * while a busy disk delays the delivery, so its waiting does not prove that it has caught up.
+   *
+   * @param activity returns the title of the startup process, which names its segment
+   */
+  public boolean awaitReplayOfBacklog(Supplier<Optional<String>> activity, int segmentSize)
+      throws IOException, InterruptedException {
+    Supplier<Optional<Long>> replayed =
+        () ->
+            activity
+                .get()
+                .flatMap(title -> SEGMENT.matcher(title).results().findFirst())
+                .map(name -> WalSegment.named(name.group(), segmentSize).number());
+    long before = replayed.get().orElse(Long.MAX_VALUE);
+    if (position(segmentSize).filter(it -> it.number() - MAX_BACKLOG > before).isEmpty()) {
+      return false;
+    }
+    deliver();
+    return Deadline.after(REPLAY_TIMEOUT)
+        .await(
+            POLL_INTERVAL, () -> !wanted.getAsBoolean() || replayed.get().orElse(before) > before);
   }
 
   /** The first segment from this one on that may not have arrived completely. */
