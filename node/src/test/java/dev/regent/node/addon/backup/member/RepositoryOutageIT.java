@@ -159,6 +159,7 @@ class RepositoryOutageIT {
 
   /** The manual warns that older versions do not enforce the limit in this case. */
   @Test
+  @Area("newest-backrest")
   void theLimitAppliesToParallelArchivingOfAFailingSegmentFromVersion259() throws Exception {
     String lines =
         BackedUp.repositoryAnd(
