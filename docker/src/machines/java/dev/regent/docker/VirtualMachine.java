@@ -14,21 +14,6 @@ record VirtualMachine(Machine hypervisor, Machine terminal) {
   /** An emulated machine needs minutes to boot and to start its node. */
   static final Duration TIMEOUT = Duration.ofMinutes(15);
 
-  /** The directory /data becomes a second disk, which has the label that the manual uses. */
-  private static final String CREATE_DISKS =
-      """
-      cd /disk
-      mkdir root
-      tar --create --one-file-system --exclude='./data/*' --exclude='./var/cache/apt/*' --exclude=./.dockerenv -C / . |
-        tar --extract -C root
-      cp /etc/hosts /etc/hostname root/etc
-      : >root/etc/resolv.conf
-      printf '[Match]\\nName=eth0\\n[Network]\\nAddress=%s/24\\nLinkLocalAddressing=no\\n' >root/etc/systemd/network/eth0.network
-      systemctl --root=root enable systemd-networkd
-      mkfs.ext4 -q -d root root.img 6G
-      mkfs.ext4 -q -d /data -L data -E root_owner=$(stat -c %%u:%%g /data) data.img 4G
-      rm -r root""";
-
   private static final String HAND_OVER_ADDRESS =
       """
       mkdir /dev/net
@@ -49,21 +34,23 @@ record VirtualMachine(Machine hypervisor, Machine terminal) {
         -drive if=none,id=root,format=raw,file=/disk/root.img -device virtio-blk-pci,drive=root \\
         -drive if=none,id=data,format=raw,file=/disk/data.img""";
 
-  private static final String ISOLATE =
-      """
-      nft -f - <<END
-      table bridge isolation {
-        chain forward {
-          type filter hook forward priority 0
-          ip saddr { %1$s, %2$s } drop
-          ip daddr { %1$s, %2$s } drop
-        }
-      }
-      END""";
-
   /** Copies the machine's files to the guest's disks, and gives up its address. */
   void createDisks() {
-    hypervisor.type(CREATE_DISKS.formatted(hypervisor.address()));
+    // The directory /data becomes a second disk, which has the label that the manual uses.
+    hypervisor.type(
+        """
+        cd /disk
+        mkdir root
+        tar --create --one-file-system --exclude='./data/*' --exclude='./var/cache/apt/*' --exclude=./.dockerenv -C / . |
+          tar --extract -C root
+        cp /etc/hosts /etc/hostname root/etc
+        : >root/etc/resolv.conf
+        printf '[Match]\\nName=eth0\\n[Network]\\nAddress=%s/24\\nLinkLocalAddressing=no\\n' >root/etc/systemd/network/eth0.network
+        systemctl --root=root enable systemd-networkd
+        mkfs.ext4 -q -d root root.img 6G
+        mkfs.ext4 -q -d /data -L data -E root_owner=$(stat -c %%u:%%g /data) data.img 4G
+        rm -r root"""
+            .formatted(hypervisor.address()));
     hypervisor.type(HAND_OVER_ADDRESS);
   }
 
@@ -92,7 +79,18 @@ record VirtualMachine(Machine hypervisor, Machine terminal) {
 
   /** Drops the packets between the guest and these two machines. Clients still reach it. */
   void isolateFrom(Machine one, Machine other) {
-    hypervisor.type(ISOLATE.formatted(one.address(), other.address()));
+    hypervisor.type(
+        """
+        nft -f - <<END
+        table bridge isolation {
+          chain forward {
+            type filter hook forward priority 0
+            ip saddr { %1$s, %2$s } drop
+            ip daddr { %1$s, %2$s } drop
+          }
+        }
+        END"""
+            .formatted(one.address(), other.address()));
   }
 
   void endIsolation() {
