@@ -58,12 +58,13 @@ require_firewall() { { command -v nft && command -v ip; } >/dev/null || debian_p
 
 require_faketime() { debian_packages libfaketime; }
 
+# The engine outlives the tests, so it must not inherit a TMPDIR that .ci/run deletes: every docker exec would then fail.
 require_docker() {
   if ! { docker info && docker compose version && docker image inspect debian:trixie-slim; } >/dev/null 2>&1; then
     if [ -x ../shared/bin/docker-engine ]; then
-      ../shared/bin/docker-engine || return
+      env -u TMPDIR ../shared/bin/docker-engine || return
     elif can_install; then
-      .ci/engine || return
+      env -u TMPDIR .ci/engine || return
     else
       { docker compose version && docker pull debian:trixie-slim; } >/dev/null 2>&1 ||
         missing "a running Docker engine with Compose, and the image debian:trixie-slim" || return
