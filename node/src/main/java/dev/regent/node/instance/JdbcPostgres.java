@@ -64,7 +64,16 @@ public final class JdbcPostgres implements Postgres {
                 replication.query::closeIfIdle,
                 diagnostics.probes::closeIfIdle,
                 jobs.textIndexes::interrupt));
-    server = new ServerOperations(files, sql, process, slots, replication, directory, ownSessions);
+    server =
+        new ServerOperations(
+            files,
+            sql,
+            process,
+            slots,
+            replication,
+            directory,
+            ownSessions,
+            jobs.textIndexes::progress);
     maintenance = jobs.create();
   }
 

@@ -64,7 +64,8 @@ final class MaintenanceJobs {
             sql.sessions(),
             files.commands(),
             sql.maintenance(),
-            new FormerConfiguration(files.data())::isKept);
+            new FormerConfiguration(files.data())::isKept,
+            () -> files.settings().reindexesAfterAdoption());
   }
 
   Maintenance create() {

@@ -46,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Implements {@link Server}. */
 final class ServerOperations implements Server {
@@ -76,6 +77,7 @@ final class ServerOperations implements Server {
   private final ConfirmedWal confirmedWal;
   private final OpenTransactions transactions;
   private final StatisticsRefresh statistics;
+  private final Supplier<String> indexProgress;
 
   /** Whether the server was promoted, and has not been told to stop since. */
   private volatile BooleanSupplier promoted = () -> false;
@@ -95,7 +97,9 @@ final class ServerOperations implements Server {
       ReplicationSlots slots,
       ReplicationOperations replication,
       DirectoryOperations directory,
-      OwnSessions ownSessions) {
+      OwnSessions ownSessions,
+      Supplier<String> indexProgress) {
+    this.indexProgress = indexProgress;
     this.files = files;
     this.process = process;
     this.slots = slots;
@@ -268,8 +272,9 @@ final class ServerOperations implements Server {
   }
 
   @Override
-  public String analysisProgress() {
-    return statistics.progress();
+  public String backgroundWork() {
+    String indexes = indexProgress.get();
+    return indexes.isEmpty() ? statistics.progress() : indexes;
   }
 
   @Override

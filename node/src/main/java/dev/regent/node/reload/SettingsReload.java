@@ -311,6 +311,7 @@ public final class SettingsReload {
         .synchronousCommit(next.synchronousCommit())
         .replayPatience(next.replayPatience())
         .analyzesAfterPromotion(next.analyzesAfterPromotion())
+        .reindexesAfterAdoption(next.reindexesAfterAdoption())
         .clients(next.clients())
         .remote(next.remote())
         .timeouts(next.timeouts())

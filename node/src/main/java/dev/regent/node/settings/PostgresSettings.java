@@ -27,6 +27,8 @@ import java.util.stream.Collectors;
  * @param backupOverdue how old the last backup may be before the status reports it
  * @param cloneLimit how many megabytes per second a clone may read from its source; 0 for no limit
  * @param analyzesAfterPromotion whether a new primary analyzes the tables that have changed
+ * @param reindexesAfterAdoption whether the primary rebuilds the text indexes of an adopted
+ *     database
  * @param startsOpen whether pg_hba.conf admits clients from startup, because the firewall does the
  *     fencing; otherwise Regent opens access in pg_hba.conf later
  * @param clients the clients that may connect while client access is open
@@ -49,6 +51,7 @@ public record PostgresSettings(
     Duration backupOverdue,
     int cloneLimit,
     boolean analyzesAfterPromotion,
+    boolean reindexesAfterAdoption,
     boolean startsOpen,
     Clients clients,
     Remote remote,

@@ -59,6 +59,7 @@ public record Setting(String key, Change change, Scope scope, SameOn sameOn) {
           new Setting("postgres.backup-overdue-after", RESTART, CLUSTER, DATA),
           new Setting("postgres.clone-limit", RESTART, CLUSTER, NONE),
           new Setting("postgres.analyze-after-promotion", RELOAD, CLUSTER, NONE),
+          new Setting("postgres.reindex-after-adoption", RELOAD, CLUSTER, NONE),
           new Setting("postgres.binaries", RESTART, PROGRAM, NONE),
           new Setting("postgres.data-directory", RESTART, MACHINE, NONE),
           new Setting("postgres.secrets", RESTART, MACHINE, NONE),

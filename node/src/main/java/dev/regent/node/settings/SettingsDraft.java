@@ -316,6 +316,7 @@ final class SettingsDraft {
             section.duration("backup-overdue-after"),
             section.integer("clone-limit", 0, 1000),
             section.flag("analyze-after-promotion"),
+            section.flag("reindex-after-adoption"),
             switch (fence.kind()) {
               case NFTABLES -> true;
               case PROCESS -> false;

@@ -128,6 +128,7 @@ public final class StoredParsers {
             Duration.ZERO,
             0,
             true,
+            true,
             false,
             new PostgresSettings.Clients(List.of("10.0.0.0/8"), List.of("host all all all reject")),
             PostgresSettings.Remote.NONE,

@@ -112,6 +112,7 @@ class SettingsReaderTest {
                     0,
                     true,
                     true,
+                    true,
                     new PostgresSettings.Clients(List.of("0.0.0.0/0", "::/0"), List.of()),
                     PostgresSettings.Remote.NONE,
                     Map.of(),
@@ -164,7 +165,7 @@ class SettingsReaderTest {
               postgres {
                 binaries = /1, data-directory = /2, secrets = /3, trigger-file = /4
                 probe-deadline = 21ms, stop-deadline = 22ms, backup-overdue-after = 23ms, clone-limit = 24
-                analyze-after-promotion = off
+                analyze-after-promotion = off, reindex-after-adoption = off
                 clients = ["10.0.0.0/8"], hba = ["host all app all reject"]
                 settings { shared_buffers = 1GB, max_connections = 200, jit = off, pg_stat_statements.max = 5 }
               }
@@ -215,6 +216,7 @@ class SettingsReaderTest {
                 Duration.ofMillis(22),
                 Duration.ofMillis(23),
                 24,
+                false,
                 false,
                 true,
                 new PostgresSettings.Clients(

@@ -41,8 +41,8 @@ public interface Server {
    */
   CompletionStage<Position> start();
 
-  /** Describes the analysis that follows a promotion; empty if none is in progress. */
-  String analysisProgress();
+  /** Describes the analysis or the index rebuild that is in progress; empty if there is none. */
+  String backgroundWork();
 
   /** Runs the listener once per started server, when its postmaster has exited for any reason. */
   void onExit(Runnable listener);

@@ -1,7 +1,7 @@
 package dev.regent.node.instance.statistics;
 
 import dev.regent.node.instance.statistics.ChangedTables.Table;
-import dev.regent.node.postgres.background.Analyzer;
+import dev.regent.node.postgres.background.YieldingSession;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.sql.OwnTransactions;
 import dev.regent.node.postgres.sql.Session;
@@ -44,7 +44,7 @@ final class AnalysisAttempts implements AutoCloseable {
    */
   boolean begin(Table table) throws SQLException, IOException {
     if (!isPrepared) {
-      session.run("set application_name = " + Analyzer.APPLICATION_NAME);
+      session.run("set application_name = " + YieldingSession.APPLICATION_NAME);
       transactions.run(session, PREPARE);
       isPrepared = true;
     }

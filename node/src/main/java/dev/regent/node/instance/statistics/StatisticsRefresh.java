@@ -1,8 +1,8 @@
 package dev.regent.node.instance.statistics;
 
 import dev.regent.node.instance.statistics.ChangedTables.Table;
-import dev.regent.node.postgres.background.Analyzer;
 import dev.regent.node.postgres.background.PsqlSession;
+import dev.regent.node.postgres.background.YieldingSession;
 import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.OwnTransactions;
@@ -172,7 +172,7 @@ public final class StatisticsRefresh {
       }
       rejecting.clear();
       try (AnalysisAttempts attempts = new AnalysisAttempts(sessions, transactions);
-          Analyzer analyzer = new Analyzer(sessions, programs, SETTINGS, isWanted)) {
+          YieldingSession analyzer = new YieldingSession(sessions, programs, SETTINGS, isWanted)) {
         for (int left = tables.size(); left > 0 && isWanted.getAsBoolean(); left--) {
           progress = "analyzing changed tables, %d left".formatted(tables.size());
           Table table = tables.getFirst();
@@ -199,28 +199,28 @@ public final class StatisticsRefresh {
 
     /** Returns whether the table needs no further round. */
     private boolean record(
-        Table table, Analyzer.Result result, Duration limit, AnalysisAttempts attempts)
+        Table table, YieldingSession.Result result, Duration limit, AnalysisAttempts attempts)
         throws SQLException, IOException, InterruptedException {
       switch (result) {
-        case Analyzer.Failed(String name, String reason) -> {
+        case YieldingSession.Failed(String name, String reason) -> {
           return giveUp(table, name, reason, attempts);
         }
-        case Analyzer.TimedOut(String name) when limit.equals(LIMIT) -> {
+        case YieldingSession.TimedOut(String name) when limit.equals(LIMIT) -> {
           return giveUp(table, name, "it took over %d min".formatted(LIMIT.toMinutes()), attempts);
         }
-        case Analyzer.TimedOut slow -> attempts.forget(table);
-        case Analyzer.GaveWay busy -> attempts.forget(table);
-        case Analyzer.Rejected login -> {
+        case YieldingSession.TimedOut slow -> attempts.forget(table);
+        case YieldingSession.GaveWay busy -> attempts.forget(table);
+        case YieldingSession.Rejected login -> {
           attempts.forget(table);
           rejecting.add(table.database());
         }
-        case Analyzer.Analyzed done -> {
+        case YieldingSession.Done done -> {
           attempts.forget(table);
           analyzed++;
           return true;
         }
         // A major upgrade ends this session, and waits until none has appeared for a moment.
-        case Analyzer.Interrupted ended -> Deadline.pause(Duration.ofSeconds(1));
+        case YieldingSession.Interrupted ended -> Deadline.pause(Duration.ofSeconds(1));
       }
       return false;
     }

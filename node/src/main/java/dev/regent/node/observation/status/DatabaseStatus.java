@@ -52,9 +52,9 @@ public final class DatabaseStatus {
     Running running = postgres.server().running();
     String progress = postgres.directory().progress();
     String phase = progress.isEmpty() ? status.phase() : status.phase() + ": " + progress;
-    String analysis = status.ready() ? postgres.server().analysisProgress() : "";
+    String work = status.ready() ? postgres.server().backgroundWork() : "";
     return MemberStatusBuilder.from(status)
-        .phase(analysis.isEmpty() ? phase : phase + "; " + analysis)
+        .phase(work.isEmpty() ? phase : phase + "; " + work)
         .fence(
             new MemberStatus.Fence(
                 kind.kind(),

@@ -1,7 +1,8 @@
 package dev.regent.node.postgres.sorting;
 
-import dev.regent.node.postgres.background.PsqlSession;
-import dev.regent.node.postgres.sql.PersistentSession;
+import static dev.regent.node.postgres.sql.AllDatabases.LOCKED;
+
+import dev.regent.node.postgres.background.YieldingSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.text.Names;
 import java.io.IOException;
@@ -11,31 +12,41 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Rebuilds the indexes of one database that depend on a collation whose version has changed, then
  * records the current collation versions. Clients can read and write during the rebuild.
+ *
+ * @param rebuilt the files of the indexes that need no further attempt. A schema change can give an
+ *     index a new OID without rebuilding it
+ * @param progress receives the number of remaining indexes
  */
-record IndexRebuild(Session session, Psql psql, String database, Path data) {
-  /** Opens a session for the statements that evaluate the functions of an index. */
-  interface Psql {
-    PsqlSession open() throws SQLException, IOException;
+record IndexRebuild(
+    Session session,
+    YieldingSession writer,
+    String database,
+    Path data,
+    Set<String> rebuilt,
+    Progress progress) {
+  interface Progress {
+    /** Throws if the rebuild must stop. */
+    void remaining(int indexes) throws SQLException;
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(IndexRebuild.class);
 
-  /**
-   * Selects statements that drop the invalid indexes that an interrupted {@code REINDEX
-   * CONCURRENTLY} left behind.
-   */
+  /** Selects the invalid indexes that an interrupted {@code REINDEX CONCURRENTLY} left behind. */
   private static final String LEFTOVERS =
       """
-      select 'drop index concurrently ' || indexrelid::regclass from pg_index join pg_class on pg_class.oid = indexrelid
+      select indexrelid from pg_index join pg_class on pg_class.oid = indexrelid
         where indrelid >= %d and not indisvalid and relkind = 'i' and relname ~ '_cc(new|old)[0-9]*$'
-          and indrelid not in (select relid from pg_stat_progress_create_index)"""
+          and indrelid not in (select relid from pg_stat_progress_create_index) limit 10000"""
           .formatted(ChangedCollations.FIRST_USER_OID);
+
+  private static final String DROP = "'drop index concurrently ' || indexrelid::regclass";
 
   /**
    * Updates the catalogs directly, because {@code REFRESH VERSION} fails if the previous system
@@ -50,17 +61,13 @@ record IndexRebuild(Session session, Psql psql, String database, Path data) {
         where datname = current_database()
           and datcollversion is distinct from pg_database_collation_actual_version(oid)""";
 
-  /** Rebuilds the indexes without a timeout. Fails if the session ends. */
+  /** Rebuilds the indexes without a timeout. Fails if an index needs another attempt. */
   void run() throws SQLException, IOException, InterruptedException {
     session.timeout(Duration.ZERO);
     ChangedCollations changed = ChangedCollations.in(session);
     List<String> obstacles = new ArrayList<>();
     if (!changed.oids().isEmpty()) {
-      try (PsqlSession writer = psql.open()) {
-        writer.run("set max_parallel_maintenance_workers = 0"); // Clients need the other cores.
-        writer.runSelected(LEFTOVERS);
-        obstacles.addAll(rebuild(changed, writer));
-      }
+      obstacles.addAll(rebuild(changed.indexes()));
       Names ranges = Names.of(changed.partitionedTables());
       if (!ranges.isEmpty()) {
         obstacles.add(
@@ -81,30 +88,42 @@ record IndexRebuild(Session session, Psql psql, String database, Path data) {
     }
   }
 
-  /** Rebuilds the affected indexes, and returns a message for each one that failed. */
-  private List<String> rebuild(ChangedCollations changed, PsqlSession writer)
+  /** Rebuilds the indexes, and returns a message for each one that failed. */
+  private List<String> rebuild(long[] indexes)
       throws SQLException, IOException, InterruptedException {
     long begin = System.nanoTime();
-    long[] indexes = changed.indexes();
     List<String> obstacles = new ArrayList<>();
-    for (long index : indexes) {
+    List<String> postponed = new ArrayList<>();
+    for (int i = 0; i < indexes.length; i++) {
+      progress.remaining(indexes.length - i);
+      long index = indexes[i];
       String name = session.text("select %d::regclass".formatted(index));
+      if (rebuilt.contains(session.text("select pg_relation_filepath(%d)".formatted(index)))) {
+        continue;
+      }
       String size = session.text("select coalesce(pg_relation_size(%d), 0)".formatted(index));
       if (!hasDiskSpace(Long.parseLong(size))) {
         obstacles.add("there is not enough disk space to rebuild " + name);
         continue;
       }
-      try {
-        writer.runSelected(
-            "select %s from pg_index where indexrelid = %d"
-                .formatted(ChangedCollations.REINDEX, index));
-      } catch (SQLException e) {
-        if (PersistentSession.hasEnded(e)) {
-          throw e;
-        }
-        obstacles.add("%s cannot be rebuilt: %s".formatted(name, Session.reason(e)));
-        writer.runSelected(LEFTOVERS);
+      YieldingSession.Result result = alter(index, ChangedCollations.REINDEX);
+      if (result instanceof YieldingSession.Done) {
+        rebuilt.add(fileOf(name));
+      } else if (result instanceof YieldingSession.Failed failed) {
+        obstacles.add("%s cannot be rebuilt: %s".formatted(name, failed.reason()));
+      } else {
+        postponed.add(name);
       }
+    }
+    for (String leftover : session.column(LEFTOVERS)) {
+      progress.remaining(postponed.size());
+      if (alter(Long.parseLong(leftover), DROP) instanceof YieldingSession.GaveWay(String name)) {
+        postponed.add(name);
+      }
+    }
+    if (!postponed.isEmpty()) {
+      throw new SQLException(
+          "the rebuild has given way to clients at " + Names.of(postponed), LOCKED);
     }
     LOG.info(
         "rebuilt {} of {} text indexes in the database {} after a collation change, in {} s",
@@ -113,6 +132,23 @@ record IndexRebuild(Session session, Psql psql, String database, Path data) {
         database,
         Duration.ofNanos(System.nanoTime() - begin).toSeconds());
     return obstacles;
+  }
+
+  /** Fails if the database is unavailable, so that the node's own session leaves it too. */
+  private YieldingSession.Result alter(long index, String statement)
+      throws SQLException, IOException, InterruptedException {
+    String query = "select %s from pg_index where indexrelid = %d".formatted(statement, index);
+    YieldingSession.Result result = writer.alterIndex(database, index, query);
+    if (result instanceof YieldingSession.Rejected
+        || result instanceof YieldingSession.Interrupted) {
+      throw new SQLException("the database is locked, or the session has ended", LOCKED);
+    }
+    return result;
+  }
+
+  /** Takes the name, because a concurrent rebuild changes the OID. */
+  private String fileOf(String index) throws SQLException {
+    return session.ask("select pg_relation_filepath(to_regclass(?))", Session.Reader::text, index);
   }
 
   /** Requires three times the index size: for the new index, for its WAL, and as a reserve. */

@@ -2,7 +2,7 @@ package dev.regent.node.postgres.sorting;
 
 import dev.regent.node.jobs.Job;
 import dev.regent.node.jobs.LongJob;
-import dev.regent.node.postgres.background.PsqlSession;
+import dev.regent.node.postgres.background.YieldingSession;
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.sql.AllDatabases;
@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +33,14 @@ public final class TextIndexes {
 
   /** The delay before a failed or interrupted rebuild is retried. */
   private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
+
+  /** After this many attempts on all primaries together, the doctor's report remains. */
+  static final int MAX_ATTEMPTS = 10;
+
+  /** Clients need the other cores. */
+  private static final String SESSION_SETTINGS =
+      "set max_parallel_maintenance_workers = 0; set application_name = "
+          + Sessions.MAINTENANCE_NAME;
 
   private static final String SETTING = "regent.text_indexes";
 
@@ -49,11 +59,20 @@ public final class TextIndexes {
         where starts_with(each, '%s='))"""
           .formatted(SETTING);
 
+  private static final String ATTEMPTS =
+      """
+      select coalesce(max(substring(each from '[0-9]+$')), '0') from pg_db_role_setting, unnest(setconfig) each
+        where setrole = 0 and starts_with(each, '%s=')"""
+          .formatted(SETTING);
+
   private final Path data;
   private final Sessions sessions;
   private final Commands programs;
   private final PersistentSession maintenanceSession;
   private final BooleanSupplier adopted;
+  private final BooleanSupplier isEnabled;
+  private final Set<String> rebuilt = new HashSet<>();
+  private volatile String progress = "";
   private final LongJob job =
       new LongJob("text-indexes", new Job("checking the text indexes", this::rebuild));
   private volatile @Nullable Session open;
@@ -69,12 +88,14 @@ public final class TextIndexes {
       Sessions sessions,
       Commands programs,
       PersistentSession maintenanceSession,
-      BooleanSupplier adopted) {
+      BooleanSupplier adopted,
+      BooleanSupplier isEnabled) {
     this.data = data;
     this.sessions = sessions;
     this.programs = programs;
     this.maintenanceSession = maintenanceSession;
     this.adopted = adopted;
+    this.isEnabled = isEnabled;
   }
 
   /** Requests the rebuild if this is the primary and a check is pending. */
@@ -86,6 +107,11 @@ public final class TextIndexes {
 
   public LongJob job() {
     return job;
+  }
+
+  /** Describes the work for the status; empty if there is none. */
+  public String progress() {
+    return progress;
   }
 
   private boolean isDue() throws SQLException, IOException, InterruptedException {
@@ -106,20 +132,26 @@ public final class TextIndexes {
       if (!isDue()) {
         return;
       }
+      int attempts = Integer.parseInt(maintenanceSession.rows(ATTEMPTS).getFirst().getFirst());
+      if (attempts >= MAX_ATTEMPTS || !isEnabled.getAsBoolean()) {
+        LOG.warn(
+            "the text indexes are not rebuilt, because {}, so queries may miss rows if a collation"
+                + " has changed: run regent doctor, and the statements that it prints",
+            attempts >= MAX_ATTEMPTS
+                ? attempts + " attempts have not finished"
+                : "postgres.reindex-after-adoption is off");
+        finish();
+        return;
+      }
+      // The attempt is counted before it begins, because a statement may crash the server.
+      maintenanceSession.run(REQUEST.replace("to check", "attempt " + (attempts + 1)));
       SQLException failure = null;
       for (String database : maintenanceSession.use(AllDatabases::namesIn)) {
-        try (Session session = new AllDatabases(sessions).openUnlessLocked(database, TIMEOUT)) {
+        try (Session session = new AllDatabases(sessions).openUnlessLocked(database, TIMEOUT);
+            YieldingSession writer =
+                new YieldingSession(sessions, programs, SESSION_SETTINGS, this::isWanted)) {
           open = session;
-          // An interrupt closes the node's session, which the other one checks.
-          IndexRebuild.Psql psql =
-              () ->
-                  new PsqlSession(
-                      sessions,
-                      programs,
-                      database,
-                      Sessions.MAINTENANCE_NAME,
-                      () -> session.run(""));
-          new IndexRebuild(session, psql, database, data).run();
+          new IndexRebuild(session, writer, database, data, rebuilt, this::report).run();
         } catch (SQLException e) {
           if (Session.isTemporary(e) && !AllDatabases.LOCKED.equals(e.getSQLState())) {
             throw e;
@@ -128,12 +160,13 @@ public final class TextIndexes {
               new SQLException("in the database %s: %s".formatted(database, Session.reason(e)), e);
         } finally {
           open = null;
+          progress = "";
         }
       }
       if (failure != null) {
         throw failure;
       }
-      maintenanceSession.run(DONE);
+      finish();
     } catch (SQLException | IOException e) {
       retry.renew();
       LOG.warn(
@@ -142,5 +175,21 @@ public final class TextIndexes {
           RETRY_DELAY.toSeconds(),
           Failures.describe(e));
     }
+  }
+
+  private boolean isWanted() {
+    return retry.hasPassed() && isEnabled.getAsBoolean();
+  }
+
+  private void report(int remaining) throws SQLException {
+    if (!isWanted()) {
+      throw new SQLException("the rebuild was stopped");
+    }
+    progress = "rebuilding text indexes, %d left in this database".formatted(remaining);
+  }
+
+  private void finish() throws SQLException, IOException, InterruptedException {
+    maintenanceSession.run(DONE);
+    rebuilt.clear();
   }
 }

@@ -553,6 +553,7 @@ class GeneratedFilesTest {
         Duration.ofDays(8),
         0,
         true,
+        true,
         startsOpen,
         clients,
         PostgresSettings.Remote.NONE,

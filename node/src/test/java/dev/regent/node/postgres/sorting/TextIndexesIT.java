@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.node.instance.TestMember;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.testing.Area;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,17 +56,59 @@ class TextIndexesIT {
           + " union all select from pg_collation where collversion = '1') old";
 
   private static final String REQUESTED =
-      "select count(*) from pg_db_role_setting where 'regent.text_indexes=to check' = any(setconfig)";
+      "select count(*) from pg_db_role_setting where setconfig::text ~ 'regent.text_indexes='";
+
+  /** The rebuild of this index hangs, and its function ignores a cancellation. */
+  private static final String SLOW_INDEX =
+      """
+      create function slow(name text) returns text immutable language plpgsql as $$ begin
+        while current_setting('application_name') = 'regent_maintenance' and not exists(select from public.fast) loop
+          begin perform pg_sleep(1); exception when query_canceled then null; end;
+        end loop; return name; end $$;
+      create table fast ();
+      create table big as select n::text as name from generate_series(1, 20000) n;
+      set application_name = client;
+      create index slow on big (slow(name))""";
+
+  private static final String HANGING =
+      "select count(*) from pg_stat_activity where wait_event = 'PgSleep'";
+
+  private static final String INVALID = "select count(*) from pg_index where not indisvalid";
 
   @TempDir Path folder;
 
   private static TextIndexes indexes(TestMember member) {
+    return indexes(member, () -> true);
+  }
+
+  private static TextIndexes indexes(TestMember member, BooleanSupplier isEnabled) {
     return new TextIndexes(
         member.settings.dataDirectory(),
         member.sessions(),
         member.postgres.context().versions().commands(),
         new PersistentSession(member.sessions(), TIMEOUT),
-        () -> true);
+        () -> true,
+        isEnabled);
+  }
+
+  private static void await(Deadline.Condition<Exception> condition) throws Exception {
+    assertThat(Deadline.after(Duration.ofMinutes(2)).await(Duration.ofMillis(100), condition))
+        .isTrue();
+  }
+
+  /** Starts an attempt, and returns when it hangs in the last index, which is named slow. */
+  private static Future<?> hangingAttempt(TextIndexes indexes, Session session) throws Exception {
+    session.run(SLOW_INDEX);
+    session.run(TextIndexes.REQUEST);
+    FutureTask<?> attempt =
+        new FutureTask<>(
+            () -> {
+              indexes.job().plan().job().action().run();
+              return null;
+            });
+    Thread.startVirtualThread(attempt);
+    await(() -> session.text(HANGING).equals("1"));
+    return attempt;
   }
 
   private static void work(TextIndexes indexes, Session session) throws Exception {
@@ -114,7 +162,7 @@ class TextIndexesIT {
       work(indexes(one), session);
 
       assertThat(session.text(OLD)).isEqualTo("2");
-      assertThat(session.text("select count(*) from pg_index where not indisvalid")).isEqualTo("0");
+      assertThat(session.text(INVALID)).isEqualTo("0");
     }
   }
 
@@ -134,6 +182,86 @@ class TextIndexesIT {
       assertThat(session.text(OLD)).isEqualTo("0");
       assertThat(session.text(REQUESTED)).isEqualTo("1");
       assertThat(session.text("select count(*) from pg_locks where not granted")).isEqualTo("0");
+    }
+  }
+
+  @Test
+  void theRebuildGivesWayToASchemaChangeAndContinuesWithTheRemainingIndex() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = words(one)) {
+      TextIndexes indexes = indexes(one);
+      Future<?> attempt = hangingAttempt(indexes, session);
+      String finished = session.text(FILES.formatted(DEPENDENT));
+      String slow = session.text(FILES.formatted("'slow'"));
+      assertThat(indexes.progress()).isEqualTo("rebuilding text indexes, 1 left in this database");
+
+      session.run("alter table big add column n int; insert into fast default values");
+      attempt.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+
+      assertThat(session.text(OLD)).isEqualTo("2");
+      assertThat(session.text(INVALID)).isEqualTo("0");
+      assertThat(indexes.progress()).isEmpty();
+
+      await(
+          () -> {
+            indexes.job().plan().job().action().run();
+            return session.text(REQUESTED).equals("0");
+          });
+      assertThat(session.text(OLD)).isEqualTo("0");
+      assertThat(session.text(FILES.formatted(DEPENDENT))).isEqualTo(finished);
+      assertThat(session.text(FILES.formatted("'slow'"))).isNotEqualTo(slow);
+    }
+  }
+
+  @Test
+  void theRebuildGivesWayToDropDatabase() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session client = one.superuser()) {
+      Future<?> attempt;
+      try (Session session = words(one)) {
+        attempt = hangingAttempt(indexes(one), session);
+      }
+
+      client.run("drop database words");
+
+      attempt.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertThat(client.text(HANGING)).isEqualTo("0");
+    }
+  }
+
+  @Test
+  void theSettingStopsTheRebuildAndKeepsTheCollationVersion() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = words(one)) {
+      AtomicBoolean isEnabled = new AtomicBoolean(true);
+      Future<?> attempt = hangingAttempt(indexes(one, isEnabled::get), session);
+
+      isEnabled.set(false);
+
+      attempt.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      await(() -> session.text(HANGING).equals("0"));
+      work(indexes(one, isEnabled::get), session);
+      assertThat(session.text(OLD)).isEqualTo("2");
+    }
+  }
+
+  /** Each new object stands for the node of another primary. */
+  @Test
+  void theAttemptsOfAllPrimariesShareOneLimit() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = one.superuser();
+        Session client = one.superuser()) {
+      client.run("create database busy");
+      client.run("begin; alter database busy rename to renamed");
+      session.run(TextIndexes.REQUEST);
+      for (int attempt = 0; attempt < TextIndexes.MAX_ATTEMPTS; attempt++) {
+        indexes(one).job().plan().job().action().run();
+      }
+      assertThat(session.text(REQUESTED)).isEqualTo("1");
+
+      indexes(one).job().plan().job().action().run();
+
+      assertThat(session.text(REQUESTED)).isEqualTo("0");
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.regent.node.addon.upgrade.after;
 
-import dev.regent.node.postgres.background.Analyzer;
+import dev.regent.node.postgres.background.YieldingSession;
 import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.Session;
@@ -60,9 +60,9 @@ final class Statistics {
   /** Analyzes the tables that {@link #collectFull} has skipped, and tries each for a minute. */
   void collectLocked(String database) throws SQLException, IOException, InterruptedException {
     for (long table : locked.getOrDefault(database, List.of())) {
-      try (Analyzer analyzer = new Analyzer(sessions, programs, "", () -> true)) {
+      try (YieldingSession analyzer = new YieldingSession(sessions, programs, "", () -> true)) {
         Deadline end = Deadline.after(LOCK_WAIT);
-        while (analyze(analyzer, database, table) instanceof Analyzer.GaveWay(String name)) {
+        while (analyze(analyzer, database, table) instanceof YieldingSession.GaveWay(String name)) {
           if (!end.waitToRetry(RETRY_INTERVAL)) {
             warn(name, database, "another session needs a lock on it");
             break;
@@ -88,9 +88,9 @@ final class Statistics {
       session.forEachRow(query, row -> tables.add(Long.parseLong(row.getFirst())));
     }
     List<Long> skipped = new ArrayList<>();
-    try (Analyzer analyzer = new Analyzer(sessions, programs, settings, () -> true)) {
+    try (YieldingSession analyzer = new YieldingSession(sessions, programs, settings, () -> true)) {
       for (long table : tables.build().toArray()) {
-        if (analyze(analyzer, database, table) instanceof Analyzer.GaveWay) {
+        if (analyze(analyzer, database, table) instanceof YieldingSession.GaveWay) {
           skipped.add(table);
         }
       }
@@ -98,18 +98,20 @@ final class Statistics {
     return skipped;
   }
 
-  private static Analyzer.Result analyze(Analyzer analyzer, String database, long table)
+  private static YieldingSession.Result analyze(
+      YieldingSession analyzer, String database, long table)
       throws SQLException, IOException, InterruptedException {
-    Analyzer.Result result = analyzer.analyze(database, table, TABLE_LIMIT);
+    YieldingSession.Result result = analyzer.analyze(database, table, TABLE_LIMIT);
     switch (result) {
-      case Analyzer.Failed(String name, String reason) -> warn(name, database, reason);
-      case Analyzer.TimedOut(String name) -> warn(name, database, "it took more than an hour");
-      case Analyzer.Interrupted(String name) ->
+      case YieldingSession.Failed(String name, String reason) -> warn(name, database, reason);
+      case YieldingSession.TimedOut(String name) ->
+          warn(name, database, "it took more than an hour");
+      case YieldingSession.Interrupted(String name) ->
           throw new IOException("the session has ended at the table " + name);
-      case Analyzer.Rejected login ->
+      case YieldingSession.Rejected login ->
           throw new SQLException("psql cannot log in to " + database, AllDatabases.LOCKED);
-      case Analyzer.GaveWay busy -> {}
-      case Analyzer.Analyzed done -> {}
+      case YieldingSession.GaveWay busy -> {}
+      case YieldingSession.Done done -> {}
     }
     return result;
   }

@@ -13,10 +13,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs {@code ANALYZE} in a {@link PsqlSession}, and gives way to clients as autovacuum does. A
- * second session in Regent's own database watches for them. Not thread-safe.
+ * Runs maintenance statements in a {@link PsqlSession}, and gives way to clients as autovacuum
+ * does. A second session in Regent's own database watches for them. Not thread-safe.
  */
-public final class Analyzer implements AutoCloseable {
+public final class YieldingSession implements AutoCloseable {
   /** A major upgrade ends every writing session that has none of the node's usual names. */
   public static final String APPLICATION_NAME = "regent_analyze";
 
@@ -28,21 +28,22 @@ public final class Analyzer implements AutoCloseable {
   private static final String QUERY_CANCELED = "57014";
 
   /**
-   * Whether the backend waits for a lock, or a session waits for a lock of the backend, or for the
-   * backend to leave its database in order to drop, rename, move or copy that database. The error
-   * of {@code lock_timeout} would be no evidence, because a function can raise it.
+   * Whether a session waits for a lock of the backend, or for the backend to leave its database in
+   * order to drop, rename, move or copy that database, or the backend waits although it may not.
+   * The error of {@code lock_timeout} would be no evidence, because a function can raise it.
    */
   private static final String IS_IN_THE_WAY =
       """
-      select exists(select from pg_locks where case when not granted then ?::int = any(pid || pg_blocking_pids(pid))
+      select exists(select from pg_locks where case
+          when not granted then %1$d = any(pg_blocking_pids(pid)) or pid = %1$d and not %2$b
           else locktype = 'object' and classid = 'pg_database'::regclass and mode in ('ShareLock', 'AccessExclusiveLock')
-            and objid = (select datid from pg_stat_get_activity(?::int)) end)""";
+            and objid = (select datid from pg_stat_get_activity(%1$d)) end)""";
 
-  /** The result for one table. */
+  /** The result for one table or index. */
   public sealed interface Result {}
 
-  /** The table was analyzed, or has been dropped. */
-  public record Analyzed() implements Result {}
+  /** The statement has succeeded, or its relation has been dropped. */
+  public record Done() implements Result {}
 
   /** A client needed the table or the database, or the work is no longer wanted. */
   public record GaveWay(String table) implements Result {}
@@ -54,7 +55,7 @@ public final class Analyzer implements AutoCloseable {
   /** The session has ended, perhaps because the statement has crashed the server. */
   public record Interrupted(String table) implements Result {}
 
-  /** The database is locked or the login has failed, so the analysis has not begun. */
+  /** The database is locked or the login has failed, so the statement has not begun. */
   public record Rejected() implements Result {}
 
   private final Sessions sessions;
@@ -68,13 +69,15 @@ public final class Analyzer implements AutoCloseable {
   private String database = "";
   private long backend;
   private Deadline end = Deadline.none();
+  private boolean mayWait;
 
   /**
    * Opens the watching session.
    *
-   * @param settings the {@code SET} statements for each session that analyzes
+   * @param settings the {@code SET} statements for each session of {@code psql}
    */
-  public Analyzer(Sessions sessions, Commands programs, String settings, BooleanSupplier isWanted)
+  public YieldingSession(
+      Sessions sessions, Commands programs, String settings, BooleanSupplier isWanted)
       throws SQLException {
     this.sessions = sessions;
     this.programs = programs;
@@ -83,17 +86,34 @@ public final class Analyzer implements AutoCloseable {
     watcher = sessions.open(HostAuthentication.MEMBERS_DATABASE, TIMEOUT);
   }
 
-  /** Analyzes the table with this OID. */
+  /** Analyzes the table with this OID, unless a client has locked it. */
   public Result analyze(String tableDatabase, long oid, Duration limit)
       throws SQLException, IOException, InterruptedException {
     end = Deadline.after(limit);
-    String from = " from pg_class where oid = " + oid;
+    mayWait = false;
+    return run(
+        tableDatabase, oid, "select 'analyze ' || oid::regclass from pg_class where oid = " + oid);
+  }
+
+  /**
+   * Runs the statements that the query returns for the index with this OID. They have no time limit
+   * and may wait, because a concurrent rebuild must wait for older transactions.
+   */
+  public Result alterIndex(String indexDatabase, long oid, String query)
+      throws SQLException, IOException, InterruptedException {
+    end = Deadline.none();
+    mayWait = true;
+    return run(indexDatabase, oid, query);
+  }
+
+  private Result run(String tableDatabase, long oid, String query)
+      throws SQLException, IOException, InterruptedException {
     String table = "with the OID " + oid;
     try {
       PsqlSession session = sessionIn(tableDatabase);
-      table = session.text("select oid::regclass" + from);
-      session.runSelected("select 'analyze ' || oid::regclass" + from);
-      return new Analyzed();
+      table = session.text("select oid::regclass from pg_class where oid = " + oid);
+      session.runSelected(query);
+      return new Done();
     } catch (Abandoned e) {
       // A function can catch a cancellation, but not a termination.
       watcher.run("select pg_terminate_backend(%d) where %1$d > 0".formatted(backend));
@@ -130,7 +150,7 @@ public final class Analyzer implements AutoCloseable {
     }
     if (backend != 0 && nextWatch.hasPassed()) {
       nextWatch.renew();
-      if (watcher.ask(IS_IN_THE_WAY, Session.Reader::text, backend, backend).equals("t")) {
+      if (watcher.text(IS_IN_THE_WAY.formatted(backend, mayWait)).equals("t")) {
         throw new Abandoned();
       }
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Only a session that has really ended counts as an interruption. */
 @NeedsPostgres
 @Area("tenants")
-class AnalyzerIT {
+class YieldingSessionIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @TempDir Path folder;
@@ -22,8 +22,8 @@ class AnalyzerIT {
   @Test
   void aFunctionCannotPretendThatTheSessionHasEnded() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
-        Analyzer analyzer =
-            new Analyzer(
+        YieldingSession analyzer =
+            new YieldingSession(
                 one.sessions(), one.postgres.context().versions().commands(), "", () -> true)) {
       one.app(
           """
@@ -34,12 +34,14 @@ class AnalyzerIT {
       long table = Long.parseLong(one.appText("select 't'::regclass::oid"));
 
       assertThat(analyzer.analyze("app", table, TIMEOUT))
-          .isEqualTo(new Analyzer.Failed("public.t", "forged"));
+          .isEqualTo(new YieldingSession.Failed("public.t", "forged"));
 
       one.superuserText(
           "select pg_terminate_backend(pid, 60000) from pg_stat_activity where application_name = 'regent_analyze'");
-      assertThat(analyzer.analyze("app", table, TIMEOUT)).isInstanceOf(Analyzer.Interrupted.class);
-      assertThat(analyzer.analyze("template0", table, TIMEOUT)).isEqualTo(new Analyzer.Rejected());
+      assertThat(analyzer.analyze("app", table, TIMEOUT))
+          .isInstanceOf(YieldingSession.Interrupted.class);
+      assertThat(analyzer.analyze("template0", table, TIMEOUT))
+          .isEqualTo(new YieldingSession.Rejected());
     }
   }
 
@@ -47,8 +49,8 @@ class AnalyzerIT {
   void onlyARealLockCountsAsGivingWay() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session client = one.sessions().open("app", TIMEOUT);
-        Analyzer analyzer =
-            new Analyzer(
+        YieldingSession analyzer =
+            new YieldingSession(
                 one.sessions(), one.postgres.context().versions().commands(), "", () -> true)) {
       one.app(
           """
@@ -58,13 +60,14 @@ class AnalyzerIT {
           create table t as select 1 id; create index on t (f(id))""");
       long table = Long.parseLong(one.appText("select 't'::regclass::oid"));
       assertThat(analyzer.analyze("app", table, TIMEOUT))
-          .isEqualTo(new Analyzer.Failed("public.t", "forged"));
+          .isEqualTo(new YieldingSession.Failed("public.t", "forged"));
 
       client.run("create database busy");
       client.run("begin; lock table public.t; alter database busy rename to renamed");
       assertThat(analyzer.analyze("app", table, TIMEOUT))
-          .isEqualTo(new Analyzer.GaveWay("public.t"));
-      assertThat(analyzer.analyze("busy", table, TIMEOUT)).isEqualTo(new Analyzer.Rejected());
+          .isEqualTo(new YieldingSession.GaveWay("public.t"));
+      assertThat(analyzer.analyze("busy", table, TIMEOUT))
+          .isEqualTo(new YieldingSession.Rejected());
     }
   }
 }
