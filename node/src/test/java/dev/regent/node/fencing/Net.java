@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -88,9 +89,16 @@ final class Net implements AutoCloseable {
   }
 
   /** Adds IPv6 addresses, and returns whether the kernel supports them. */
-  static boolean addIpv6() throws InterruptedException {
-    return run("ip", "addr", "add", "2001:db8:1::1/64", "dev", "rg-out", "nodad")
-        && inside("ip", "addr", "add", INSIDE6 + "/64", "dev", "rg-in", "nodad");
+  static boolean addIpv6() throws IOException, InterruptedException {
+    boolean isSupported =
+        run("ip", "addr", "add", "2001:db8:1::1/64", "dev", "rg-out", "nodad")
+            && inside("ip", "addr", "add", INSIDE6 + "/64", "dev", "rg-in", "nodad");
+    // The kernel answers neighbor solicitations only a moment later, and repeats a lost one after a
+    // second, which is the timeout of a connection.
+    if (isSupported && !InetAddress.getByName(INSIDE6).isReachable(10_000)) {
+      throw new IOException("the namespace does not answer at " + INSIDE6);
+    }
+    return isSupported;
   }
 
   /** Returns the orphaned sockets of the namespace. */
