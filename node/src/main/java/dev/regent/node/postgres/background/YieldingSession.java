@@ -30,12 +30,14 @@ public final class YieldingSession implements AutoCloseable {
   /**
    * Whether a session waits for a lock of the backend, or for the backend to leave its database in
    * order to drop, rename, move or copy that database, or the backend waits although it may not.
-   * The error of {@code lock_timeout} would be no evidence, because a function can raise it.
+   * The error of {@code lock_timeout} would be no evidence, because a function can raise it. The
+   * analysis is no client, and gives way itself.
    */
   private static final String IS_IN_THE_WAY =
       """
       select exists(select from pg_locks where case
-          when not granted then %1$d = any(pg_blocking_pids(pid)) or pid = %1$d and not %2$b
+          when not granted then pid = %1$d and not %2$b or %1$d = any(pg_blocking_pids(pid)) and not exists(
+              select from pg_stat_get_activity(pid) where usesysid = current_user::regrole and application_name = '%3$s')
           else locktype = 'object' and classid = 'pg_database'::regclass and mode in ('ShareLock', 'AccessExclusiveLock')
             and objid = (select datid from pg_stat_get_activity(%1$d)) end)""";
 
@@ -96,12 +98,12 @@ public final class YieldingSession implements AutoCloseable {
   }
 
   /**
-   * Runs the statements that the query returns for the index with this OID. They have no time limit
-   * and may wait, because a concurrent rebuild must wait for older transactions.
+   * Runs the statements that the query returns for the index with this OID. They may wait, because
+   * a concurrent rebuild must wait for older transactions.
    */
-  public Result alterIndex(String indexDatabase, long oid, String query)
+  public Result alterIndex(String indexDatabase, long oid, String query, Duration limit)
       throws SQLException, IOException, InterruptedException {
-    end = Deadline.none();
+    end = Deadline.after(limit);
     mayWait = true;
     return run(indexDatabase, oid, query);
   }
@@ -150,7 +152,7 @@ public final class YieldingSession implements AutoCloseable {
     }
     if (backend != 0 && nextWatch.hasPassed()) {
       nextWatch.renew();
-      if (watcher.text(IS_IN_THE_WAY.formatted(backend, mayWait)).equals("t")) {
+      if (watcher.text(IS_IN_THE_WAY.formatted(backend, mayWait, APPLICATION_NAME)).equals("t")) {
         throw new Abandoned();
       }
     }

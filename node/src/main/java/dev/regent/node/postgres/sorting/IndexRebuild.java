@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  * Rebuilds the indexes of one database that depend on a collation whose version has changed, then
  * records the current collation versions. Clients can read and write during the rebuild.
  *
+ * @param limit how long one statement may take
  * @param rebuilt the files of the indexes that need no further attempt. A schema change can give an
  *     index a new OID without rebuilding it
  * @param progress receives the number of remaining indexes
@@ -29,6 +30,7 @@ record IndexRebuild(
     YieldingSession writer,
     String database,
     Path data,
+    Duration limit,
     Set<String> rebuilt,
     Progress progress) {
   interface Progress {
@@ -61,13 +63,15 @@ record IndexRebuild(
         where datname = current_database()
           and datcollversion is distinct from pg_database_collation_actual_version(oid)""";
 
-  /** Rebuilds the indexes without a timeout. Fails if an index needs another attempt. */
+  /** Rebuilds the indexes. Fails if an index needs another attempt. */
   void run() throws SQLException, IOException, InterruptedException {
     session.timeout(Duration.ZERO);
     ChangedCollations changed = ChangedCollations.in(session);
     List<String> obstacles = new ArrayList<>();
+    List<String> postponed = new ArrayList<>();
     if (!changed.oids().isEmpty()) {
-      obstacles.addAll(rebuild(changed.indexes()));
+      dropLeftovers(postponed);
+      rebuild(changed.indexes(), obstacles, postponed);
       Names ranges = Names.of(changed.partitionedTables());
       if (!ranges.isEmpty()) {
         obstacles.add(
@@ -76,9 +80,7 @@ record IndexRebuild(
                 + ranges);
       }
     }
-    if (obstacles.isEmpty()) {
-      session.run(REFRESH);
-    } else {
+    if (!obstacles.isEmpty()) {
       LOG.error(
           "the collation version of the database {} has changed, and queries may miss"
               + " rows: {}. Fix this, then run in that database: REINDEX DATABASE; ALTER"
@@ -86,19 +88,26 @@ record IndexRebuild(
           database,
           String.join("; ", obstacles));
     }
+    if (!postponed.isEmpty()) {
+      throw new SQLException(
+          "these indexes were in use, have changed or took too long: " + Names.of(postponed),
+          LOCKED);
+    }
+    if (obstacles.isEmpty()) {
+      session.run(REFRESH);
+    }
   }
 
-  /** Rebuilds the indexes, and returns a message for each one that failed. */
-  private List<String> rebuild(long[] indexes)
+  private void rebuild(long[] indexes, List<String> obstacles, List<String> postponed)
       throws SQLException, IOException, InterruptedException {
     long begin = System.nanoTime();
-    List<String> obstacles = new ArrayList<>();
-    List<String> postponed = new ArrayList<>();
+    int before = rebuilt.size();
     for (int i = 0; i < indexes.length; i++) {
       progress.remaining(indexes.length - i);
       long index = indexes[i];
       String name = session.text("select %d::regclass".formatted(index));
-      if (rebuilt.contains(session.text("select pg_relation_filepath(%d)".formatted(index)))) {
+      String file = session.text("select pg_relation_filepath(%d)".formatted(index));
+      if (rebuilt.contains(file)) {
         continue;
       }
       String size = session.text("select coalesce(pg_relation_size(%d), 0)".formatted(index));
@@ -107,38 +116,41 @@ record IndexRebuild(
         continue;
       }
       YieldingSession.Result result = alter(index, ChangedCollations.REINDEX);
-      if (result instanceof YieldingSession.Done) {
-        rebuilt.add(fileOf(name));
-      } else if (result instanceof YieldingSession.Failed failed) {
+      String newFile = fileOf(name);
+      // The statement also succeeds if a schema change has moved the old file to a new OID.
+      if (result instanceof YieldingSession.Done && !newFile.isEmpty() && !newFile.equals(file)) {
+        rebuilt.add(newFile);
+        continue;
+      }
+      if (result instanceof YieldingSession.Failed failed) {
         obstacles.add("%s cannot be rebuilt: %s".formatted(name, failed.reason()));
       } else {
         postponed.add(name);
       }
+      dropLeftovers(postponed);
     }
+    LOG.info(
+        "rebuilt {} of {} text indexes in the database {} after a collation change, in {} s",
+        rebuilt.size() - before,
+        indexes.length,
+        database,
+        Duration.ofNanos(System.nanoTime() - begin).toSeconds());
+  }
+
+  private void dropLeftovers(List<String> postponed)
+      throws SQLException, IOException, InterruptedException {
     for (String leftover : session.column(LEFTOVERS)) {
-      progress.remaining(postponed.size());
       if (alter(Long.parseLong(leftover), DROP) instanceof YieldingSession.GaveWay(String name)) {
         postponed.add(name);
       }
     }
-    if (!postponed.isEmpty()) {
-      throw new SQLException(
-          "the rebuild has given way to clients at " + Names.of(postponed), LOCKED);
-    }
-    LOG.info(
-        "rebuilt {} of {} text indexes in the database {} after a collation change, in {} s",
-        indexes.length - obstacles.size(),
-        indexes.length,
-        database,
-        Duration.ofNanos(System.nanoTime() - begin).toSeconds());
-    return obstacles;
   }
 
   /** Fails if the database is unavailable, so that the node's own session leaves it too. */
   private YieldingSession.Result alter(long index, String statement)
       throws SQLException, IOException, InterruptedException {
     String query = "select %s from pg_index where indexrelid = %d".formatted(statement, index);
-    YieldingSession.Result result = writer.alterIndex(database, index, query);
+    YieldingSession.Result result = writer.alterIndex(database, index, query, limit);
     if (result instanceof YieldingSession.Rejected
         || result instanceof YieldingSession.Interrupted) {
       throw new SQLException("the database is locked, or the session has ended", LOCKED);

@@ -37,6 +37,9 @@ public final class TextIndexes {
   /** After this many attempts on all primaries together, the doctor's report remains. */
   static final int MAX_ATTEMPTS = 10;
 
+  /** The limit for one index doubles with each attempt, so a slow one only delays the others. */
+  private static final Duration FIRST_LIMIT = Duration.ofHours(1);
+
   /** Clients need the other cores. */
   private static final String SESSION_SETTINGS =
       "set max_parallel_maintenance_workers = 0; set application_name = "
@@ -145,13 +148,14 @@ public final class TextIndexes {
       }
       // The attempt is counted before it begins, because a statement may crash the server.
       maintenanceSession.run(REQUEST.replace("to check", "attempt " + (attempts + 1)));
+      Duration limit = FIRST_LIMIT.multipliedBy(1L << attempts);
       SQLException failure = null;
       for (String database : maintenanceSession.use(AllDatabases::namesIn)) {
         try (Session session = new AllDatabases(sessions).openUnlessLocked(database, TIMEOUT);
             YieldingSession writer =
                 new YieldingSession(sessions, programs, SESSION_SETTINGS, this::isWanted)) {
           open = session;
-          new IndexRebuild(session, writer, database, data, rebuilt, this::report).run();
+          new IndexRebuild(session, writer, database, data, limit, rebuilt, this::report).run();
         } catch (SQLException e) {
           if (Session.isTemporary(e) && !AllDatabases.LOCKED.equals(e.getSQLState())) {
             throw e;

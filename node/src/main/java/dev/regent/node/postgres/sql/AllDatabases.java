@@ -36,7 +36,7 @@ public record AllDatabases(Sessions sessions, boolean isStrict) {
   public static final String IS_NOT_LOCKED =
       """
       pg_database.oid not in (select objid from pg_locks
-        where locktype = 'object' and classid = 1262 and mode = 'AccessExclusiveLock')""";
+        where locktype = 'object' and classid = 1262 and mode in ('ShareLock', 'AccessExclusiveLock'))""";
 
   /** Creates a strict instance. */
   public AllDatabases(Sessions sessions) {

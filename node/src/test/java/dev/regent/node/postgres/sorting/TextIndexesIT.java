@@ -1,6 +1,7 @@
 package dev.regent.node.postgres.sorting;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.node.instance.TestMember;
 import dev.regent.node.postgres.sql.PersistentSession;
@@ -18,6 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses a database whose catalogs record a different collation version. */
 @NeedsPostgres
@@ -58,15 +61,15 @@ class TextIndexesIT {
   private static final String REQUESTED =
       "select count(*) from pg_db_role_setting where setconfig::text ~ 'regent.text_indexes='";
 
-  /** The rebuild of this index hangs, and its function ignores a cancellation. */
+  /** The rebuild of this index hangs until the sequence is used, and ignores a cancellation. */
   private static final String SLOW_INDEX =
       """
       create function slow(name text) returns text immutable language plpgsql as $$ begin
-        while current_setting('application_name') = 'regent_maintenance' and not exists(select from public.fast) loop
+        while current_setting('application_name') = 'regent_maintenance' and not (select is_called from public.fast) loop
           begin perform pg_sleep(1); exception when query_canceled then null; end;
         end loop; return name; end $$;
-      create table fast ();
-      create table big as select n::text as name from generate_series(1, 20000) n;
+      create sequence fast;
+      create table big as select n::text collate "de-x-icu" as name from generate_series(1, 20000) n;
       set application_name = client;
       create index slow on big (slow(name))""";
 
@@ -96,7 +99,7 @@ class TextIndexesIT {
         .isTrue();
   }
 
-  /** Starts an attempt, and returns when it hangs in the last index, which is named slow. */
+  /** Starts an attempt, and returns when it hangs in the index named slow. */
   private static Future<?> hangingAttempt(TextIndexes indexes, Session session) throws Exception {
     session.run(SLOW_INDEX);
     session.run(TextIndexes.REQUEST);
@@ -195,7 +198,7 @@ class TextIndexesIT {
       String slow = session.text(FILES.formatted("'slow'"));
       assertThat(indexes.progress()).isEqualTo("rebuilding text indexes, 1 left in this database");
 
-      session.run("alter table big add column n int; insert into fast default values");
+      session.run("alter table big add column n int; select nextval('fast')");
       attempt.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
       assertThat(session.text(OLD)).isEqualTo("2");
@@ -213,19 +216,54 @@ class TextIndexesIT {
     }
   }
 
-  @Test
-  void theRebuildGivesWayToDropDatabase() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"drop database words", "create database copy template words"})
+  void theRebuildGivesWayToAClientThatNeedsTheDatabase(String statement) throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session client = one.superuser()) {
       Future<?> attempt;
       try (Session session = words(one)) {
+        session.run("alter database words refresh collation version"); // A template needs this.
         attempt = hangingAttempt(indexes(one), session);
       }
 
-      client.run("drop database words");
+      client.run(statement);
 
       attempt.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertThat(client.text(HANGING)).isEqualTo("0");
+    }
+  }
+
+  /** Widening a column keeps the file of its index, but not the OID. */
+  @Test
+  void anIndexThatGetsANewOidBeforeItsTurnKeepsTheCollationVersion() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = words(one)) {
+      session.run(
+          "create table late as select n::varchar(9) as name from generate_series(1, 90000) n;"
+              + " create index on late (name)");
+      Future<?> attempt = hangingAttempt(indexes(one), session);
+
+      session.run("alter table late alter name type varchar(20); select nextval('fast')");
+
+      attempt.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertThat(session.text(OLD)).isEqualTo("2");
+      assertThat(session.text(REQUESTED)).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void theRebuildDoesNotGiveWayToTheAnalysis() throws Exception {
+    try (TestMember one = TestMember.primary("one", folder);
+        Session session = words(one)) {
+      Future<?> attempt = hangingAttempt(indexes(one), session);
+      session.run("set application_name = regent_analyze; set lock_timeout = '2s'");
+
+      assertThatThrownBy(() -> session.run("analyze big")).hasMessageContaining("lock timeout");
+
+      session.run("select nextval('fast')");
+      attempt.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertThat(session.text(OLD)).isEqualTo("0");
     }
   }
 
