@@ -87,7 +87,7 @@ class WordingTest {
         .extracting(file -> file.getFileName().toString())
         .as("the files that name the doctor in a text that the doctor never prints")
         .containsExactlyInAnyOrder(
-            "StatusTable.java", "ExplainCommand.java", "ClusterObstacles.java");
+            "StatusTable.java", "ExplainCommand.java", "ClusterObstacles.java", "TextIndexes.java");
   }
 
   @Test
