@@ -27,20 +27,6 @@ public final class YieldingSession implements AutoCloseable {
 
   private static final String QUERY_CANCELED = "57014";
 
-  /**
-   * Whether a session waits for a lock of the backend, or for the backend to leave its database in
-   * order to drop, rename, move or copy that database, or the backend waits although it may not.
-   * The error of {@code lock_timeout} would be no evidence, because a function can raise it. The
-   * analysis is no client, and gives way itself.
-   */
-  private static final String IS_IN_THE_WAY =
-      """
-      select exists(select from pg_locks where case
-          when not granted then pid = %1$d and not %2$b or %1$d = any(pg_blocking_pids(pid)) and not exists(
-              select from pg_stat_get_activity(pid) where usesysid = current_user::regrole and application_name = '%3$s')
-          else locktype = 'object' and classid = 'pg_database'::regclass and mode in ('ShareLock', 'AccessExclusiveLock')
-            and objid = (select datid from pg_stat_get_activity(%1$d)) end)""";
-
   /** The result for one table or index. */
   public sealed interface Result {}
 
@@ -152,10 +138,28 @@ public final class YieldingSession implements AutoCloseable {
     }
     if (backend != 0 && nextWatch.hasPassed()) {
       nextWatch.renew();
-      if (watcher.text(IS_IN_THE_WAY.formatted(backend, mayWait, APPLICATION_NAME)).equals("t")) {
+      if (isInTheWay()) {
         throw new Abandoned();
       }
     }
+  }
+
+  /**
+   * Whether a session waits for a lock of the backend, or for the backend to leave its database in
+   * order to drop, rename, move or copy that database, or the backend waits although it may not.
+   * The error of {@code lock_timeout} would be no evidence, because a function can raise it. The
+   * analysis is no client, and gives way itself.
+   */
+  private boolean isInTheWay() throws SQLException {
+    String query =
+        """
+      select exists(select from pg_locks where case
+          when not granted then pid = %1$d and not %2$b or %1$d = any(pg_blocking_pids(pid)) and not exists(
+              select from pg_stat_get_activity(pid) where usesysid = current_user::regrole and application_name = '%3$s')
+          else locktype = 'object' and classid = 'pg_database'::regclass and mode in ('ShareLock', 'AccessExclusiveLock')
+            and objid = (select datid from pg_stat_get_activity(%1$d)) end)"""
+            .formatted(backend, mayWait, APPLICATION_NAME);
+    return watcher.text(query).equals("t");
   }
 
   private void closePsql() {
