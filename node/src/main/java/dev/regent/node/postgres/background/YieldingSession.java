@@ -2,6 +2,7 @@ package dev.regent.node.postgres.background;
 
 import dev.regent.node.postgres.config.HostAuthentication;
 import dev.regent.node.postgres.programs.Commands;
+import dev.regent.node.postgres.sql.AllDatabases;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.sql.Sessions;
@@ -156,9 +157,8 @@ public final class YieldingSession implements AutoCloseable {
       select exists(select from pg_locks where case
           when not granted then pid = %1$d and not %2$b or %1$d = any(pg_blocking_pids(pid)) and not exists(
               select from pg_stat_get_activity(pid) where usesysid = current_user::regrole and application_name = '%3$s')
-          else locktype = 'object' and classid = 'pg_database'::regclass and mode in ('ShareLock', 'AccessExclusiveLock')
-            and objid = (select datid from pg_stat_get_activity(%1$d)) end)"""
-            .formatted(backend, mayWait, APPLICATION_NAME);
+          else %4$s and objid = (select datid from pg_stat_get_activity(%1$d)) end)"""
+            .formatted(backend, mayWait, APPLICATION_NAME, AllDatabases.BLOCKS_LOGIN);
     return watcher.text(query).equals("t");
   }
 

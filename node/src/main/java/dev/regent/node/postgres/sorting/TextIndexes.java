@@ -48,9 +48,7 @@ public final class TextIndexes {
   private static final String SETTING = "regent.text_indexes";
 
   /** The statement that records that the indexes of all databases have to be checked. */
-  public static final String REQUEST =
-      "alter database %s set %s = 'to check'"
-          .formatted(HostAuthentication.MEMBERS_DATABASE, SETTING);
+  public static final String REQUEST = recording("to check");
 
   /** The statement that records that the check is complete. */
   public static final String DONE =
@@ -117,6 +115,11 @@ public final class TextIndexes {
     return progress;
   }
 
+  private static String recording(String state) {
+    return "alter database %s set %s = '%s'"
+        .formatted(HostAuthentication.MEMBERS_DATABASE, SETTING, state);
+  }
+
   private boolean isDue() throws SQLException, IOException, InterruptedException {
     return adopted.getAsBoolean() && retry.hasPassed() && maintenanceSession.isTrue(REQUESTED);
   }
@@ -147,7 +150,7 @@ public final class TextIndexes {
         return;
       }
       // The attempt is counted before it begins, because a statement may crash the server.
-      maintenanceSession.run(REQUEST.replace("to check", "attempt " + (attempts + 1)));
+      maintenanceSession.run(recording("attempt " + (attempts + 1)));
       Duration limit = FIRST_LIMIT.multipliedBy(1L << attempts);
       SQLException failure = null;
       for (String database : maintenanceSession.use(AllDatabases::namesIn)) {

@@ -32,11 +32,13 @@ public record AllDatabases(Sessions sessions, boolean isStrict) {
   private static final String NAMES =
       "select datname from pg_database where datallowconn and datconnlimit <> -2 order by datname";
 
+  /** A condition for {@code pg_locks}: a login to the database {@code objid} would wait. */
+  public static final String BLOCKS_LOGIN =
+      "locktype = 'object' and classid = 1262 and mode in ('ShareLock', 'AccessExclusiveLock')";
+
   /** A condition for {@code pg_database}: a login does not have to wait for the database. */
   public static final String IS_NOT_LOCKED =
-      """
-      pg_database.oid not in (select objid from pg_locks
-        where locktype = 'object' and classid = 1262 and mode in ('ShareLock', 'AccessExclusiveLock'))""";
+      "pg_database.oid not in (select objid from pg_locks where " + BLOCKS_LOGIN + ")";
 
   /** Creates a strict instance. */
   public AllDatabases(Sessions sessions) {

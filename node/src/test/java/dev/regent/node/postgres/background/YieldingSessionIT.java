@@ -19,12 +19,15 @@ class YieldingSessionIT {
 
   @TempDir Path folder;
 
+  private static YieldingSession sessionOn(TestMember member) throws Exception {
+    return new YieldingSession(
+        member.sessions(), member.postgres.context().versions().commands(), "", () -> true);
+  }
+
   @Test
   void aFunctionCannotPretendThatTheSessionHasEnded() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
-        YieldingSession analyzer =
-            new YieldingSession(
-                one.sessions(), one.postgres.context().versions().commands(), "", () -> true)) {
+        YieldingSession analyzer = sessionOn(one)) {
       one.app(
           """
           create function f(i int) returns int immutable language plpgsql as $$ begin
@@ -49,9 +52,7 @@ class YieldingSessionIT {
   void onlyARealLockCountsAsGivingWay() throws Exception {
     try (TestMember one = TestMember.primary("one", folder);
         Session client = one.sessions().open("app", TIMEOUT);
-        YieldingSession analyzer =
-            new YieldingSession(
-                one.sessions(), one.postgres.context().versions().commands(), "", () -> true)) {
+        YieldingSession analyzer = sessionOn(one)) {
       one.app(
           """
           create function f(i int) returns int immutable language plpgsql as $$ begin

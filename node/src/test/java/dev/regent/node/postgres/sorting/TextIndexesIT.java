@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.node.instance.TestMember;
 import dev.regent.node.postgres.sql.PersistentSession;
 import dev.regent.node.postgres.sql.Session;
-import dev.regent.node.runtime.Deadline;
 import dev.regent.testing.Area;
+import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,11 +94,6 @@ class TextIndexesIT {
         isEnabled);
   }
 
-  private static void await(Deadline.Condition<Exception> condition) throws Exception {
-    assertThat(Deadline.after(Duration.ofMinutes(2)).await(Duration.ofMillis(100), condition))
-        .isTrue();
-  }
-
   /** Starts an attempt, and returns when it hangs in the index named slow. */
   private static Future<?> hangingAttempt(TextIndexes indexes, Session session) throws Exception {
     session.run(SLOW_INDEX);
@@ -110,7 +105,7 @@ class TextIndexesIT {
               return null;
             });
     Thread.startVirtualThread(attempt);
-    await(() -> session.text(HANGING).equals("1"));
+    new Await().until(Duration.ofMinutes(2), () -> session.text(HANGING).equals("1"));
     return attempt;
   }
 
@@ -205,11 +200,13 @@ class TextIndexesIT {
       assertThat(session.text(INVALID)).isEqualTo("0");
       assertThat(indexes.progress()).isEmpty();
 
-      await(
-          () -> {
-            indexes.job().plan().job().action().run();
-            return session.text(REQUESTED).equals("0");
-          });
+      new Await()
+          .until(
+              Duration.ofMinutes(2),
+              () -> {
+                indexes.job().plan().job().action().run();
+                return session.text(REQUESTED).equals("0");
+              });
       assertThat(session.text(OLD)).isEqualTo("0");
       assertThat(session.text(FILES.formatted(DEPENDENT))).isEqualTo(finished);
       assertThat(session.text(FILES.formatted("'slow'"))).isNotEqualTo(slow);
@@ -277,7 +274,7 @@ class TextIndexesIT {
       isEnabled.set(false);
 
       attempt.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      await(() -> session.text(HANGING).equals("0"));
+      new Await().until(Duration.ofMinutes(2), () -> session.text(HANGING).equals("0"));
       work(indexes(one, isEnabled::get), session);
       assertThat(session.text(OLD)).isEqualTo("2");
     }
