@@ -6,7 +6,6 @@ import dev.regent.node.instance.inspection.Inspection;
 import dev.regent.node.instance.wal.Replay;
 import dev.regent.node.instance.wal.WalBeginning;
 import dev.regent.node.instance.wal.WalStream;
-import dev.regent.node.postgres.config.Syncfs;
 import dev.regent.node.postgres.directory.BackupLabel;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.CopyFile;
@@ -30,7 +29,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -61,12 +59,7 @@ public record Cloning(CopyPreparation preparation, Replay replay, CloneTools too
    * @param bytes the size of the source's databases
    */
   private record Plan(
-      int majorVersion,
-      Commands commands,
-      BaseBackup way,
-      BaseBackup.Place place,
-      long bytes,
-      CloneSpace space) {}
+      Commands commands, BaseBackup way, BaseBackup.Place place, long bytes, CloneSpace space) {}
 
   /**
    * Clones the source.
@@ -150,7 +143,6 @@ public record Cloning(CopyPreparation preparation, Replay replay, CloneTools too
               : side.walOf(copy);
       Path old = compares ? side.older() : side.clone;
       return new Plan(
-          major,
           commands,
           tools.backup(commands, continues || compares || !hasProgram),
           new BaseBackup.Place(side.clone, old, tablespaces.folders(), wal),
@@ -188,7 +180,7 @@ public record Cloning(CopyPreparation preparation, Replay replay, CloneTools too
       CloneChecks.end(source, side.clone);
       CopiedPages.noteBackup(side, source.member(), BackupLabel.of(side.clone).start().lsn());
       attempt.begin(Attempt.Step.local("flushing the clone to disk"));
-      flush(plan);
+      flush(plan.commands(), plan.place());
       state.complete(source.member());
     } catch (Exception e) {
       wal.close();
@@ -223,12 +215,9 @@ public record Cloning(CopyPreparation preparation, Replay replay, CloneTools too
   }
 
   /** The program starts all writes before it waits for any, which matters with many files. */
-  private static void flush(Plan plan) throws Exception {
-    List<String> command =
-        new ArrayList<>(List.of("initdb", "--sync-only", "--pgdata=" + plan.place().side()));
-    command.addAll(Syncfs.optionsFor(plan.majorVersion()));
-    plan.commands().runToEnd(command, line -> false);
-    for (Path folder : plan.place().folders()) {
+  private static void flush(Commands commands, BaseBackup.Place place) throws Exception {
+    commands.runToEnd(List.of("initdb", "--sync-only", "--pgdata=" + place.side()), line -> false);
+    for (Path folder : place.folders()) {
       Durable.syncFolder(folder.toRealPath().resolveSibling(""));
     }
   }

@@ -7,7 +7,6 @@ import dev.regent.node.instance.wal.MemberSlot;
 import dev.regent.node.instance.wal.OwnWal;
 import dev.regent.node.instance.wal.RewoundWal;
 import dev.regent.node.instance.wal.WalStream;
-import dev.regent.node.postgres.config.Syncfs;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.DataFolder;
@@ -30,7 +29,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -141,9 +139,7 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
     String database = session.text("select current_database()");
     String server = "--source-server=" + tools.conninfo().ofRewind(primary, database, name);
     FormerSlots slots = FormerSlots.of(side);
-    List<String> command =
-        new ArrayList<>(List.of(PROGRAM, "-D", side.toString(), server, "--progress"));
-    command.addAll(Syncfs.optionsFor(session.majorVersion()));
+    List<String> command = List.of(PROGRAM, "-D", side.toString(), server, "--progress");
     String said = run(command, new EarlierWal(session, wal, side), attempt);
     LOG.debug("pg_rewind says: {}", said);
     if (said.contains("no rewind required")) {

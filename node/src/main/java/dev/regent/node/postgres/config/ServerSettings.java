@@ -25,6 +25,9 @@ import java.util.regex.Pattern;
 final class ServerSettings {
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_.]*");
 
+  /** The Linux versions from 5.8 on, whose {@code syncfs} reports write errors. */
+  private static final Pattern KERNEL = Pattern.compile("([6-9]|\\d\\d+)\\.|5\\.([89]|\\d\\d)");
+
   static final String SOCKETS = "unix_socket_directories";
 
   /** First version with the setting {@code allow_alter_system}. */
@@ -366,7 +369,8 @@ final class ServerSettings {
     if (majorVersion < 16) {
       lines.put("promote_trigger_file", "");
     }
-    if (Syncfs.isReliable()) {
+    if (KERNEL.matcher(System.getProperty("os.version", "")).lookingAt()) {
+      // Syncs the data directory before recovery with one system call instead of one per file.
       lines.put("recovery_init_sync_method", "syncfs");
     }
     lines.put("wal_receiver_status_interval", "1s");

@@ -1,13 +1,13 @@
 package dev.regent.node.observation.doctor.check;
 
 import dev.regent.node.api.Check;
-import dev.regent.node.postgres.config.Syncfs;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 
 /**
  * Gives a hint for each fallback that Regent uses because the host lacks a feature or a privilege.
@@ -19,6 +19,8 @@ import java.util.function.BooleanSupplier;
 public record HostFeatures(
     Optional<BooleanSupplier> isFenceRemovable, String kernel, boolean lacksPriority)
     implements Check {
+  private static final Pattern WITHOUT_SYNCFS = Pattern.compile("([1-4]|5\\.[0-7])\\.");
+
   public static HostFeatures ofThisMachine(Optional<BooleanSupplier> isFenceRemovable) {
     return new HostFeatures(
         isFenceRemovable,
@@ -37,7 +39,7 @@ public record HostFeatures(
               "avoid nft flush ruleset and restarts of nftables.service, after which clients can"
                   + " bypass the fence for up to a second"));
     }
-    if (isFenceRemovable.isPresent() && !Syncfs.isReliableOn(kernel)) {
+    if (isFenceRemovable.isPresent() && WITHOUT_SYNCFS.matcher(kernel).lookingAt()) {
       hints.add(
           hint(
               "PostgreSQL flushes each file separately after a crash, which is slow, because"
