@@ -43,6 +43,9 @@ record FileCopy(
   /** A file below this size is always transferred, because that is as fast as comparing it. */
   private static final int WORTH_COMPARING = CHUNK / 8;
 
+  /** With one request at a time, the source, the link and this member would work in turns. */
+  private static final int READ_AHEAD = 4 * CHUNK;
+
   private static final int DIGEST = 32;
 
   /**
@@ -105,6 +108,9 @@ record FileCopy(
   private void sendFrom(String path, long from, long size, FileChannel file)
       throws SQLException, IOException {
     for (long end = from, sent = CHUNK; sent == CHUNK && end < size; end += sent) {
+      for (long next = end; next < Math.min(size, end + READ_AHEAD); next += CHUNK) {
+        remote.prefetch(path, next);
+      }
       sent = send(path, end, file);
     }
   }

@@ -12,9 +12,11 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -33,7 +35,12 @@ final class PsqlChunks implements RemoteFiles.Chunks, AutoCloseable {
 
   private final BoundedText errors = new BoundedText();
 
-  /** Has at most one answer, and then an empty element when the program's output has ended. */
+  private record Request(String path, long position) {}
+
+  /** The requests whose answers have not been taken yet, in the order of the answers. */
+  private final Queue<Request> requested = new ArrayDeque<>();
+
+  /** Has one answer for each request, and an empty element when the program's output has ended. */
   private final BlockingQueue<Optional<byte[]>> answers = new LinkedBlockingQueue<>();
 
   private final RunningProgram psql;
@@ -48,18 +55,37 @@ final class PsqlChunks implements RemoteFiles.Chunks, AutoCloseable {
   }
 
   @Override
-  public byte[] read(String path, long position) throws IOException {
+  public void prefetch(String path, long position) {
+    Request request = new Request(path, position);
+    if (requested.contains(request)) {
+      return;
+    }
     String name = HexFormat.of().formatHex(path.getBytes(StandardCharsets.UTF_8));
     String statement =
         ("copy (select coalesce(pg_read_binary_file(convert_from(decode('%s', 'hex'), 'UTF8'),"
                 + " %d, %d, true), '')) to stdout (format binary);\n")
             .formatted(name, position, RemoteFiles.CHUNK);
+    requested.add(request);
     try {
-      try {
-        psql.send(statement);
-      } catch (IOException e) {
-        // The program has exited, and its error message says why.
-      }
+      psql.send(statement);
+    } catch (IOException e) {
+      // The program has exited, and its error message says why.
+    }
+  }
+
+  /** Discards the chunks that were requested before this one. */
+  @Override
+  public byte[] read(String path, long position) throws IOException {
+    prefetch(path, position);
+    Request wanted = new Request(path, position);
+    while (!requested.remove().equals(wanted)) {
+      nextAnswer();
+    }
+    return nextAnswer();
+  }
+
+  private byte[] nextAnswer() throws IOException {
+    try {
       Optional<byte[]> answer = answers.take();
       if (answer.isPresent()) {
         return answer.get();

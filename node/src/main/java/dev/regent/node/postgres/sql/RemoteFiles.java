@@ -64,6 +64,9 @@ public final class RemoteFiles {
   @FunctionalInterface
   public interface Chunks {
     byte[] read(String path, long position) throws SQLException, IOException;
+
+    /** Announces a chunk that will probably be read after those that were announced before. */
+    default void prefetch(String path, long position) {}
   }
 
   /** An entry of a folder. */
@@ -163,6 +166,11 @@ public final class RemoteFiles {
     byte[] chunk = chunks.read(path, position);
     recordProgress(path, chunk.length);
     return chunk;
+  }
+
+  /** Lets the source send a chunk while the caller still checks and writes the previous ones. */
+  public void prefetch(String path, long position) {
+    chunks.prefetch(path, position);
   }
 
   /**
