@@ -105,7 +105,9 @@ public final class Secrets {
         passwordLine("replicator", password("replicator"))
             + passwordLine("rewind", password("rewind"));
     if (!Files.exists(passwordFile) || !Files.readString(passwordFile).equals(lines)) {
-      Durable.write(passwordFile, lines);
+      synchronized (Secrets.class) { // All threads that write the file use one temporary file.
+        Durable.write(passwordFile, lines);
+      }
     }
     return passwordFile;
   }
