@@ -86,6 +86,16 @@ class SlowStandbyTest {
         .isBetween(seconds, seconds + 0.3);
   }
 
+  /** The standby is at least 16 MB behind until the time 9.6, and catches up at the time 10. */
+  @ParameterizedTest(name = "stalls at {0} s, member answers: {1} => {2} s")
+  @CsvSource({"12, true, 10", "25, true, 10", "12, false, 1", "45, true, 1"})
+  void s7ADiskStaysBusyAfterABulkWrite(double stall, boolean answers, double seconds) {
+    node = primary(Fixtures.pair(MASTER), answers);
+    DoubleUnaryOperator written = t -> 100 * Math.min(t, 4) + t / 100;
+    DoubleUnaryOperator flushed = t -> Math.min(40 * t, written.applyAsDouble(Math.min(t, stall)));
+    assertThat(removal(written, flushed, NEVER) - stall).isBetween(seconds, seconds + 0.4);
+  }
+
   @Test
   void s7EqualLimitsRemoveEveryLateStandby() {
     Rules.Timing timing =

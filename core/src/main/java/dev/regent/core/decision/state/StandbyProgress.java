@@ -18,7 +18,8 @@ import java.util.Optional;
  *     the target. Its deadline runs from then, so that it stays electable during a long
  *     transaction, and until commits stop waiting for a slow replay
  * @param waiting the commits that wait for it
- * @param isBusy whether much WAL is outstanding and its member answers heartbeats
+ * @param busyAt the last poll at which it had much WAL to write or to replay
+ * @param answers whether its member answers heartbeats
  * @param drops how often it was dropped from the in-sync set recently
  * @param outUntil the earliest time at which it may rejoin the in-sync set
  */
@@ -34,7 +35,8 @@ public record StandbyProgress(
     Moment advancedAt,
     Optional<Moment> excusedAt,
     WaitingCommits waiting,
-    boolean isBusy,
+    Optional<Moment> busyAt,
+    boolean answers,
     int drops,
     Moment outUntil) {
 
@@ -64,6 +66,12 @@ public record StandbyProgress(
    */
   private static final long BULK_BYTES = 16 << 20;
 
+  /**
+   * A disk stays busy for this long after a bulk write. By default, Linux begins to write a changed
+   * page after 30 s, unless a restartpoint flushes it earlier.
+   */
+  private static final Duration WRITEBACK_PERIOD = Duration.ofSeconds(30);
+
   static StandbyProgress unseen(Moment seenAt, Lsn target, Moment now) {
     return new StandbyProgress(
         false,
@@ -76,6 +84,7 @@ public record StandbyProgress(
         now,
         Optional.empty(),
         WaitingCommits.NONE,
+        Optional.empty(),
         false,
         0,
         now);
@@ -99,8 +108,14 @@ public record StandbyProgress(
         .advancedAt(advanced)
         .excusedAt(caughtUp ? Optional.empty() : isExcused ? Optional.of(now) : excusedAt)
         .waiting(waiting.seen(session, lsn, now))
-        .isBusy(answers && lsn.bytesAfter(session.confirmed()) >= BULK_BYTES)
+        .busyAt(hasBacklog(session, lsn) ? Optional.of(now) : busyAt)
+        .answers(answers)
         .build();
+  }
+
+  /** A standby that has just connected has not reported a position yet. */
+  private static boolean hasBacklog(ReplicationView.Standby session, Lsn lsn) {
+    return session.replayed().isAfter(Lsn.ZERO) && lsn.bytesAfter(session.replayed()) >= BULK_BYTES;
   }
 
   /**
@@ -134,6 +149,8 @@ public record StandbyProgress(
    * take seconds, so a busy standby has as long as a primary whose WAL does not reach the disk.
    */
   boolean hasStalled(Rules.Timing timing, Moment now) {
+    boolean isBusy =
+        answers && busyAt.filter(it -> it.isNewerThan(WRITEBACK_PERIOD, now)).isPresent();
     return isLate(timing.dropAfter(), now)
         && advancedAt.isOlderThan(isBusy ? timing.unresponsive() : timing.dropAfter(), now);
   }
