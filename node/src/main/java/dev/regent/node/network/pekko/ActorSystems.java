@@ -5,12 +5,17 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import dev.regent.node.runtime.EventLoop;
 import dev.regent.protocol.values.Member;
+import java.io.IOException;
+import java.net.URL;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarFile;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.PoisonPill;
@@ -39,6 +44,21 @@ public record ActorSystems(
 
   /** The actors that own a system's sockets. */
   static final String CONNECTIONS = "/system/IO-TCP/selectors/*/*";
+
+  /**
+   * Pekko reads the manifest of every library to compare the versions of its modules, and Java then
+   * verifies each signed library. That takes up to half a second and 12 MB, and the build pins
+   * those versions.
+   */
+  private static final ClassLoader WITHOUT_MANIFESTS =
+      new ClassLoader(ActorSystems.class.getClassLoader()) {
+        @Override
+        public Enumeration<URL> getResources(String name) throws IOException {
+          return name.equals(JarFile.MANIFEST_NAME)
+              ? Collections.emptyEnumeration()
+              : super.getResources(name);
+        }
+      };
 
   /** Creates the factory for a member that has the process to itself. */
   public ActorSystems(Member me, Optional<SSLEngineProvider> tls) {
@@ -76,7 +96,10 @@ public record ActorSystems(
   /** Starts an actor system. Blocks for up to a second, and throws if the port is in use. */
   public <T> ActorSystem<T> start(Behavior<T> guardian, String name, Config config) {
     ActorSystemSetup setup =
-        ActorSystemSetup.create(BootstrapSetup.create(config).withDefaultExecutionContext(thread));
+        ActorSystemSetup.create(
+            BootstrapSetup.create(config)
+                .withDefaultExecutionContext(thread)
+                .withClassloader(WITHOUT_MANIFESTS));
     return ActorSystem.create(
         guardian,
         name,
