@@ -19,6 +19,7 @@ import dev.regent.node.instance.replication.SynchronousStandbys;
 import dev.regent.node.instance.replication.WalRate;
 import dev.regent.node.instance.replication.WalReceiver;
 import dev.regent.node.instance.replication.WalUsageQuery;
+import dev.regent.node.instance.replication.ZeroFill;
 import dev.regent.node.instance.server.Checkpointer;
 import dev.regent.node.instance.server.FullReplay;
 import dev.regent.node.instance.server.ReplayConflicts;
@@ -67,6 +68,7 @@ final class ReplicationOperations implements Replication {
   private final FullReplay fullReplay;
   private final StreamCheck streamCheck;
   private final ReplayWait replayWait;
+  private final ZeroFill zeroFill;
   private final SynchronousStandbys synchronousStandbys;
   private final FailoverSlots failoverSlots;
   private final Generation upstreamRequests = new Generation();
@@ -100,6 +102,7 @@ final class ReplicationOperations implements Replication {
     Postmaster postmaster = process.postmaster();
     ServerWatch watch = process.watch();
     Sessions sessions = sql.sessions();
+    zeroFill = new ZeroFill(data, configuration, process.reload(), sql.questions());
     walReceiver =
         new WalReceiver(
             files.folder(),
@@ -109,7 +112,8 @@ final class ReplicationOperations implements Replication {
             slots.copies(),
             process.reload(),
             watch,
-            sql.urgent());
+            sql.urgent(),
+            zeroFill);
     fullReplay =
         new FullReplay(
             new WalFetch(data, files.commands(), configuration, sessions),
@@ -367,6 +371,7 @@ final class ReplicationOperations implements Replication {
           failoverSlots.poll(seen, from, this::correctUpstream);
           slotStatus.poll();
           unreplayedWal.seen(seen);
+          zeroFill.seen(seen);
           replayConflicts.seen(seen, files.configuration().settings().remote().readsArchive());
           if (from.isPresent() && seen.inRecovery()) {
             holdBack(from.get());

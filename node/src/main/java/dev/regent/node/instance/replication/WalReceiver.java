@@ -50,6 +50,7 @@ public final class WalReceiver {
   private final Reload reload;
   private final ServerWatch watch;
   private final PersistentSession orders;
+  private final ZeroFill zeroFill;
 
   /**
    * Whether this standby may confirm commits before flushing them. Once true, it stays true until
@@ -86,7 +87,8 @@ public final class WalReceiver {
       SlotCopies slotCopies,
       Reload reload,
       ServerWatch watch,
-      PersistentSession orders) {
+      PersistentSession orders,
+      ZeroFill zeroFill) {
     this.folder = folder;
     this.configuration = configuration;
     this.conninfo = conninfo;
@@ -96,6 +98,7 @@ public final class WalReceiver {
     this.reload = reload;
     this.watch = watch;
     this.orders = orders;
+    this.zeroFill = zeroFill;
   }
 
   /** Sets the function that finds another member's server by the member's name. */
@@ -154,7 +157,9 @@ public final class WalReceiver {
           confirmsFromMemory = fromMemory;
           upstream = source.member().equals(primary.member()) ? "" : source.member().name();
           sourceWithoutSlot = terms.slot() ? Optional.empty() : Optional.of(source);
-          return old.streaming(server, slot).withReplayDelay(millis(delay(primary)));
+          return old.streaming(server, slot)
+              .withReplayDelay(millis(delay(primary)))
+              .withSkipsZeroFill(zeroFill.trySkip());
         });
     reload.until("primary_conninfo", server);
   }

@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
  *     interval that a streaming standby needs
  * @param commitLevel the value of {@code synchronous_commit} while replay lags; empty for the
  *     configured level
+ * @param skipsZeroFill whether {@code wal_init_zero} is off while this standby catches up
  * @param clients the id of the request that last wrote {@code pg_hba.conf}. PostgreSQL reloads both
  *     files together, so this setting shows which {@code pg_hba.conf} a session uses
  */
@@ -35,11 +36,12 @@ public record RuntimeSettings(
     String replayDelay,
     String retryInterval,
     String commitLevel,
+    boolean skipsZeroFill,
     String clients)
     implements RuntimeSettingsBuilder.With {
   public static final String CLIENTS = "regent.clients";
   public static final RuntimeSettings EMPTY =
-      new RuntimeSettings("", "", "", "", "", "", "", "", "");
+      new RuntimeSettings("", "", "", "", "", "", "", "", false, "");
 
   /**
    * The database parameter. A standby's connection string has it only if the standby synchronizes
@@ -55,6 +57,7 @@ public record RuntimeSettings(
   private static final String STANDBY_SLOTS = "synchronized_standby_slots";
   private static final String REPLAY_DELAY = "recovery_min_apply_delay";
   private static final String COMMIT_LEVEL = "synchronous_commit";
+  private static final String ZERO_FILL = "wal_init_zero";
   private static final String RESTORE = "restore_command";
   private static final Pattern ADDRESS =
       Pattern.compile("hostaddr=|host='([0-9.]+|[0-9a-fA-F]*:[0-9a-fA-F:.]*)' ");
@@ -72,6 +75,7 @@ public record RuntimeSettings(
         value(text, REPLAY_DELAY),
         value(text, RETRY_INTERVAL),
         value(text, COMMIT_LEVEL),
+        value(text, ZERO_FILL).equals("off"),
         value(text, CLIENTS));
   }
 
@@ -102,6 +106,7 @@ public record RuntimeSettings(
             ? ""
             : line(REPLAY_DELAY, replayDelay) + line("hot_standby_feedback", "off"))
         + (commitLevel.isEmpty() ? "" : line(COMMIT_LEVEL, commitLevel))
+        + (skipsZeroFill ? line(ZERO_FILL, "off") : "")
         + line("synchronous_standby_names", synchronousStandbyNames)
         + (synchronizedStandbySlots.isEmpty() ? "" : line(STANDBY_SLOTS, synchronizedStandbySlots))
         + line(CLIENTS, clients);
@@ -115,22 +120,16 @@ public record RuntimeSettings(
 
   /** Sets the upstream and removes any replay delay. */
   public RuntimeSettings streaming(String conninfo, String slot) {
-    return new RuntimeSettings(
-        conninfo, slot, synchronousStandbyNames, synchronizedStandbySlots, "", "", "", "", clients);
+    return EMPTY
+        .waitingFor(synchronousStandbyNames, synchronizedStandbySlots)
+        .withClients(clients)
+        .withPrimaryConninfo(conninfo)
+        .withPrimarySlotName(slot);
   }
 
   /** Returns settings with which the standby gets all WAL from the archive and does not stream. */
   public RuntimeSettings restoring(String command) {
-    return new RuntimeSettings(
-        "",
-        "",
-        synchronousStandbyNames,
-        synchronizedStandbySlots,
-        command,
-        "",
-        DEFAULT_RETRY_INTERVAL,
-        "",
-        clients);
+    return detached().withRestoreCommand(command).withRetryInterval(DEFAULT_RETRY_INTERVAL);
   }
 
   /**

@@ -44,6 +44,7 @@ class GeneratedFilesTest {
             "9000",
             "5s",
             "on",
+            true,
             "on 7");
     assertThat(RuntimeSettings.parse(settings.render())).isEqualTo(settings);
     assertThat(RuntimeSettings.parse("")).isEqualTo(RuntimeSettings.EMPTY);
@@ -62,11 +63,13 @@ class GeneratedFilesTest {
                 "9000",
                 "5s",
                 "on",
+                true,
                 "on 7")
             .detached();
     assertThat(detached)
         .isEqualTo(
-            new RuntimeSettings("", "", "ANY 1 (\"b\")", "regent_b", "", "", "", "", "on 7"));
+            new RuntimeSettings(
+                "", "", "ANY 1 (\"b\")", "regent_b", "", "", "", "", false, "on 7"));
   }
 
   /** A server with {@code wal_level = replica} would exit if it were told to synchronize slots. */
