@@ -102,7 +102,7 @@ final class ReplicationOperations implements Replication {
     Postmaster postmaster = process.postmaster();
     ServerWatch watch = process.watch();
     Sessions sessions = sql.sessions();
-    zeroFill = new ZeroFill(data, configuration, process.reload(), sql.questions());
+    zeroFill = new ZeroFill(data, configuration, process.reload());
     walReceiver =
         new WalReceiver(
             files.folder(),

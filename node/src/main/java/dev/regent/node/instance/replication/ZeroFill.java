@@ -4,10 +4,11 @@ import dev.regent.core.values.ReplicationView;
 import dev.regent.node.instance.process.Calls;
 import dev.regent.node.instance.server.Reload;
 import dev.regent.node.postgres.config.Configuration;
-import dev.regent.node.postgres.sql.PersistentSession;
-import dev.regent.node.runtime.Deadline;
+import dev.regent.protocol.values.Lsn;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Turns {@code wal_init_zero} off while a standby catches up. PostgreSQL fills a new WAL segment
@@ -15,32 +16,27 @@ import java.time.Duration;
  * overwrites the whole segment at once, so it would write its WAL twice for no gain.
  */
 public final class ZeroFill {
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** A standby has caught up if it lacks less WAL than this. */
+  private static final long SMALL_LAG = 16 << 20;
 
   /**
    * The zeros also reserve a segment's disk space, without which a full disk crashes the server.
-   * This is more than a standby receives between two checks.
+   * This is more than a standby receives between two polls.
    */
   private static final long RESERVE = 4L << 30;
-
-  private static final String HAS_CAUGHT_UP =
-      "select exists(select from pg_stat_wal_receiver"
-          + " where latest_end_lsn - flushed_lsn < 16777216)";
 
   private final Path data;
   private final Configuration configuration;
   private final Reload reload;
-  private final PersistentSession session;
-  private volatile boolean mayBeSkipped;
-  private volatile Deadline nextCheck = Deadline.after(Duration.ZERO);
+  private volatile boolean isSkipped;
+  private CompletableFuture<Void> change = CompletableFuture.completedFuture(null);
 
-  public ZeroFill(
-      Path data, Configuration configuration, Reload reload, PersistentSession session) {
+  public ZeroFill(Path data, Configuration configuration, Reload reload) {
     this.data = data;
     this.configuration = configuration;
     this.reload = reload;
-    this.session = session;
   }
 
   /**
@@ -48,30 +44,25 @@ public final class ZeroFill {
    * that change of the run-time settings.
    */
   boolean trySkip() {
-    mayBeSkipped = true;
-    return hasSpace();
+    isSkipped = hasSpace();
+    return isSkipped;
   }
 
   /** Restores the configured value when the standby has caught up, or disk space is short. */
-  public void seen(ReplicationView view) {
-    if (mayBeSkipped && view.receiving() && nextCheck.hasPassed()) {
-      nextCheck = Deadline.after(CHECK_INTERVAL);
-      var unused = Calls.run("setting wal_init_zero", TIMEOUT, this::check);
+  public synchronized void seen(ReplicationView view) {
+    boolean hasCaughtUp =
+        view.sourceEnd().isAfter(Lsn.ZERO) && view.sourceEnd().bytesAfter(view.lsn()) < SMALL_LAG;
+    if (isSkipped && view.inRecovery() && change.isDone() && (hasCaughtUp || !hasSpace())) {
+      change = Calls.run("restoring wal_init_zero", TIMEOUT, this::restore);
     }
   }
 
-  private void check() throws Exception {
-    if (isSkipped() && (!hasSpace() || session.isTrue(HAS_CAUGHT_UP))) {
-      configuration.changeRuntime(data, old -> old.withSkipsZeroFill(false));
-      reload.request();
-    }
-  }
-
-  private boolean isSkipped() throws Exception {
+  private void restore() throws IOException, InterruptedException {
     synchronized (configuration) {
-      mayBeSkipped = configuration.runtime(data).skipsZeroFill();
-      return mayBeSkipped;
+      configuration.changeRuntime(data, old -> old.withSkipsZeroFill(false));
+      isSkipped = false;
     }
+    reload.request();
   }
 
   private boolean hasSpace() {
