@@ -91,9 +91,11 @@ limit_disks() { # limit_disks FOLDER BLKIO_CONFIG SERVICE…: applies to contain
   peers+=(--file "$1/patroni.yml")
 }
 
-tables_of() { # tables_of SYSTEM SERVICE: prints the directory of its tables, as this machine sees it
-  echo "/proc/$(docker inspect --format '{{.State.Pid}}' "$(compose "$1" ps --quiet "$2")")/root${directories[$1]}/base"
+root_of() { # root_of SYSTEM SERVICE: prints its root directory, as this machine sees it
+  echo "/proc/$(docker inspect --format '{{.State.Pid}}' "$(compose "$1" ps --quiet "$2")")/root"
 }
+
+tables_of() { echo "$(root_of "$1" "$2")${directories[$1]}/base"; } # tables_of SYSTEM SERVICE
 
 keep_cache() { # keep_cache SYSTEM: keeps the cached tables of $primary and $standby in memory, until $keeper is killed
   "$JAVA_HOME/bin/java" bench/KeepCache.java "$(tables_of "$1" "$primary")" "$(tables_of "$1" "$standby")" &
