@@ -137,14 +137,7 @@ public final class Slots {
       SlotPositions positions = new SlotPositions(session);
       boolean archives = session.isTrue(ARCHIVES);
       boolean standby = session.inRecovery();
-      List<String> slots = new ArrayList<>(members.stream().map(Slots::nameOf).toList());
-      if (archives) {
-        slots.add(ARCHIVE);
-      }
-      // A slot that a primary created would begin after its promotion, and be useless.
-      if (standby) {
-        slots.add(REWIND);
-      }
+      List<String> slots = wanted(members, archives, standby);
       String names = slots.stream().collect(Collectors.joining("','", "'", "'"));
       endStreamsOfFormerMembers(session, members, names);
       session.run(END_EXCESS_SENDERS);
@@ -167,10 +160,22 @@ public final class Slots {
     }
   }
 
+  private static List<String> wanted(List<MemberId> members, boolean archives, boolean standby) {
+    List<String> slots = new ArrayList<>(members.stream().map(Slots::nameOf).toList());
+    if (archives) {
+      slots.add(ARCHIVE);
+    }
+    // A slot that a primary created would begin after its promotion, and be useless.
+    if (standby) {
+      slots.add(REWIND);
+    }
+    return slots;
+  }
+
   /**
-   * Advances a standby's slots in the background if it has replayed much WAL. That continues
-   * without an upstream, because a standby replays its backlog before its promotion. Does not
-   * block, and must not be called concurrently.
+   * Creates and advances a standby's slots in the background if it has begun to follow a server, or
+   * has replayed much WAL. That continues without an upstream, because a standby replays its
+   * backlog before its promotion. Does not block, and must not be called concurrently.
    */
   public void seen(ReplicationView view, Optional<Upstream> upstream) {
     lastUpstream = view.inRecovery() ? upstream.or(() -> lastUpstream) : Optional.empty();
@@ -199,7 +204,12 @@ public final class Slots {
     try (Session session = sessions.open(TIMEOUT)) {
       boolean standby = session.inRecovery();
       if (standby) {
-        advance(new SlotPositions(session), primary, replayed);
+        try {
+          // A clone has no slots, and may be promoted before the next call of keep.
+          create(session, wanted(peers, session.isTrue(ARCHIVES), true));
+        } finally {
+          advance(new SlotPositions(session), primary, replayed);
+        }
       }
       return standby;
     } finally {
@@ -213,6 +223,10 @@ public final class Slots {
     session.run(
         "select pg_drop_replication_slot(slot_name) from pg_replication_slots where %s and (%s)"
             .formatted(SlotPositions.IDLE, condition));
+    create(session, slots);
+  }
+
+  private static void create(Session session, List<String> slots) throws SQLException {
     for (String slot : slots) {
       session.run(
           ("select pg_create_physical_replication_slot('%1$s', true) where not exists"
@@ -301,6 +315,7 @@ public final class Slots {
    *     of those files before it streams
    */
   Terms reserveOn(Upstream primary, Timelines timelines) throws InterruptedException {
+    advancedTo = Lsn.ZERO; // The next poll then creates this standby's own slots.
     String name = nameOf(me);
     boolean reached = false;
     boolean fromMemory = true;

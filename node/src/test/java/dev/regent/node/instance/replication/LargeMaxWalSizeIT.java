@@ -11,6 +11,7 @@ import dev.regent.testing.NeedsPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +69,39 @@ class LargeMaxWalSizeIT {
       AWAIT.until(TIMEOUT, () -> one.appText(ROWS).equals("23 23"));
       assertThat(one.superuserText("show wal_keep_size")).isEqualTo("0");
     }
+  }
+
+  @Test
+  void theOldPrimaryRejoinsACloneThatWasPromotedBeforeItsFirstMaintenance() throws Exception {
+    try (TestMember one = member("one", 17).asFirstPrimary();
+        TestMember two = member("two", 17).asStandbyOf(one)) {
+      one.app("create table t (n int)");
+      AWAIT.until(TIMEOUT, () -> hasSlots(two));
+      two.ask("stop", two.postgres.server().stop());
+      two.asStandbyOf(one);
+      AWAIT.until(TIMEOUT, () -> hasSlots(two));
+
+      one.ask("stop", one.postgres.server().stop());
+      two.ask("detach", two.postgres.replication().detach());
+      two.promote(new Epoch(2));
+      for (int checkpoint = 0; checkpoint < 3; checkpoint++) {
+        writeSegments(two, 1);
+        two.checkpoint();
+      }
+
+      one.ask("start", one.postgres.server().start());
+      one.ask("follow", one.postgres.replication().follow(two.upstream()));
+      AWAIT.until(TIMEOUT, () -> "3 3".equals(one.appText(ROWS)));
+    }
+  }
+
+  private static boolean hasSlots(TestMember standby) throws Exception {
+    standby.ask("poll", standby.postgres.replication().poll());
+    return standby
+        .superuserText(
+            "select count(*) from pg_replication_slots"
+                + " where slot_name in ('regent_one', 'regent__rewind')")
+        .equals("2");
   }
 
   private TestMember member(String name, int version) throws Exception {
