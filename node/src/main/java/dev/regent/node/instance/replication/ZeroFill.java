@@ -4,6 +4,7 @@ import dev.regent.core.values.ReplicationView;
 import dev.regent.node.instance.process.Calls;
 import dev.regent.node.instance.server.Reload;
 import dev.regent.node.postgres.config.Configuration;
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +23,12 @@ public final class ZeroFill {
   private static final long SMALL_LAG = 16 << 20;
 
   /**
+   * The lag must stay small for this long. A standby first streams the rest of an old timeline, and
+   * its source then reports the end of that timeline.
+   */
+  private static final Duration STEADY_PERIOD = Duration.ofSeconds(1);
+
+  /**
    * The zeros also reserve a segment's disk space, without which a full disk crashes the server.
    * This is more than a standby receives between two polls.
    */
@@ -30,6 +37,7 @@ public final class ZeroFill {
   private final Path data;
   private final Configuration configuration;
   private final Reload reload;
+  private final Deadline steady = Deadline.expired(STEADY_PERIOD);
   private volatile boolean isSkipped;
   private CompletableFuture<Void> change = CompletableFuture.completedFuture(null);
 
@@ -44,15 +52,17 @@ public final class ZeroFill {
    * that change of the run-time settings.
    */
   boolean trySkip() {
+    steady.renew();
     isSkipped = hasSpace();
     return isSkipped;
   }
 
   /** Restores the configured value when the standby has caught up, or disk space is short. */
   public synchronized void seen(ReplicationView view) {
-    boolean hasCaughtUp =
-        view.sourceEnd().isAfter(Lsn.ZERO) && view.sourceEnd().bytesAfter(view.lsn()) < SMALL_LAG;
-    if (isSkipped && view.inRecovery() && change.isDone() && (hasCaughtUp || !hasSpace())) {
+    if (view.sourceEnd().equals(Lsn.ZERO) || view.sourceEnd().bytesAfter(view.lsn()) >= SMALL_LAG) {
+      steady.renew();
+    }
+    if (isSkipped && view.inRecovery() && change.isDone() && (steady.hasPassed() || !hasSpace())) {
       change = Calls.run("restoring wal_init_zero", TIMEOUT, this::restore);
     }
   }
