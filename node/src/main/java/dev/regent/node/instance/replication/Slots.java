@@ -99,6 +99,7 @@ public final class Slots {
   private final Deadline nextAdvance = Deadline.expired(ADVANCE_INTERVAL);
   private volatile CompletableFuture<?> advancing = CompletableFuture.completedFuture(null);
   private volatile Lsn advancedTo = Lsn.ZERO;
+  private volatile boolean mayLackSlots = true;
   private volatile Optional<Upstream> lastUpstream = Optional.empty();
   private volatile List<MemberId> peers;
 
@@ -182,7 +183,7 @@ public final class Slots {
     Lsn replayed = view.replayed();
     if (lastUpstream.isEmpty()
         || replayed.equals(Lsn.ZERO)
-        || replayed.bytesAfter(advancedTo) < ADVANCE_BYTES
+        || (!mayLackSlots && replayed.bytesAfter(advancedTo) < ADVANCE_BYTES)
         || !nextAdvance.hasPassed()
         || !advancing.isDone()) {
       return;
@@ -198,6 +199,15 @@ public final class Slots {
             () -> advanceOnStandby(primary, replayed));
   }
 
+  /**
+   * Makes the next poll create this standby's own slots. A clone has none, and may be promoted
+   * before the next call of {@link #keep}.
+   */
+  void noteFollowing() {
+    advancedTo = Lsn.ZERO;
+    mayLackSlots = true;
+  }
+
   private boolean advanceOnStandby(Upstream primary, Lsn replayed)
       throws SQLException, IOException {
     changing.lock();
@@ -205,8 +215,10 @@ public final class Slots {
       boolean standby = session.inRecovery();
       if (standby) {
         try {
-          // A clone has no slots, and may be promoted before the next call of keep.
-          create(session, wanted(peers, session.isTrue(ARCHIVES), true));
+          if (mayLackSlots) {
+            mayLackSlots = false;
+            create(session, wanted(peers, session.isTrue(ARCHIVES), true));
+          }
         } finally {
           advance(new SlotPositions(session), primary, replayed);
         }
@@ -315,7 +327,6 @@ public final class Slots {
    *     of those files before it streams
    */
   Terms reserveOn(Upstream primary, Timelines timelines) throws InterruptedException {
-    advancedTo = Lsn.ZERO; // The next poll then creates this standby's own slots.
     String name = nameOf(me);
     boolean reached = false;
     boolean fromMemory = true;

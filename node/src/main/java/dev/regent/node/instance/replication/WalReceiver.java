@@ -118,6 +118,7 @@ public final class WalReceiver {
       readArchive(primary, newest);
       return;
     }
+    slots.noteFollowing();
     Upstream source = members.apply(remote.upstream()).orElse(primary);
     Slots.Terms terms = slots.reserveOn(source, new Timelines(folder.data));
     if (!terms.reached() && !source.member().equals(primary.member())) {
