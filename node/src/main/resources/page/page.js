@@ -68,8 +68,9 @@ function show(status, origin) {
   status.summary.forEach((line, row) => change(rows[row], line));
   const wait = status.waitingFor;
   find('waiting').hidden = !wait || status.summary.some(line => line.text.includes(wait.text));
-  say(find('waiting'), wait ? `${wait.text}; ${Math.floor(wait.forMillis / SECOND)} s so far, ${
-    wait.leftMillis === null ? 'no estimate of the end' : `about ${Math.ceil(wait.leftMillis / SECOND)} s left`}` : '');
+  const unknown = wait?.reason === 'COPY' ? '' : ', no estimate of the end';
+  say(find('waiting'), wait ? `${wait.text}; ${Math.floor(wait.forMillis / SECOND)} s so far${
+    wait.leftMillis === null ? unknown : `, about ${Math.ceil(wait.leftMillis / SECOND)} s left`}` : '');
   const backups = backupLine(status);
   find('backups').hidden = !backups;
   if (backups) change(find('backups'), backups);

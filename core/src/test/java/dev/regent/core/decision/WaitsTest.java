@@ -105,6 +105,12 @@ class WaitsTest {
             "pg-master waits for pg-slave to start streaming; 7 s so far, no estimate of the end");
   }
 
+  @Test
+  void aCloneIsNotReportedAsHavingNoEstimate() {
+    assertThat(new Wait(WaitReason.COPY, "s", "s waits", 7000, Optional.empty()).sentence())
+        .isEqualTo("s waits; 7 s so far");
+  }
+
   @ParameterizedTest(name = "without subscriptions: {0}, {1} MB unreplayed => electable: {2}")
   @CsvSource({"true, 0, true", "false, 0, false", "true, 1, false"})
   void s4TheOldPrimaryIsInSyncUntilThePromotionIsRecorded(

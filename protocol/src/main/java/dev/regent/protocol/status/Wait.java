@@ -23,12 +23,14 @@ public record Wait(
 
   /** Says how long the wait has lasted, and when it should end. */
   public String timing() {
-    return "%d s so far, %s"
+    // A clone or a rewind reports its own estimate, in the member's row of the status.
+    String unknown = reason == WaitReason.COPY ? "" : ", no estimate of the end";
+    return "%d s so far%s"
         .formatted(
             forMillis / 1000,
             leftMillis
-                .map(left -> "about %d s left".formatted(Math.ceilDiv(left, 1000)))
-                .orElse("no estimate of the end"));
+                .map(left -> ", about %d s left".formatted(Math.ceilDiv(left, 1000)))
+                .orElse(unknown));
   }
 
   /** Returns the text with its timing. */
