@@ -29,7 +29,7 @@ final class CancelledCommitIT {
     Member standby = cluster.standby();
     Path password = cluster.processes().passwordFile();
     cluster.run("config set autovacuum off"); // The commit of an analyze would be counted too.
-    awaitAppliedPasswords(standby, password);
+    awaitOwnCommits(standby, password);
     try (SqlSession client = SqlSession.of(primary, password)) {
       client.run("create table paid (id int)");
       Members.holdBackWal(primary);
@@ -63,17 +63,23 @@ final class CancelledCommitIT {
   }
 
   /**
-   * A new cluster's node records two passwords after a few seconds, and those commits count too.
+   * After a few seconds, a new cluster's node records two passwords and then creates the pooler's
+   * role with its views. Those commits count too.
    */
-  private static void awaitAppliedPasswords(Member standby, Path password) throws SQLException {
+  private static void awaitOwnCommits(Member standby, Path password) throws SQLException {
     try (SqlSession session = SqlSession.superuser(standby, "regent_members", password)) {
       new Await()
           .until(
-              "the passwords are recorded",
+              "the passwords and the pooler's role are recorded",
               TestCluster.TIMEOUT,
               () ->
-                  session.text("select to_regclass('applied_passwords') is not null").equals("t")
-                      && session.text("select count(*) from applied_passwords").equals("2"));
+                  exists(session, "applied_passwords")
+                      && session.text("select count(*) from applied_passwords").equals("2")
+                      && exists(session, "regent_logins"));
     }
+  }
+
+  private static boolean exists(SqlSession session, String relation) throws SQLException {
+    return session.text("select to_regclass('%s') is not null".formatted(relation)).equals("t");
   }
 }
