@@ -216,8 +216,8 @@ public final class Slots {
       if (standby) {
         try {
           if (mayLackSlots) {
-            mayLackSlots = false;
             create(session, wanted(peers, session.isTrue(ARCHIVES), true));
+            mayLackSlots = false;
           }
         } finally {
           advance(new SlotPositions(session), primary, replayed);
