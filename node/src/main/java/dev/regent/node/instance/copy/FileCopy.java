@@ -85,6 +85,24 @@ record FileCopy(
     }
   }
 
+  /**
+   * Requests a small file in advance, if it will be transferred. Returns false for an entry that
+   * makes requests of its own, because those would discard the answers for later files.
+   */
+  boolean prefetch(String prefix, RemoteFiles.Entry entry, Path folder) {
+    if (entry.isFolder() || entry.size() >= WORTH_COMPARING) {
+      return false;
+    }
+    String path = prefix + entry.name();
+    if (entry.size() > 0
+        && !(continues
+            && PageChecksums.isRelation(path)
+            && folder.resolve(entry.name()).toFile().length() >= entry.size())) {
+      remote.prefetch(path, 0);
+    }
+    return true;
+  }
+
   private void sendAll(String path, long size, Path to) throws SQLException, IOException {
     try (FileChannel file = OwnerOnly.create(to)) {
       sendFrom(path, 0, size, file);

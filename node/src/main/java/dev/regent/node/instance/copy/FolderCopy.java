@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
  * @param partSize about how many names of a folder are in memory at a time
  */
 record FolderCopy(RemoteFiles remote, FileCopy files, int partSize) {
+  /** How many small files are requested in advance, which saves a round trip for each. */
+  private static final int READ_AHEAD = 32;
 
   /**
    * Copies a folder with its content. The empty path is the data directory itself.
@@ -45,12 +47,18 @@ record FolderCopy(RemoteFiles remote, FileCopy files, int partSize) {
       throws SQLException, IOException {
     List<RemoteFiles.Entry> entries = remote.list(folder, part);
     Set<String> names = entries.stream().map(RemoteFiles.Entry::name).collect(Collectors.toSet());
+    String prefix = RemoteFiles.inside(folder);
+    List<RemoteFiles.Entry> wanted =
+        entries.stream().filter(it -> BackupContents.has(prefix + it.name(), names)).toList();
     Set<String> copied = new HashSet<>();
-    for (RemoteFiles.Entry entry : entries) {
-      String path = RemoteFiles.inside(folder) + entry.name();
-      if (!BackupContents.has(path, names)) {
-        continue;
+    int ahead = 0;
+    for (RemoteFiles.Entry entry : wanted) {
+      ahead = Math.max(ahead, copied.size());
+      while (ahead < Math.min(wanted.size(), copied.size() + READ_AHEAD)
+          && files.prefetch(prefix, wanted.get(ahead), to)) {
+        ahead++;
       }
+      String path = prefix + entry.name();
       copied.add(entry.name());
       Path here = to.resolve(entry.name());
       if (entry.isFolder()) {

@@ -13,11 +13,14 @@ import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
@@ -27,10 +30,18 @@ import java.util.concurrent.LinkedBlockingQueue;
 final class PsqlChunks implements RemoteFiles.Chunks, AutoCloseable {
   static final String PROGRAM = "psql";
 
-  /** The bytes of COPY's binary format before the first value's length, and after the last row. */
-  private static final int HEADER = 11 + 4 + 4 + 2;
+  /** The bytes of COPY's binary format before the first row. */
+  private static final int HEADER = 11 + 4 + 4;
 
-  private static final int TRAILER = 2;
+  /** For larger rows, both programs get new memory from the kernel, which halves their speed. */
+  private static final int ROW = 64 << 10;
+
+  private static final String READ =
+      "copy (select coalesce(pg_read_binary_file(name, at, %1$d, true), '')"
+          + " from convert_from(decode('%2$s', 'hex'), 'UTF8') name, generate_series(%3$d::int8,"
+          + " least(%4$d, coalesce((pg_stat_file(name, true)).size, 0)) - 1, %1$d) at)"
+          + " to stdout (format binary);\n";
+
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
 
   private final BoundedText errors = new BoundedText();
@@ -42,6 +53,11 @@ final class PsqlChunks implements RemoteFiles.Chunks, AutoCloseable {
 
   /** Has one answer for each request, and an empty element when the program's output has ended. */
   private final BlockingQueue<Optional<byte[]>> answers = new LinkedBlockingQueue<>();
+
+  /** Buffers are used again, because new ones would outlive collections and make the heap grow. */
+  private final Queue<byte[]> free = new ConcurrentLinkedQueue<>();
+
+  private byte[] lastAnswer = new byte[0];
 
   private final RunningProgram psql;
 
@@ -61,13 +77,9 @@ final class PsqlChunks implements RemoteFiles.Chunks, AutoCloseable {
       return;
     }
     String name = HexFormat.of().formatHex(path.getBytes(StandardCharsets.UTF_8));
-    String statement =
-        ("copy (select coalesce(pg_read_binary_file(convert_from(decode('%s', 'hex'), 'UTF8'),"
-                + " %d, %d, true), '')) to stdout (format binary);\n")
-            .formatted(name, position, RemoteFiles.CHUNK);
     requested.add(request);
     try {
-      psql.send(statement);
+      psql.send(READ.formatted(ROW, name, position, position + RemoteFiles.CHUNK));
     } catch (IOException e) {
       // The program has exited, and its error message says why.
     }
@@ -85,10 +97,14 @@ final class PsqlChunks implements RemoteFiles.Chunks, AutoCloseable {
   }
 
   private byte[] nextAnswer() throws IOException {
+    if (lastAnswer.length == RemoteFiles.CHUNK) {
+      free.add(lastAnswer);
+    }
     try {
       Optional<byte[]> answer = answers.take();
+      lastAnswer = answer.orElse(new byte[0]);
       if (answer.isPresent()) {
-        return answer.get();
+        return lastAnswer;
       }
       psql.await(EXIT_TIMEOUT);
       throw new PostgresException(KnownSecrets.hideInOutput("psql has exited: " + errors).strip());
@@ -102,19 +118,34 @@ final class PsqlChunks implements RemoteFiles.Chunks, AutoCloseable {
     DataInputStream copy = new DataInputStream(stream);
     try {
       while (true) {
-        copy.readFully(new byte[HEADER]);
-        int length = copy.readInt();
-        if (length < 0 || length > RemoteFiles.CHUNK) {
-          return;
+        byte[] buffer =
+            Objects.requireNonNullElseGet(free.poll(), () -> new byte[RemoteFiles.CHUNK]);
+        int length = readRows(copy, buffer);
+        if (length < buffer.length) {
+          answers.add(Optional.of(Arrays.copyOf(buffer, length)));
+          free.add(buffer);
+        } else {
+          answers.add(Optional.of(buffer));
         }
-        byte[] chunk = new byte[length];
-        copy.readFully(chunk);
-        copy.readFully(new byte[TRAILER]);
-        answers.add(Optional.of(chunk));
       }
     } finally {
       answers.add(Optional.empty());
     }
+  }
+
+  /** Returns the length up to the first short row, at which the file has ended at that time. */
+  static int readRows(DataInputStream copy, byte[] buffer) throws IOException {
+    copy.readFully(new byte[HEADER]);
+    int end = 0;
+    for (int at = 0; copy.readShort() == 1; at += ROW) {
+      int length = copy.readInt();
+      if (length < 0 || length > ROW || at >= buffer.length) {
+        throw new IOException("the answer has too many bytes");
+      }
+      copy.readFully(buffer, at, length);
+      end += end == at ? length : 0;
+    }
+    return end;
   }
 
   /** Ends the program. May be called from any thread. */

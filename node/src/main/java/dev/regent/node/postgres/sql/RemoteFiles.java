@@ -161,7 +161,7 @@ public final class RemoteFiles {
     return read(path, 0, CHUNK);
   }
 
-  /** Reads a chunk of a file. The last one is shorter. */
+  /** Reads a chunk of a file. The last one is shorter. The next call may overwrite the result. */
   public byte[] chunk(String path, long position) throws SQLException, IOException {
     byte[] chunk = chunks.read(path, position);
     recordProgress(path, chunk.length);
