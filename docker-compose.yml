@@ -43,8 +43,9 @@ x-member: &member
 
 x-data: &data
   <<: *member
-  # NET_ADMIN is for the fence's firewall rules. SYS_NICE is optional, and gives the node priority over busy sessions.
-  cap_add: [NET_ADMIN, SYS_NICE]
+  # NET_ADMIN is for the fence's firewall rules. The others are optional: SYS_NICE gives the node priority over busy
+  # sessions, and IPC_LOCK keeps its code in memory during bulk writes.
+  cap_add: [NET_ADMIN, SYS_NICE, IPC_LOCK]
   # Shared memory for PostgreSQL's parallel workers. This is a limit; memory is used only while queries need it.
   shm_size: "${REGENT_SHARED_MEMORY:-1g}"
 

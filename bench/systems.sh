@@ -69,8 +69,11 @@ superuser() { # superuser SYSTEM SERVICE SQL
   compose "$1" exec -T "$2" psql -h "${sockets[$1]}" -XqAtU postgres -c "$3"
 }
 
-configure() { # configure KEY VALUE: changes a setting on all of Regent's members
-  docker compose exec -T "$primary" regent config set "$1" "$2" >/dev/null || fail "cannot set $1"
+configure() { # configure [KEY VALUE]…: changes settings on all of Regent's members
+  while [ $# -gt 0 ]; do
+    docker compose exec -T "$primary" regent config set "$1" "$2" >/dev/null || fail "cannot set $1"
+    shift 2
+  done
 }
 
 disk() { # prints the block device that holds Docker's data

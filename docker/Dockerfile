@@ -61,7 +61,7 @@ ARG POSTGRES_REPOSITORY=https://apt.postgresql.org/pub/repos/apt
 #   would be identical in all containers.
 # - nft has a file capability, so nothing in the container runs as root. Do not set `no-new-privileges`, which makes the
 #   kernel ignore it. Without NET_ADMIN, as on an arbiter, nft cannot be started at all. In the same way, a copy
-#   of renice raises the node's priority if the container has SYS_NICE.
+#   of renice raises the node's priority if the container has SYS_NICE, and a copy of vmtouch locks its code with IPC_LOCK.
 # - Documentation and translations are excluded; licenses are kept.
 RUN --mount=type=cache,id=regent-apt,target=/var/cache/apt,sharing=locked \
     --mount=type=bind,source=docker/packages,target=/packages \
@@ -75,11 +75,12 @@ RUN --mount=type=cache,id=regent-apt,target=/var/cache/apt,sharing=locked \
  && apt-get update -qq \
  && /packages/install "$POSTGRES_REPOSITORY" $POSTGRES_VERSION $POSTGRES_FORMER_VERSION \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends \
-      pgbackrest pgbouncer openjdk-25-jre-headless nftables tini curl libcap2-bin \
+      pgbackrest pgbouncer openjdk-25-jre-headless nftables tini curl libcap2-bin vmtouch \
  && rm -rf /var/lib/apt/lists/* /tmp/hsperfdata_root /etc/ssl/private/ssl-cert-snakeoil.key /etc/ssl/certs/ssl-cert-snakeoil.pem \
  && ln -sf /etc/regent/pgbackrest.conf /etc/pgbackrest.conf \
  && setcap cap_net_admin+ep "$(command -v nft)" \
  && install -D /usr/bin/renice /usr/lib/regent/renice && setcap cap_sys_nice+ep /usr/lib/regent/renice \
+ && install /usr/bin/vmtouch /usr/lib/regent/vmtouch && setcap cap_ipc_lock+ep /usr/lib/regent/vmtouch \
  && install -d -o postgres -g postgres -m 0700 /var/lib/regent /run/regent /run/regent/secrets /run/regent/members \
  && install -d -o postgres -g postgres -m 0755 /run/postgresql
 ENV REGENT_POSTGRES_BINARIES=/usr/local/lib/postgresql/bin

@@ -16,8 +16,9 @@ services:
     logging: {driver: json-file, options: {max-size: 50m, max-file: "4"}}
     network_mode: &network host
     cap_drop: [ALL]
-    # NET_ADMIN is for the fence's firewall rules. SYS_NICE is optional, and gives the node priority over busy sessions.
-    cap_add: [NET_ADMIN, SYS_NICE]
+    # NET_ADMIN is for the fence's firewall rules. The others are optional: SYS_NICE gives the node priority over busy
+    # sessions, and IPC_LOCK keeps its code in memory during bulk writes.
+    cap_add: [NET_ADMIN, SYS_NICE, IPC_LOCK]
     read_only: true
     init: false
     # Longer than the slowest graceful stop: timing.handover + postgres.stop-deadline + 15 s (20 + 10 + 15).

@@ -5,6 +5,7 @@ import dev.regent.core.values.ProcessFailure;
 import dev.regent.core.values.ReplicationView;
 import dev.regent.node.instance.api.Replication;
 import dev.regent.node.instance.process.Calls;
+import dev.regent.node.instance.process.CodeLock;
 import dev.regent.node.instance.process.Postmaster;
 import dev.regent.node.instance.process.ProcessWatch;
 import dev.regent.node.instance.replication.DataAge;
@@ -62,6 +63,7 @@ final class ReplicationOperations implements Replication {
   final DataAge dataAge = new DataAge(System.nanoTime());
   final Subscriptions subscriptions;
   private final WalRate walRate = new WalRate();
+  private final CodeLock codeLock = new CodeLock();
   private final Installation files;
   private final ServerProcess process;
   private final ReplicationSlots slots;
@@ -372,6 +374,7 @@ final class ReplicationOperations implements Replication {
           slotStatus.poll();
           unreplayedWal.seen(seen);
           zeroFill.seen(seen);
+          codeLock.seen(seen.lsn());
           replayConflicts.seen(seen, files.configuration().settings().remote().readsArchive());
           if (from.isPresent() && seen.inRecovery()) {
             holdBack(from.get());
