@@ -93,7 +93,7 @@ await() { # await SECONDS COMMAND…: repeats the command until it succeeds
   shift
   until "$@"; do
     [ "$SECONDS" -lt "$deadline" ] || return 1
-    sleep 0.25 # Each poll starts several processes.
+    sleep "${POLL:-0.25}" # Each poll starts several processes.
   done
 }
 
