@@ -191,6 +191,10 @@ final class DirectoryOperations implements Directory {
         "cloning ",
         source,
         attempt -> {
+          Optional<DataDirectory.Present> rewound = rewinding.resume(source, retention, attempt);
+          if (rewound.isPresent()) {
+            return rewound.get();
+          }
           Optional<KeptCopies.Reason> aside = preservation.run(retention, source, attempt);
           Callable<DataDirectory.Present> clone =
               () -> newStandby.from(source, retention, aside, attempt);

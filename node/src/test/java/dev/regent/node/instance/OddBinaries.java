@@ -91,6 +91,14 @@ public final class OddBinaries {
     return copying(member, "%s/pg_basebackup \"$@\" && sleep 600");
   }
 
+  /** Returns binaries whose rewinds complete, create this file, and then hang until cancelled. */
+  public static Path rewindingUntilCancelled(TestMember member, Path done) throws IOException {
+    return script(
+        copying(member, "exec %s/pg_basebackup \"$@\""),
+        "pg_rewind",
+        "%s/pg_rewind \"$@\" && touch %s && sleep 600".formatted(member.settings.binaries(), done));
+  }
+
   /**
    * Returns binaries of which one program does not start while a file exists, like a program that a
    * large database keeps busy. The program creates a file with the suffix {@code .reached} when it

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * in recovery would empty anyway.
  */
 final class BackupContents {
-  /** Folders that must exist but be empty. WAL is copied separately. */
+  /** Folders that must exist but be empty. WAL and tablespaces are copied separately. */
   private static final Set<String> EMPTIED =
       Set.of(
           "pg_dynshmem",
@@ -51,10 +51,11 @@ final class BackupContents {
    */
   static boolean has(String path, Set<String> siblings) {
     String name = path.substring(path.lastIndexOf('/') + 1);
+    boolean hasTables = path.startsWith("base/") || path.startsWith(Tablespaces.FOLDER + "/");
     return !EXCLUDED.contains(path)
         && !name.startsWith("pgsql_tmp")
         && !name.startsWith("pg_internal.init")
-        && !(path.startsWith("base/") && isLostInRecovery(name, siblings));
+        && !(hasTables && isLostInRecovery(name, siblings));
   }
 
   /** Whether the content of this folder belongs in the backup. */

@@ -1,5 +1,6 @@
 package dev.regent.node.instance.copy;
 
+import dev.regent.node.disk.Durable;
 import dev.regent.node.postgres.directory.KeptCopies;
 import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.postgres.directory.Tablespaces;
@@ -43,6 +44,9 @@ final class CloneSpace {
     Map<FileStore, Long> bytes = new HashMap<>(tablespaces.bytes());
     FileStore own = Files.getFileStore(side.data.resolveSibling(""));
     bytes.merge(own, missing - tablespaces.total(), Long::sum);
+    for (Path folder : tablespaces.folders().values()) { // An earlier attempt may have filled it.
+      bytes.merge(Files.getFileStore(folder), -Durable.sizeOf(folder), Long::sum);
+    }
     for (Map.Entry<FileStore, Long> each : bytes.entrySet()) {
       FileStore disk = each.getKey();
       if (!fits(each.getValue(), disk::getUsableSpace)) {

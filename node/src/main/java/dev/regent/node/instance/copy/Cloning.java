@@ -120,12 +120,12 @@ public record Cloning(CopyPreparation preparation, Replay replay, CloneTools too
       Commands commands = tools.versions().commands(() -> major);
       attempt.onCancel(commands::cancel);
       boolean hasProgram = commands.has(ProgramBaseBackup.PROGRAM);
-      boolean mayReuse = !Tablespaces.any(session);
-      boolean continues = mayReuse && state.examine(source, session, start.timeline());
-      boolean compares = mayReuse && (!hasProgram || tools.isSlow(source)) && isWorthComparing();
+      boolean hasSameTablespaces = side.tablespaces.match(session);
+      boolean continues = hasSameTablespaces && state.examine(source, session, start.timeline());
+      boolean compares = (!hasProgram || tools.isSlow(source)) && isWorthComparing();
       if (continues) {
         LOG.info("continuing the interrupted clone, whose files and WAL are still valid");
-      } else if (compares) {
+      } else if (compares && hasSameTablespaces) {
         side.keepFilesOfClone();
       } else {
         side.clearClone();
@@ -169,11 +169,13 @@ public record Cloning(CopyPreparation preparation, Replay replay, CloneTools too
             source, nameOf(copy), attempt, () -> beginCopying(plan, done, attempt), done::set);
     WalStream wal;
     CopiedPages pages = CopiedPages.watch(side);
+    FlushedFiles flushed = new FlushedFiles(side).flushRegularly();
     try {
       wal = plan.way().fetch(request, plan.place(), state);
     } catch (PostgresException | SQLException e) {
       throw attempt.isWanted() ? CloneChecks.explain(e, tools.streams().slot(), source, start) : e;
     } finally {
+      flushed.close();
       pages.close();
     }
     try {
@@ -215,8 +217,12 @@ public record Cloning(CopyPreparation preparation, Replay replay, CloneTools too
   }
 
   /** The program starts all writes before it waits for any, which matters with many files. */
+  static void flush(Commands commands, Path directory) throws IOException, InterruptedException {
+    commands.runToEnd(List.of("initdb", "--sync-only", "--pgdata=" + directory), line -> false);
+  }
+
   private static void flush(Commands commands, BaseBackup.Place place) throws Exception {
-    commands.runToEnd(List.of("initdb", "--sync-only", "--pgdata=" + place.side()), line -> false);
+    flush(commands, place.side());
     for (Path folder : place.folders()) {
       Durable.syncFolder(folder.toRealPath().resolveSibling(""));
     }

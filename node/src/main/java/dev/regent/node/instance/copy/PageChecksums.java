@@ -33,7 +33,8 @@ public final class PageChecksums {
   };
 
   private static final Pattern TABLE =
-      Pattern.compile("(?:base|global)/(?:\\d+/)?\\d+(?:_[a-z]+)?(?:\\.(\\d{1,9}))?");
+      Pattern.compile(
+          "(?:base|global|pg_tblspc/\\d+/[^/]+)/(?:\\d+/)?\\d+(?:_[a-z]+)?(?:\\.(\\d{1,9}))?");
 
   public static final long PAGES_IN_A_FILE = (1L << 30) / PAGE;
 
@@ -118,12 +119,14 @@ public final class PageChecksums {
   }
 
   static int checksum(ByteBuffer pages, int at, int block) {
+    // Without the optimizing compiler, an array is several times faster to read than a buffer.
+    int[] values = new int[PAGE / Integer.BYTES];
+    pages.slice(at, PAGE).order(pages.order()).asIntBuffer().get(values);
+    values[CHECKSUM / Integer.BYTES] = withoutChecksum(values[CHECKSUM / Integer.BYTES]);
     int[] sums = OFFSETS.clone();
-    for (int row = 0; row < PAGE; row += 4 * LANES) {
-      for (int lane = 0; lane < LANES; lane++) {
-        int value = pages.getInt(at + row + 4 * lane);
-        sums[lane] = mixed(sums[lane], row + 4 * lane == CHECKSUM ? withoutChecksum(value) : value);
-      }
+    for (int i = 0; i < values.length; i++) {
+      int lane = i & (LANES - 1);
+      sums[lane] = mixed(sums[lane], values[i]);
     }
     int all = 0;
     for (int sum : sums) {

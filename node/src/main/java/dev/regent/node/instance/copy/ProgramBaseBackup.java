@@ -5,6 +5,7 @@ import dev.regent.node.instance.wal.MemberSlot;
 import dev.regent.node.instance.wal.WalStream;
 import dev.regent.node.instance.wal.WalStreams;
 import dev.regent.node.postgres.config.Conninfo;
+import dev.regent.node.postgres.directory.BackupLabel;
 import dev.regent.node.postgres.directory.ControlFile;
 import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.programs.ProgramFailedException;
@@ -14,6 +15,7 @@ import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.postgres.values.Upstream;
 import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.messages.Request;
+import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -21,6 +23,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,13 +43,15 @@ public record ProgramBaseBackup(
 
   private static final Logger LOG = LoggerFactory.getLogger(ProgramBaseBackup.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Pattern START =
+      Pattern.compile("write-ahead log start point: ([0-9A-F]{1,8}/[0-9A-F]{1,8}) ");
 
   @Override
   public WalStream fetch(Request request, Place to, UnfinishedClone state) throws Exception {
     Upstream source = request.source();
     List<String> command = command(request, to);
     state.begin(source.member());
-    List<String> damaged = run(command, request, state);
+    List<String> damaged = run(command, request, to, state);
     WalSegment last = state.newestSegment(ControlFile.of(to.side()).segmentSize()).orElseThrow();
     WalStream stream = streams.begin(source, last, true, request.attempt()::isWanted);
     try {
@@ -83,6 +89,9 @@ public record ProgramBaseBackup(
     if (megabytesPerSecond > 0) {
       command.add("--max-rate=%dM".formatted(megabytesPerSecond));
     }
+    if (!to.tablespaces().isEmpty()) {
+      command.add("--verbose"); // The program then prints where the backup begins.
+    }
     to.wal().ifPresent(wal -> command.add("--waldir=" + wal));
     to.tablespaces()
         .forEach(
@@ -92,13 +101,17 @@ public record ProgramBaseBackup(
   }
 
   /** Runs the program, and returns the files in which it has found damaged pages. */
-  private List<String> run(List<String> command, Request request, UnfinishedClone state)
+  private List<String> run(List<String> command, Request request, Place to, UnfinishedClone state)
       throws IOException, InterruptedException {
     ProgressLines progress = new ProgressLines();
     Commands.LineFilter filter =
         line -> {
           if (line.contains("checksum verification failed")) {
             state.distrust(); // An attempt that continues would not know of this damage.
+          }
+          Matcher start = START.matcher(line);
+          if (start.find()) {
+            writeLabel(request, to.side(), Lsn.parse(start.group(1)));
           }
           long before = progress.done();
           boolean isProgress = progress.read(line);
@@ -118,6 +131,24 @@ public record ProgramBaseBackup(
         throw e;
       }
       return damaged;
+    }
+  }
+
+  /**
+   * Writes the label that a later attempt needs to continue. The program writes its own only after
+   * the tablespaces. If it has done so already, or the source has made another checkpoint, nothing
+   * is written.
+   */
+  private void writeLabel(Request request, Path clone, Lsn start) {
+    try (Session session =
+        streams.slot().sessions().rewind(request.source(), request.name(), TIMEOUT)) {
+      BackupLabel label = BackupLabel.ofLastCheckpoint(session);
+      if (label.start().lsn().equals(start)) {
+        int size = UnfinishedClone.segmentSize(session);
+        label.writeIfAbsent(clone, WalSegment.at(label.start().timeline(), start, size).name());
+      }
+    } catch (SQLException | IOException e) {
+      LOG.debug("the clone cannot be continued until its tablespaces are complete", e);
     }
   }
 

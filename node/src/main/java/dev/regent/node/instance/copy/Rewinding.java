@@ -1,6 +1,8 @@
 package dev.regent.node.instance.copy;
 
+import dev.regent.core.values.Retention;
 import dev.regent.node.disk.Durable;
+import dev.regent.node.disk.VersionFile;
 import dev.regent.node.instance.inspection.Inspection;
 import dev.regent.node.instance.wal.EarlierWal;
 import dev.regent.node.instance.wal.MemberSlot;
@@ -12,6 +14,7 @@ import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.DataFolder;
 import dev.regent.node.postgres.directory.LossMark;
 import dev.regent.node.postgres.directory.Placement;
+import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.postgres.directory.Tablespaces;
 import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.programs.ProgramFailedException;
@@ -23,6 +26,7 @@ import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.postgres.values.Upstream;
 import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.node.runtime.Deadline;
+import dev.regent.node.runtime.Failures;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
@@ -47,6 +51,8 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(15);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final Attempt.Step FLUSHING =
+      Attempt.Step.local("flushing the data directory to disk");
 
   /** Rewinds the data directory to the primary's history. */
   public DataDirectory.Present to(Upstream primary, Attempt attempt) throws Exception {
@@ -59,7 +65,7 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
     }
     new Placement(folder.data).require();
     Copy copy = CopyFile.fresh(preparation.me());
-    String name = Sessions.APPLICATION_NAME + "_rewind_" + copy.id();
+    String name = nameOf(copy);
     long start = System.nanoTime();
     attempt.begin(Attempt.Step.onSource("waiting for a checkpoint on the primary"));
     try (Session session = attempt.opened(tools.sessions().rewind(primary, name, TIMEOUT))) {
@@ -72,19 +78,14 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
         throw new PostgresException(
             "%s has lost the file %s".formatted(primary.member(), lost.get()));
       }
-      try (WalStream wal = receive(primary, attempt)) {
+      try (WalStream wal = receive(primary, folder.data, attempt)) {
         // pg_rewind up to version 15 reads the timeline from pg_control, which a checkpoint
         // updates.
         session.run("checkpoint");
         attempt.requireWanted();
-        Path side = moveAside();
-        try (OwnWal own = OwnWal.of(side)) {
-          rewind(session, primary, wal, own, name, attempt);
-        }
-        preparation.adapt(side, copy);
-        tools.logs().restore(side);
-        tools.streams().continueAtStart(side, primary);
-        folder.side.adoptRewound();
+        moveAside();
+        rewind(session, primary, wal, name, attempt);
+        adopt(primary, copy);
       }
     }
     LOG.info(
@@ -95,11 +96,76 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
   }
 
   /**
+   * Continues a rewind that was interrupted before {@code pg_rewind} began to change files, or
+   * after it had changed all of them.
+   *
+   * @return empty if the member must be cloned
+   */
+  public Optional<DataDirectory.Present> resume(
+      Upstream primary, Retention retention, Attempt attempt) throws Exception {
+    DataFolder folder = preparation.folder();
+    UnfinishedRewind state = new UnfinishedRewind(folder.side);
+    if (!state.isResumable() || !folder.isAbsent()) {
+      return Optional.empty();
+    }
+    try {
+      attempt.begin(Attempt.Step.onSource("continuing the interrupted rewind"));
+      Optional<Position> begun = state.start(primary, tools.sessions().position(primary, TIMEOUT));
+      if (begun.isPresent() && retention.accepts(ControlFile.of(folder.side.rewind).systemId())) {
+        finish(primary, begun.filter(it -> state.isRewound()), attempt);
+        LOG.info("completed the interrupted rewind to the WAL of {}", primary.member());
+        return Optional.of(new Inspection(folder).present());
+      }
+    } catch (PostgresException | SQLException | IOException e) {
+      if (!attempt.isWanted() || tools.isSilent(primary) || !folder.isAbsent()) {
+        throw e;
+      }
+      LOG.warn("cannot continue the rewind, so this member is cloned: {}", Failures.describe(e));
+    }
+    state.abandon();
+    return Optional.empty();
+  }
+
+  /**
+   * Takes the remaining steps of an interrupted rewind.
+   *
+   * @param rewoundAt the primary's position before {@code pg_rewind}; empty if that must run again
+   */
+  private void finish(Upstream primary, Optional<Position> rewoundAt, Attempt attempt)
+      throws SQLException, IOException, InterruptedException {
+    Path side = preparation.folder().side.rewind;
+    Copy copy = CopyFile.fresh(preparation.me());
+    try (Session session = attempt.opened(tools.sessions().rewind(primary, nameOf(copy), TIMEOUT));
+        WalStream wal = receive(primary, side, attempt)) {
+      if (rewoundAt.isPresent()) {
+        attempt.begin(FLUSHING);
+        Cloning.flush(commands(attempt), side);
+        completeWal(session, wal, rewoundAt.get(), OwnWal.none(side), attempt);
+      } else {
+        rewind(session, primary, wal, nameOf(copy), attempt);
+      }
+      adopt(primary, copy);
+    }
+  }
+
+  private static String nameOf(Copy copy) {
+    return Sessions.APPLICATION_NAME + "_rewind_" + copy.id();
+  }
+
+  private void adopt(Upstream primary, Copy copy) throws IOException, InterruptedException {
+    SideFolder side = preparation.folder().side;
+    preparation.adapt(side.rewind, copy);
+    tools.logs().restore(side.rewind);
+    tools.streams().continueAtStart(side.rewind, primary);
+    side.adoptRewound();
+  }
+
+  /**
    * Begins to receive all WAL that the primary has kept for this member, because the primary may
    * remove it before {@code pg_rewind} has copied it. The slot stays where it is, so that a failed
    * rewind can be repeated.
    */
-  private WalStream receive(Upstream primary, Attempt attempt)
+  private WalStream receive(Upstream primary, Path directory, Attempt attempt)
       throws SQLException, IOException, InterruptedException {
     MemberSlot slot = tools.streams().slot();
     Position first;
@@ -109,7 +175,7 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
       }
       first = slot.start(session).orElse(Sessions.identify(session));
     }
-    int size = ControlFile.of(preparation.folder().data).segmentSize();
+    int size = ControlFile.of(directory).segmentSize();
     WalSegment segment = WalSegment.at(first.timeline(), first.lsn(), size);
     return tools.streams().begin(primary, segment, false, attempt::isWanted);
   }
@@ -120,7 +186,7 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
    * complete crash recovery. That recovery writes a checkpoint at the end of the WAL. Without the
    * checkpoint, {@code pg_rewind} might overlook some WAL of a server that was stopped in recovery.
    */
-  private Path moveAside() throws IOException {
+  private void moveAside() throws IOException {
     tools.operatorFiles().save();
     Path side = preparation.folder().side.moveAsideForRewind();
     new CopyFile(preparation.me(), side).forget();
@@ -128,11 +194,10 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
       Durable.delete(side.resolve(file));
     }
     tools.logs().moveAside(side);
-    return side;
   }
 
   private void rewind(
-      Session session, Upstream primary, WalStream wal, OwnWal own, String name, Attempt attempt)
+      Session session, Upstream primary, WalStream wal, String name, Attempt attempt)
       throws SQLException, IOException, InterruptedException {
     Path side = preparation.folder().side.rewind;
     Position before = tools.sessions().position(primary, TIMEOUT);
@@ -140,24 +205,41 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
     String server = "--source-server=" + tools.conninfo().ofRewind(primary, database, name);
     FormerSlots slots = FormerSlots.of(side);
     List<String> command = List.of(PROGRAM, "-D", side.toString(), server, "--progress");
-    String said = run(command, new EarlierWal(session, wal, side), attempt);
-    LOG.debug("pg_rewind says: {}", said);
-    if (said.contains("no rewind required")) {
-      throw new PostgresException(
-          "pg_rewind found nothing to undo, although the copy has diverged: " + said);
+    UnfinishedRewind state = new UnfinishedRewind(preparation.folder().side);
+    state.begin(primary, before);
+    try (OwnWal own = OwnWal.of(side)) {
+      String said = run(command, new EarlierWal(session, wal, side), attempt);
+      LOG.debug("pg_rewind says: {}", said);
+      if (said.contains("no rewind required")) {
+        throw new PostgresException(
+            "pg_rewind found nothing to undo, although the copy has diverged: " + said);
+      }
+      slots.restore(side, session, said);
+      completeWal(session, wal, before, own, attempt);
     }
+  }
+
+  private void completeWal(
+      Session session, WalStream wal, Position before, OwnWal own, Attempt attempt)
+      throws SQLException, IOException, InterruptedException {
+    Path side = preparation.folder().side.rewind;
     int size = ControlFile.of(side).segmentSize();
     LongSupplier received =
         () -> wal.position(size).map(it -> it.start().bytesAfter(before.lsn())).orElse(0L);
     attempt.begin(new Attempt.Step("receiving WAL", true, received, () -> 0));
-    slots.restore(side, session, said);
     RewoundWal.complete(session, wal, side, before, own);
+  }
+
+  private Commands commands(Attempt attempt) {
+    int major = VersionFile.findMajor(preparation.folder().side.rewind).orElseThrow();
+    Commands commands = tools.versions().commands(() -> major);
+    attempt.onCancel(commands::cancel);
+    return commands;
   }
 
   private String run(List<String> command, EarlierWal wal, Attempt attempt)
       throws SQLException, IOException, InterruptedException {
-    Commands commands = tools.versions().commands();
-    attempt.onCancel(commands::cancel);
+    Commands commands = commands(attempt);
     while (true) {
       ProgressLines progress = new ProgressLines();
       attempt.begin(Attempt.Step.local("running crash recovery, and reading the diverged WAL"));
@@ -175,7 +257,7 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
     if (line.contains("need to copy")) {
       attempt.show(new Attempt.Step("", true, progress::done, progress::all));
     } else if (line.contains("syncing target data directory")) {
-      attempt.show(Attempt.Step.local("flushing the data directory to disk"));
+      attempt.show(FLUSHING);
     }
     return progress.read(line);
   }

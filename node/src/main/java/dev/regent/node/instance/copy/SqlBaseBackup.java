@@ -9,6 +9,7 @@ import dev.regent.node.instance.wal.WalStreams;
 import dev.regent.node.postgres.config.Conninfo;
 import dev.regent.node.postgres.directory.BackupLabel;
 import dev.regent.node.postgres.directory.ControlFile;
+import dev.regent.node.postgres.directory.Tablespaces;
 import dev.regent.node.postgres.directory.WalFolder;
 import dev.regent.node.postgres.programs.Commands;
 import dev.regent.node.postgres.sql.RemoteFiles;
@@ -55,11 +56,6 @@ public record SqlBaseBackup(
   @Override
   public WalStream fetch(Request request, Place to, UnfinishedClone state) throws Exception {
     Upstream source = request.source();
-    if (!to.tablespaces().isEmpty()) {
-      throw new PostgresException(
-          "%s has tablespaces: cloning them requires pg_basebackup, which is not installed on this member"
-              .formatted(source.member()));
-    }
     Sessions sessions = streams.slot().sessions();
     try (Session session =
         request.attempt().opened(sessions.rewind(source, request.name(), TIMEOUT))) {
@@ -77,7 +73,7 @@ public record SqlBaseBackup(
         stream.deliverTo(Optional.of(to.side()));
         Lsn start = begun.isPresent() ? begun.get() : start(session, request);
         copy(session, request, to, start, stream, state);
-        Lsn end = stop(session, source, to.side(), begun.isEmpty(), ofStandby);
+        Lsn end = stop(session, to.side(), begun.isEmpty(), ofStandby);
         stream.complete(session, first, end);
         // If the source was promoted after the backup ended, the WAL and history files that were
         // copied since then may belong to another timeline.
@@ -101,7 +97,7 @@ public record SqlBaseBackup(
   private WalSegment prepare(Session session, Upstream source, Place to, UnfinishedClone state)
       throws SQLException, IOException {
     streams.slot().reserveOn(source);
-    boolean isEmpty = Folders.names(to.side()).findAny().isEmpty();
+    boolean isEmpty = to.folders().stream().flatMap(Folders::names).findAny().isEmpty();
     if (to.wal().isPresent()) {
       WalFolder.link(to.side(), to.wal().get());
     }
@@ -145,7 +141,11 @@ public record SqlBaseBackup(
       request.copying().run();
       FileCopy files =
           new FileCopy(remote, pages, between, reused::addAndGet, state.next().isPresent());
-      new FolderCopy(remote, files, PART_SIZE).run("", to.side(), to.old());
+      FolderCopy folders = new FolderCopy(remote, files, PART_SIZE);
+      for (String tablespace : Tablespaces.link(session, to.side(), to.tablespaces())) {
+        folders.run(tablespace, to.side().resolve(tablespace), to.old().resolve(tablespace));
+      }
+      folders.run("", to.side(), to.old());
       between.run();
       LOG.info(
           "reused {} MB of an earlier copy, received {} MB from the source",
@@ -210,14 +210,10 @@ public record SqlBaseBackup(
    *     with that backup, whose end is in no WAL record. So pg_control gets the end, as it does in
    *     a backup of a standby
    */
-  private static Lsn stop(
-      Session session, Upstream source, Path side, boolean continues, boolean ofStandby)
+  private static Lsn stop(Session session, Path side, boolean continues, boolean ofStandby)
       throws SQLException, IOException, InterruptedException {
     List<String> stopped =
-        session.rows("select lsn, labelfile, spcmapfile from pg_backup_stop(false)").getFirst();
-    if (!stopped.get(2).isEmpty()) {
-      throw new PostgresException(source.member() + " created a tablespace during the clone");
-    }
+        session.rows("select lsn, labelfile from pg_backup_stop(false)").getFirst();
     Lsn end = Lsn.parse(stopped.get(0));
     if (continues) {
       BackupLabel label = BackupLabel.of(side);

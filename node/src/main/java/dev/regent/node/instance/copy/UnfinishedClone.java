@@ -41,11 +41,13 @@ public final class UnfinishedClone {
 
   private final Path clone;
   private final Mark mark;
+  private final FlushedFiles flushed;
   private Optional<WalSegment> next = Optional.empty();
 
   UnfinishedClone(SideFolder side) {
     this.clone = side.clone;
     this.mark = side.cloneState;
+    this.flushed = new FlushedFiles(side);
   }
 
   /** Notes that all files come from one backup. A reboot may lose those that are not flushed. */
@@ -77,7 +79,9 @@ public final class UnfinishedClone {
     List<String> state = List.of(mark.text().orElse("").split(" ", -1));
     boolean isIntact =
         state.getLast().equals(COMPLETE)
-            || (state.getLast().equals(CopyFile.boot()) && beganOn(timeline));
+            || (mark.isSet()
+                && beganOn(timeline)
+                && (state.getLast().equals(CopyFile.boot()) || flushed.discardTheRest(session)));
     // Another standby may be behind the pages that were copied, and would end the backup too early.
     if (isIntact && (state.getFirst().equals(source.member().name()) || !session.inRecovery())) {
       Optional<WalSegment> newest = newestSegment(segmentSize(session));

@@ -33,10 +33,15 @@ public final class OwnWal implements AutoCloseable {
     this.wal = wal;
   }
 
+  /** Has no segments, for a directory that {@code pg_rewind} has already changed. */
+  public static OwnWal none(Path directory) {
+    return new OwnWal(directory.resolve("pg_wal"));
+  }
+
   /** Opens the segments of a directory that is about to be rewound. */
   public static OwnWal of(Path directory) throws IOException {
     Files.writeString(directory.resolve("postgresql.auto.conf"), KEEP_ALL, CREATE, APPEND);
-    OwnWal own = new OwnWal(directory.resolve("pg_wal"));
+    OwnWal own = none(directory);
     try {
       for (Path file : Durable.contents(own.wal)) {
         String name = file.toFile().getName();

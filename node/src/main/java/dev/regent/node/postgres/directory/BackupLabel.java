@@ -6,6 +6,7 @@ import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -59,15 +60,30 @@ public record BackupLabel(Position start, Lsn checkpoint, boolean ofStandby) {
    * @param segment the name of the segment that contains the start
    */
   public void write(Path directory, String segment) throws IOException {
-    Durable.write(
-        directory.resolve(FILE),
-        """
+    Durable.write(directory.resolve(FILE), text(segment));
+  }
+
+  /** Writes the file as {@link #write} does, unless a program that may still run has written it. */
+  public void writeIfAbsent(Path directory, String segment) throws IOException {
+    Path draft = directory.resolve(FILE + ".first");
+    Durable.write(draft, text(segment));
+    try {
+      Files.createLink(directory.resolve(FILE), draft);
+    } catch (FileAlreadyExistsException e) {
+      // The program's label has the same start.
+    } finally {
+      Files.delete(draft);
+    }
+  }
+
+  private String text(String segment) {
+    return """
         START WAL LOCATION: %s (file %s)
         CHECKPOINT LOCATION: %s
         BACKUP METHOD: streamed
         BACKUP FROM: standby
         """
-            .formatted(start.lsn(), segment, checkpoint));
+        .formatted(start.lsn(), segment, checkpoint);
   }
 
   static BackupLabel parse(String text) {

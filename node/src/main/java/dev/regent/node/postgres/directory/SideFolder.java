@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /**
  * Manages two directories next to the data directory. {@code <data>.regent} is the workspace for
@@ -50,6 +51,9 @@ public final class SideFolder {
 
   /** Says whether an interrupted clone can be continued. Only a clone's own files have it. */
   public final Mark cloneState;
+
+  /** The list of a clone's files that are on disk, which is needed after a reboot. */
+  public final Mark cloneFlushed;
 
   /** The file with what the comparison of the old directory needs to know about the clone. */
   public final Path cloneNotes;
@@ -85,6 +89,9 @@ public final class SideFolder {
   /** The folder for a rewind. A copy that an interrupted rewind left there is never started. */
   public final Path rewind;
 
+  /** Says to which primary the directory in {@link #rewind} is being rewound. */
+  public final Mark rewindState;
+
   /**
    * The file that marks a clone as complete before the clone becomes the data directory. The file
    * is outside the clone's directory, because otherwise later clones of this member would copy it.
@@ -117,12 +124,14 @@ public final class SideFolder {
     this.initdb = own.resolve("initdb");
     this.clone = own.resolve("clone");
     this.cloneState = new Mark(own, "clone.state");
+    this.cloneFlushed = new Mark(own, "clone.flushed");
     this.cloneNotes = own.resolve("clone.notes");
     this.incomingWal = own.resolve("wal");
     this.logs = own.resolve("logs");
     this.old = own.resolve("old");
     this.replaced = own.resolve("replaced");
     this.rewind = own.resolve("rewind");
+    this.rewindState = new Mark(own, "rewind.state");
     this.cloneComplete = own.resolve("clone.complete");
     this.upgrade = own.resolve("upgrade");
     this.former = data.resolveSibling(data.getFileName() + ".former");
@@ -161,6 +170,7 @@ public final class SideFolder {
   public void keepFilesOfClone() throws IOException {
     createOwnFolder();
     cloneState.remove();
+    cloneFlushed.remove();
     Durable.delete(cloneNotes);
     Durable.delete(cloneComplete);
     WalFolder.delete(clone, data);
@@ -258,13 +268,11 @@ public final class SideFolder {
    */
   public void deleteReplaced() throws IOException {
     boolean expired = cloneExpiry.hasPassed();
-    if (Files.isDirectory(clone)
-        && !Files.exists(replaced)
-        && !tablespaces.areListed()
-        && (expired || !isCloneResumable())) {
+    if (Files.isDirectory(clone) && !Files.exists(replaced) && (expired || !isCloneResumable())) {
       // Rename before deleting, so that a new clone attempt cannot find a half-deleted clone.
       cloneState.remove();
       Durable.rename(clone, replaced);
+      tablespaces.clear(data);
     }
     if (Files.exists(replaced) && moving.tryLock()) {
       try {
@@ -323,6 +331,7 @@ public final class SideFolder {
    */
   public Path moveAsideForRewind() throws IOException {
     createOwnFolder();
+    rewindState.remove();
     Durable.deleteTree(rewind);
     moveData(rewind);
     return rewind;
@@ -423,8 +432,8 @@ public final class SideFolder {
     return Files.isDirectory(clone)
         && (cloneState.isSet() || !Files.exists(clone.resolve(ControlFile.PATH)))
         && !Files.exists(cloneComplete)
-        && !tablespaces.areListed()
-        && Files.getFileStore(clone).getUsableSpace() >= FREE_BESIDE_CLONE;
+        && Stream.concat(Stream.of(clone), tablespaces.listed().stream())
+            .allMatch(folder -> folder.toFile().getUsableSpace() >= FREE_BESIDE_CLONE);
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.regent.node.postgres.directory;
 
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
+import dev.regent.node.disk.OwnerOnly;
 import dev.regent.node.disk.VersionFile;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.values.PostgresException;
@@ -12,10 +13,13 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -48,11 +52,6 @@ public final class Tablespaces {
     this.list = list;
   }
 
-  /** Whether the current or interrupted clone has tablespaces. */
-  boolean areListed() {
-    return Files.exists(list);
-  }
-
   /**
    * The tablespaces of a clone.
    *
@@ -65,17 +64,33 @@ public final class Tablespaces {
     }
   }
 
-  /** Whether a server has tablespaces. */
-  public static boolean any(Session source) throws SQLException {
-    return !sourceTablespaces(source).isEmpty();
+  /** Whether an interrupted clone has folders for exactly the tablespaces of this server. */
+  public boolean match(Session source) throws SQLException, IOException {
+    return places(listed()).equals(places(sourceTablespaces(source).values()));
   }
 
-  /** Creates the folders before the copy begins, so that a permission problem is found early. */
-  public Places make(Session source, Copy clone) throws SQLException, IOException {
+  private static Set<Path> places(Collection<Path> locations) {
+    return locations.stream().map(Tablespaces::place).collect(Collectors.toSet());
+  }
+
+  /** The folders of the current or interrupted clone. */
+  public List<Path> listed() throws IOException {
+    return Files.exists(list)
+        ? Files.readAllLines(list).stream().map(Path::of).toList()
+        : List.of();
+  }
+
+  /**
+   * Creates the folders before the copy begins, so that a permission problem is found early. The
+   * folders of an interrupted clone are used again, unless {@link #clear} has deleted them.
+   */
+  public synchronized Places make(Session source, Copy clone) throws SQLException, IOException {
+    String name =
+        listed().stream().map(it -> it.toFile().getName()).findAny().orElse(OWN + clone.id());
     Map<String, Path> sourceTablespaces = sourceTablespaces(source);
     Map<Path, Path> folders = new LinkedHashMap<>();
     Map<FileStore, Long> bytes = new HashMap<>();
-    for (Map.Entry<String, Path> each : make(sourceTablespaces, clone).entrySet()) {
+    for (Map.Entry<String, Path> each : make(sourceTablespaces, name).entrySet()) {
       folders.put(sourceTablespaces.get(each.getKey()), each.getValue());
       bytes.merge(Files.getFileStore(each.getValue()), size(source, each.getKey()), Long::sum);
     }
@@ -87,8 +102,12 @@ public final class Tablespaces {
    * of the returned map are tablespace OIDs.
    */
   Map<String, Path> make(Map<String, Path> locations, Copy copy) throws IOException {
+    return make(locations, OWN + copy.id());
+  }
+
+  private Map<String, Path> make(Map<String, Path> locations, String name) throws IOException {
     Map<String, Path> folders = new LinkedHashMap<>();
-    locations.forEach((space, at) -> folders.put(space, place(at).resolve(OWN + copy.id())));
+    locations.forEach((space, at) -> folders.put(space, place(at).resolve(name)));
     if (!folders.isEmpty()) {
       Durable.write(
           list, folders.values().stream().map(Path::toString).collect(Collectors.joining("\n")));
@@ -105,6 +124,34 @@ public final class Tablespaces {
       }
     }
     return folders;
+  }
+
+  /**
+   * Links a clone to its tablespaces, and returns the paths of their contents, relative to the data
+   * directory. Call this after the backup has begun, because the WAL creates later tablespaces.
+   *
+   * @param folders the result of {@link #make}
+   */
+  public static List<String> link(Session source, Path clone, Map<Path, Path> folders)
+      throws SQLException, IOException {
+    String catalog = source.text("select catalog_version_no from pg_control_system()");
+    Path links = clone.resolve(FOLDER);
+    Durable.deleteTree(links);
+    OwnerOnly.makeFolder(links);
+    List<String> contents = new ArrayList<>();
+    for (Map.Entry<String, Path> each : sourceTablespaces(source).entrySet()) {
+      Path folder = folders.get(each.getValue());
+      if (folder == null) {
+        throw new PostgresException(
+            "the source has created the tablespace at %s during the clone"
+                .formatted(each.getValue()));
+      }
+      Files.createSymbolicLink(links.resolve(each.getKey()), folder);
+      contents.add(
+          "%s/%s/%s%d_%s"
+              .formatted(FOLDER, each.getKey(), CONTENTS, source.majorVersion(), catalog));
+    }
+    return contents;
   }
 
   /** Deletes the list of tablespace folders, but not the folders themselves. */
@@ -171,12 +218,12 @@ public final class Tablespaces {
   }
 
   /** Deletes the tablespaces of an unfinished clone. */
-  void clear(Path data) throws IOException {
+  synchronized void clear(Path data) throws IOException {
     if (Files.exists(list)) {
       Collection<Path> used = linkedTablespaces(data).values();
-      for (String line : Files.readAllLines(list)) {
-        if (!used.contains(Path.of(line))) {
-          Durable.deleteTree(Path.of(line));
+      for (Path folder : listed()) {
+        if (!used.contains(folder)) {
+          Durable.deleteTree(folder);
         }
       }
       Durable.delete(list);

@@ -83,6 +83,11 @@ public final class WalTail {
     return new WalTail(wal, control.blockSize(), control.segmentSize(), start, start.lsn());
   }
 
+  /** Creates a reader for the WAL of an unfinished backup, which has no control file yet. */
+  public static WalTail ofBackup(Path wal, int blockSize, int segmentSize, Position start) {
+    return new WalTail(wal, blockSize, segmentSize, start, start.lsn());
+  }
+
   /**
    * Creates a reader for copies of segments, which have no control file.
    *

@@ -32,6 +32,7 @@ class BackupContentsTest {
         "base/pgsql_tmp",
         "base/5/16384",
         "base/5/16384_fsm",
+        "pg_tblspc/16400/PG_17_202406281/5/16384",
         "base/5/16384.1",
         "base/5/t3_16390",
         "base/5/t3_16390_vm"

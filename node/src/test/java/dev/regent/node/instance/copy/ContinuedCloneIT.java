@@ -10,9 +10,11 @@ import dev.regent.core.values.Retention;
 import dev.regent.node.disk.Durable;
 import dev.regent.node.instance.OddBinaries;
 import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.values.DataDirectory;
+import dev.regent.node.postgres.wal.ArchiveStatus;
 import dev.regent.node.settings.PostgresSettingsBuilder;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.values.Lsn;
@@ -20,12 +22,14 @@ import dev.regent.testing.Area;
 import dev.regent.testing.Await;
 import dev.regent.testing.NeedsPostgres;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +73,42 @@ class ContinuedCloneIT {
           .singleElement()
           .asString()
           .startsWith("public.damaged in the database app has damaged pages");
+      assertSame(one, two);
+    }
+  }
+
+  /** A power cut leaves zeros wherever a file's length has reached the disk before its content. */
+  @Test
+  void afterARebootACloneContinuesWithWhatItHadFlushed() throws Exception {
+    try (TestMember one = filled();
+        TestMember two = TestMember.member("two", folder)) {
+      String table = one.appText("select pg_relation_filepath('t')");
+      String catalog = one.appText("select pg_relation_filepath('pg_class')");
+      Path clone = breakOff(one, two);
+      Object file = Files.getAttribute(clone.resolve(table), "unix:ino");
+      SideFolder side = new SideFolder(two.settings.dataDirectory());
+      try (RandomAccessFile large = new RandomAccessFile(clone.resolve(table).toFile(), "rw")) {
+        long length = large.length();
+        large.setLength(length / 2);
+        new FlushedFiles(side).flush();
+        large.setLength(length);
+      }
+      Path source = one.settings.dataDirectory();
+      Files.write(clone.resolve(catalog), new byte[(int) Files.size(source.resolve(catalog))]);
+      change(one);
+      // This segment has its header and is marked as complete, but its records are lost.
+      String segment = one.superuserText("select pg_walfile_name(pg_switch_wal())");
+      byte[] wal = Files.readAllBytes(source.resolve("pg_wal").resolve(segment));
+      Arrays.fill(wal, 64, wal.length, (byte) 0);
+      Files.write(clone.resolve("pg_wal").resolve(segment), wal);
+      new ArchiveStatus(clone).done(segment);
+      side.cloneState.set("one earlier-boot");
+
+      two.asStandbyOf(one);
+
+      assertThat(Files.getAttribute(two.settings.dataDirectory().resolve(table), "unix:ino"))
+          .as("the file that was begun")
+          .isEqualTo(file);
       assertSame(one, two);
     }
   }

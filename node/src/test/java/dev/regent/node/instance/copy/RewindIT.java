@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.core.values.Retention;
+import dev.regent.node.disk.Mark;
+import dev.regent.node.instance.OddBinaries;
 import dev.regent.node.instance.TestMember;
 import dev.regent.node.instance.directory.DataMove;
 import dev.regent.node.instance.process.Calls;
 import dev.regent.node.postgres.config.HostAuthentication;
+import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.LossMark;
 import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.postgres.programs.Processes;
@@ -31,6 +35,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rewinds an old primary that kept writing after another member was promoted. */
 @NeedsPostgres
@@ -346,6 +352,59 @@ class RewindIT {
       assertThat(data.resolveSibling("data.kept/replaced-1")).doesNotExist();
       assertThat(data.resolveSibling("data.kept/diverged-1")).doesNotExist();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRewindContinuesIfItWasInterruptedBeforeOrAfterFilesWereChanged(boolean isAfter)
+      throws Exception {
+    try (TestMember one = rewindable("one");
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      diverge(one, two);
+      Path data = one.settings.dataDirectory();
+      Object directory = Files.getAttribute(data, "unix:ino");
+      interruptRewind(one, two, isAfter);
+
+      one.cloneFrom(two);
+
+      assertThat(Files.getAttribute(data, "unix:ino")).as("not a clone").isEqualTo(directory);
+      assertSame(one, two);
+      assertThat(one.appText("select count(*) from t where n < 0")).isEqualTo("0");
+    }
+  }
+
+  @Test
+  void aRewindDoesNotContinueAfterAReboot() throws Exception {
+    try (TestMember one = rewindable("one");
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      diverge(one, two);
+      interruptRewind(one, two, true);
+      Mark state = new SideFolder(one.settings.dataDirectory()).rewindState;
+      state.set(state.text().orElseThrow().replace(CopyFile.boot(), "earlier"));
+
+      one.cloneFrom(two);
+
+      assertThat(one.settings.dataDirectory().resolveSibling("data.kept/replaced-1/README.rewind"))
+          .exists();
+      assertSame(one, two);
+    }
+  }
+
+  private void interruptRewind(TestMember one, TestMember two, boolean isAfter) throws Exception {
+    Path reached = folder.resolve("hold.reached");
+    one.postgres =
+        one.with(
+            isAfter
+                ? OddBinaries.rewindingUntilCancelled(one, reached)
+                : OddBinaries.holding(Rewinding.PROGRAM, "*", folder.resolve("hold"), one));
+    CompletableFuture<DataDirectory.Present> rewind =
+        one.postgres.directory().rewindTo(two.upstream(), Retention.NONE).toCompletableFuture();
+    new Await(POLL_INTERVAL).until(TIMEOUT, () -> Files.exists(reached));
+    one.ask("stop", one.postgres.server().stop());
+    assertThatThrownBy(rewind::join).hasMessageContaining("rewinding to two");
+    one.postgres = one.reborn();
+    assertThat(one.ask("inspect", one.postgres.directory().inspect()))
+        .isInstanceOf(DataDirectory.Absent.class);
   }
 
   @Test

@@ -156,14 +156,18 @@ class SqlBaseBackupIT {
   }
 
   @Test
-  void tablespaceIsRefused() throws Exception {
+  void aTablespaceIsCloned() throws Exception {
     try (TestMember one = TestMember.bareMember("one", folder).asFirstPrimary();
         TestMember three = TestMember.bareMember("three", folder)) {
       Path space = Files.createDirectories(folder.resolve("space"));
       try (Session session = one.superuser()) {
         session.run("create tablespace space location '%s'".formatted(space));
+        session.run("grant create on tablespace space to app");
       }
-      assertThatThrownBy(() -> three.cloneFrom(one)).hasMessageContaining("one has tablespaces");
+      one.app("create table far tablespace space as select 7 n");
+      three.asStandbyOf(one);
+      assertThat(three.appText("select n from far")).isEqualTo("7");
+      assertThat(space).isDirectoryContaining("glob:**/regent.*");
     }
   }
 
