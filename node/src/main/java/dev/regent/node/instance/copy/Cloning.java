@@ -169,7 +169,8 @@ public record Cloning(CopyPreparation preparation, Replay replay, CloneTools too
             source, nameOf(copy), attempt, () -> beginCopying(plan, done, attempt), done::set);
     WalStream wal;
     CopiedPages pages = CopiedPages.watch(side);
-    FlushedFiles flushed = new FlushedFiles(side).flushRegularly();
+    FlushedFiles flushed =
+        new FlushedFiles(side).flushRegularly(plan.way() instanceof SqlBaseBackup);
     try {
       wal = plan.way().fetch(request, plan.place(), state);
     } catch (PostgresException | SQLException e) {
@@ -179,6 +180,7 @@ public record Cloning(CopyPreparation preparation, Replay replay, CloneTools too
       pages.close();
     }
     try {
+      flushed.requireNoFailure();
       CloneChecks.end(source, side.clone);
       CopiedPages.noteBackup(side, source.member(), BackupLabel.of(side.clone).start().lsn());
       attempt.begin(Attempt.Step.local("flushing the clone to disk"));
@@ -186,6 +188,9 @@ public record Cloning(CopyPreparation preparation, Replay replay, CloneTools too
       state.complete(source.member());
     } catch (Exception e) {
       wal.close();
+      if (attempt.isWanted()) {
+        state.distrust(); // A flush that has failed would succeed the second time.
+      }
       throw e;
     }
     LOG.info(

@@ -4,6 +4,7 @@ import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
 import dev.regent.node.postgres.directory.BackupLabel;
 import dev.regent.node.postgres.directory.SideFolder;
+import dev.regent.node.postgres.directory.Tablespaces;
 import dev.regent.node.postgres.sql.RemoteFiles;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.node.postgres.wal.WalSegment;
@@ -13,9 +14,11 @@ import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +48,10 @@ final class FlushedFiles {
   private static final int MAX_FILES = 50_000;
 
   private static final String SEGMENT = "[0-9A-F]{24}";
+
+  /** The list begins with this word, or with the first segment that may not be on disk. */
+  private static final String DURABLE = "durable";
+
   private static final Pattern FILE = Pattern.compile("(?m)^(\\d{1,18}) (/.*)$");
 
   private final SideFolder side;
@@ -54,35 +62,57 @@ final class FlushedFiles {
   private String firstUnflushed = "";
 
   private @Nullable Thread thread;
+  private volatile @Nullable IOException failure;
 
   FlushedFiles(SideFolder side) {
     this.side = side;
     this.wal = side.clone.resolve("pg_wal");
   }
 
-  /** Calls {@link #flush} until this object is closed. */
-  FlushedFiles flushRegularly() {
-    thread = Threads.platform("clone-flush", this::run);
+  /**
+   * Calls {@link #flush} until this object is closed.
+   *
+   * @param isWalDurable whether each further segment is flushed before it appears in the clone
+   */
+  FlushedFiles flushRegularly(boolean isWalDurable) {
+    thread = Threads.platform("clone-flush", () -> run(isWalDurable));
     return this;
   }
 
-  private void run() {
+  private void run(boolean isWalDurable) {
     try {
       while (true) {
         Deadline.pause(INTERVAL);
-        try {
-          flush();
-        } catch (IOException | UncheckedIOException e) {
-          LOG.debug("cannot flush the clone, so a reboot would lose more of it", e);
-        }
+        tryToFlush(isWalDurable);
       }
     } catch (InterruptedException e) {
       // The copy has ended.
+    } catch (IOException e) {
+      failure = e;
+    }
+  }
+
+  private void tryToFlush(boolean isWalDurable) throws IOException {
+    try {
+      flush(isWalDurable);
+    } catch (NoSuchFileException | ClosedByInterruptException e) {
+      LOG.debug("cannot flush the clone now", e);
+    } catch (IOException e) {
+      side.cloneState.remove();
+      throw e;
+    }
+  }
+
+  /** Linux reports a failed write only once, so the final flush would not notice it. */
+  void requireNoFailure() throws IOException {
+    IOException failed = failure;
+    if (failed != null) {
+      throw new IOException("cannot write the clone to disk", failed);
     }
   }
 
   /** Flushes what has been copied so far, and replaces the list. */
-  void flush() throws IOException {
+  void flush(boolean isWalDurable) throws IOException {
     Map<String, Long> flushed = new HashMap<>();
     forEachFile(
         file -> {
@@ -97,11 +127,15 @@ final class FlushedFiles {
     String newest = flushWal();
     Durable.syncFile(side.clone.resolve(BackupLabel.FILE));
     Durable.syncFolder(side.clone);
-    StringBuilder list = new StringBuilder(newest);
-    flushed.forEach((file, length) -> list.append('\n').append(length).append(' ').append(file));
-    side.cloneFlushed.set(list.toString());
+    write(isWalDurable ? DURABLE : newest, flushed);
     lengths = flushed;
     firstUnflushed = newest;
+  }
+
+  private void write(String firstLine, Map<String, Long> files) throws IOException {
+    StringBuilder list = new StringBuilder(firstLine);
+    files.forEach((file, length) -> list.append('\n').append(length).append(' ').append(file));
+    side.cloneFlushed.set(list.toString());
   }
 
   /** Returns the name of the segment that may still be incomplete. */
@@ -110,7 +144,7 @@ final class FlushedFiles {
         Folders.names(wal)
             .filter(name -> name.matches(SEGMENT))
             .max(String::compareTo)
-            .orElseThrow(() -> new IOException("no WAL has arrived"));
+            .orElseThrow(() -> new NoSuchFileException(wal + " has no segment"));
     for (Path file : Folders.list(wal)) {
       String name = file.toFile().getName();
       if (name.endsWith(".history")
@@ -123,14 +157,14 @@ final class FlushedFiles {
   }
 
   /**
-   * Deletes whatever a reboot may have damaged, and returns whether the clone can continue. The
-   * source may have removed WAL that arrived after the last flush, so that WAL is kept as far as
-   * its checksums are right.
+   * Deletes the data that a reboot may have damaged, and returns whether the clone can continue.
+   * The source may have removed WAL that arrived after the last flush, so that WAL is kept as far
+   * as its checksums are right.
    */
-  boolean discardTheRest(Session source) throws SQLException, IOException {
+  boolean discardUnflushed(Session source) throws SQLException, IOException {
     String list = side.cloneFlushed.text().orElse("");
     String newest = list.lines().findFirst().orElse("");
-    if (!newest.matches(SEGMENT)) {
+    if (!newest.matches(SEGMENT + "|" + DURABLE)) {
       return false;
     }
     Map<String, Long> flushed = new HashMap<>();
@@ -138,8 +172,13 @@ final class FlushedFiles {
       flushed.put(line.group(2), Long.parseLong(line.group(1)));
     }
     forEachFile(file -> truncate(file, flushed.getOrDefault(file.toString(), 0L)));
+    // A file that the reboot has lost is copied again, and is then not on disk.
+    flushed.replaceAll((file, length) -> Math.min(length, Path.of(file).toFile().length()));
+    write(newest, flushed);
     Durable.delete(side.cloneNotes); // It may describe pages that are now copied again.
-    truncateWal(source, WalSegment.named(newest, UnfinishedClone.segmentSize(source)));
+    if (!newest.equals(DURABLE)) {
+      truncateWal(source, WalSegment.named(newest, UnfinishedClone.segmentSize(source)));
+    }
     return true;
   }
 
@@ -172,16 +211,16 @@ final class FlushedFiles {
   /** Visits the files that a continuing clone would use without reading them. */
   private void forEachFile(Folders.Visitor visitor) throws IOException {
     List<Path> folders = new ArrayList<>(side.tablespaces.listed());
-    folders.addAll(List.of(side.clone.resolve("base"), side.clone.resolve("global")));
+    Stream.of("base", "global", Tablespaces.FOLDER).map(side.clone::resolve).forEach(folders::add);
     for (Path folder : folders) {
       visit(folder, visitor);
     }
   }
 
   private static void visit(Path entry, Folders.Visitor visitor) throws IOException {
-    if (Files.isDirectory(entry)) {
+    if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
       Folders.forEach(entry, each -> visit(each, visitor));
-    } else if (Files.exists(entry)) {
+    } else if (Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)) {
       visitor.visit(entry);
     }
   }

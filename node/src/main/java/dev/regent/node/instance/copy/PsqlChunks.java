@@ -68,6 +68,7 @@ final class PsqlChunks implements RemoteFiles.Chunks, AutoCloseable {
             .output(this::readAnswers)
             .errors(in -> in.transferTo(errors))
             .start();
+    psql.send("set search_path = pg_catalog;\n"); // A client could overload the functions.
   }
 
   @Override

@@ -71,21 +71,22 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
     try (Session session = attempt.opened(tools.sessions().rewind(primary, name, TIMEOUT))) {
       // The cluster state may name the new primary before its promotion is complete.
       Deadline.after(PROMOTION_TIMEOUT).await(POLL_INTERVAL, () -> !session.inRecovery());
-      RewindRights.check(session, primary);
-      Tablespaces.checkRewind(session, folder.data);
-      Optional<String> lost = new LostSegments(folder.data).on(session);
-      if (lost.isPresent()) { // A clone keeps this directory until it was compared.
-        throw new PostgresException(
-            "%s has lost the file %s".formatted(primary.member(), lost.get()));
-      }
+      check(session, primary, folder.data);
       try (WalStream wal = receive(primary, folder.data, attempt)) {
         // pg_rewind up to version 15 reads the timeline from pg_control, which a checkpoint
         // updates.
         session.run("checkpoint");
         attempt.requireWanted();
         moveAside();
-        rewind(session, primary, wal, name, attempt);
-        adopt(primary, copy);
+        try {
+          rewind(session, primary, wal, name, attempt);
+          adopt(primary, copy);
+        } catch (RuntimeException | SQLException | IOException e) {
+          if (!isInterruption(primary, attempt)) {
+            new UnfinishedRewind(folder.side).abandon();
+          }
+          throw e;
+        }
       }
     }
     LOG.info(
@@ -102,49 +103,85 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
    * @return empty if the member must be cloned
    */
   public Optional<DataDirectory.Present> resume(
-      Upstream primary, Retention retention, Attempt attempt) throws Exception {
+      Upstream source, Retention retention, Attempt attempt) throws Exception {
     DataFolder folder = preparation.folder();
     UnfinishedRewind state = new UnfinishedRewind(folder.side);
-    if (!state.isResumable() || !folder.isAbsent()) {
+    Optional<UnfinishedRewind.Start> start = state.resumable(source);
+    if (start.isEmpty() || !folder.isAbsent()) {
       return Optional.empty();
     }
     try {
       attempt.begin(Attempt.Step.onSource("continuing the interrupted rewind"));
-      Optional<Position> begun = state.start(primary, tools.sessions().position(primary, TIMEOUT));
-      if (begun.isPresent() && retention.accepts(ControlFile.of(folder.side.rewind).systemId())) {
-        finish(primary, begun.filter(it -> state.isRewound()), attempt);
-        LOG.info("completed the interrupted rewind to the WAL of {}", primary.member());
-        return Optional.of(new Inspection(folder).present());
+      if (!retention.accepts(ControlFile.of(folder.side.rewind).systemId())) {
+        throw new PostgresException("the cluster has switched to another database");
       }
-    } catch (PostgresException | SQLException | IOException e) {
-      if (!attempt.isWanted() || tools.isSilent(primary) || !folder.isAbsent()) {
+      finish(start.get().primary(), start.get().position(), state.isRewound(), attempt);
+    } catch (RuntimeException | SQLException | IOException e) {
+      if (isInterruption(source, attempt) || !folder.isAbsent()) {
         throw e;
       }
       LOG.warn("cannot continue the rewind, so this member is cloned: {}", Failures.describe(e));
+      state.abandon();
+      return Optional.empty();
     }
-    state.abandon();
-    return Optional.empty();
+    LOG.info("completed the interrupted rewind to the WAL of {}", start.get().primary().member());
+    return Optional.of(new Inspection(folder).present());
   }
 
-  /**
-   * Takes the remaining steps of an interrupted rewind.
-   *
-   * @param rewoundAt the primary's position before {@code pg_rewind}; empty if that must run again
-   */
-  private void finish(Upstream primary, Optional<Position> rewoundAt, Attempt attempt)
+  /** Any other failure is final, because a flush that has failed would succeed the second time. */
+  private boolean isInterruption(Upstream source, Attempt attempt) {
+    return !attempt.isWanted() || tools.isSilent(source);
+  }
+
+  private void finish(Upstream primary, Position before, boolean isRewound, Attempt attempt)
       throws SQLException, IOException, InterruptedException {
-    Path side = preparation.folder().side.rewind;
+    DataFolder folder = preparation.folder();
+    Path side = folder.side.rewind;
+    requireWalSince(primary, before);
     Copy copy = CopyFile.fresh(preparation.me());
     try (Session session = attempt.opened(tools.sessions().rewind(primary, nameOf(copy), TIMEOUT));
         WalStream wal = receive(primary, side, attempt)) {
-      if (rewoundAt.isPresent()) {
+      if (session.inRecovery()) {
+        throw new PostgresException(primary.member() + " is no longer the primary");
+      }
+      if (isRewound) {
         attempt.begin(FLUSHING);
         Cloning.flush(commands(attempt), side);
-        completeWal(session, wal, rewoundAt.get(), OwnWal.none(side), attempt);
+        completeWal(session, wal, before, OwnWal.none(side), attempt);
       } else {
+        Optional<String> lost = new SourceDamage(folder, tools.sessions()).lostOn(primary, attempt);
+        if (lost.isPresent()) {
+          throw new PostgresException(lost.get());
+        }
+        check(session, primary, side);
         rewind(session, primary, wal, nameOf(copy), attempt);
       }
       adopt(primary, copy);
+    }
+  }
+
+  /** The copies that {@code pg_rewind} has made of later segments are incomplete. */
+  private void requireWalSince(Upstream primary, Position before) throws SQLException, IOException {
+    try (Session session = tools.sessions().replicator(primary, TIMEOUT)) {
+      if (Sessions.identify(session).timeline() != before.timeline()) {
+        throw new PostgresException(primary.member() + " has begun another timeline");
+      }
+      Optional<Position> kept = tools.streams().slot().start(session);
+      if (kept.isEmpty() || kept.get().lsn().isAfter(before.lsn())) {
+        throw new PostgresException(primary.member() + " has not kept the WAL since the rewind");
+      }
+    }
+  }
+
+  /** Fails if {@code pg_rewind} cannot run, or would delete the only copy of a file. */
+  private static void check(Session session, Upstream primary, Path directory)
+      throws SQLException, IOException, InterruptedException {
+    RewindRights.check(session, primary);
+    Tablespaces.checkRewind(session, directory);
+    Optional<String> lost = new LostSegments(directory).on(session);
+    if (lost.isPresent()) { // A clone keeps this directory until it was compared.
+      throw new PostgresException(
+          "%s has lost the file %s".formatted(primary.member(), lost.get()));
     }
   }
 

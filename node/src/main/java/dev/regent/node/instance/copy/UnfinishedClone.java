@@ -81,7 +81,7 @@ public final class UnfinishedClone {
         state.getLast().equals(COMPLETE)
             || (mark.isSet()
                 && beganOn(timeline)
-                && (state.getLast().equals(CopyFile.boot()) || flushed.discardTheRest(session)));
+                && (state.getLast().equals(CopyFile.boot()) || flushed.discardUnflushed(session)));
     // Another standby may be behind the pages that were copied, and would end the backup too early.
     if (isIntact && (state.getFirst().equals(source.member().name()) || !session.inRecovery())) {
       Optional<WalSegment> newest = newestSegment(segmentSize(session));

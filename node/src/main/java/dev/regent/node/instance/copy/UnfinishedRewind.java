@@ -7,6 +7,7 @@ import dev.regent.node.postgres.directory.SideFolder;
 import dev.regent.node.postgres.values.PostgresException;
 import dev.regent.node.postgres.values.Upstream;
 import dev.regent.protocol.values.Lsn;
+import dev.regent.protocol.values.MemberId;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.util.Optional;
@@ -14,21 +15,31 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Knows how far an interrupted {@code pg_rewind} has come. The program first runs crash recovery,
- * which ends with a shutdown. It then changes the files, and at last writes {@code backup_label}
- * and {@code pg_control}. PostgreSQL's manual does not allow another run after some files have
- * changed.
+ * Knows how far an interrupted {@code pg_rewind} has progressed. The program first runs crash
+ * recovery, which ends with a shutdown. It then changes the files, and finally writes {@code
+ * backup_label} and {@code pg_control}. PostgreSQL's manual does not allow another run after some
+ * files have changed.
  */
 record UnfinishedRewind(SideFolder side) {
   private static final Pattern STATE =
-      Pattern.compile("(\\S+) (\\S+) (\\d{1,9}) ([0-9A-F]{1,8}/[0-9A-F]{1,8})");
+      Pattern.compile(
+          "(\\S+) ([a-z][a-z0-9-]*) (\\S+) (\\d{1,5}) (\\d{1,9}) ([0-9A-F]{1,8}/[0-9A-F]{1,8})");
+
+  /** The primary of a rewind, and its position before {@code pg_rewind} began. */
+  record Start(Upstream primary, Position position) {}
 
   /** Notes the primary's position. The program flushes nothing before its last step. */
   void begin(Upstream primary, Position start) throws IOException {
     if (!isRewound()) { // An older label would later be taken for the program's.
       side.rewindState.set(
-          "%s %s %d %s"
-              .formatted(primary.member(), CopyFile.boot(), start.timeline(), start.lsn()));
+          "%s %s %s %d %d %s"
+              .formatted(
+                  CopyFile.boot(),
+                  primary.member(),
+                  primary.host(),
+                  primary.port(),
+                  start.timeline(),
+                  start.lsn()));
     }
   }
 
@@ -37,10 +48,7 @@ record UnfinishedRewind(SideFolder side) {
   }
 
   /** Whether the program has changed none of the files, or all of them. */
-  boolean isResumable() throws InterruptedException {
-    if (!side.rewindState.isSet()) {
-      return false;
-    }
+  private boolean isBetweenChanges() throws InterruptedException {
     try {
       ControlFile control = ControlFile.of(side.rewind);
       // With a label, this state means that the program has written pg_control too.
@@ -58,16 +66,21 @@ record UnfinishedRewind(SideFolder side) {
   }
 
   /**
-   * Returns the primary's position when the rewind began; empty after a reboot, and if the primary
-   * or its timeline has changed.
+   * Returns how the rewind began; empty if it cannot continue.
+   *
+   * @param source the source of the requested clone, which may be a standby
    */
-  Optional<Position> start(Upstream primary, Position now) throws IOException {
+  Optional<Start> resumable(Upstream source) throws IOException, InterruptedException {
     Matcher state = STATE.matcher(side.rewindState.text().orElse(""));
-    return state.matches()
-            && state.group(1).equals(primary.member().name())
-            && state.group(2).equals(CopyFile.boot())
-            && Integer.parseInt(state.group(3)) == now.timeline()
-        ? Optional.of(new Position(now.timeline(), Lsn.parse(state.group(4))))
-        : Optional.empty();
+    if (!state.matches() || !state.group(1).equals(CopyFile.boot()) || !isBetweenChanges()) {
+      return Optional.empty();
+    }
+    MemberId member = new MemberId(state.group(2));
+    return Optional.of(
+        new Start(
+            source.member().equals(member)
+                ? source
+                : new Upstream(member, state.group(3), Integer.parseInt(state.group(4))),
+            new Position(Integer.parseInt(state.group(5)), Lsn.parse(state.group(6)))));
   }
 }

@@ -4,12 +4,12 @@ import dev.regent.node.runtime.Deadline;
 import dev.regent.node.runtime.Failures;
 import dev.regent.node.runtime.Program;
 import dev.regent.node.runtime.RunningProgram;
+import dev.regent.node.runtime.Threads;
 import dev.regent.protocol.values.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +36,7 @@ public final class CodeLock {
   private final Deadline window;
   private final Deadline hold;
   private Lsn windowStart = Lsn.ZERO;
-  private boolean isAvailable;
-  private @Nullable RunningProgram locker;
+  private @Nullable Thread holder;
 
   public CodeLock() {
     this(Path.of("/usr/lib/regent/vmtouch"), System::nanoTime);
@@ -47,10 +46,9 @@ public final class CodeLock {
     this.program = program;
     window = Deadline.after(WINDOW, clock);
     hold = Deadline.after(HOLD, clock);
-    isAvailable = Files.isExecutable(program);
   }
 
-  /** Notes the end of the WAL that this server has written or received. May block briefly. */
+  /** Notes the end of the WAL that this server has written or received. */
   public synchronized void seen(Lsn lsn) {
     boolean isBulk = !windowStart.equals(Lsn.ZERO) && lsn.bytesAfter(windowStart) >= BULK;
     if (isBulk || window.hasPassed() || windowStart.equals(Lsn.ZERO)) {
@@ -59,24 +57,35 @@ public final class CodeLock {
     }
     if (isBulk) {
       hold.renew();
-      lock();
-    } else if (locker != null && hold.hasPassed()) {
-      locker.kill();
-      locker = null;
+      if ((holder == null || !holder.isAlive()) && Files.isExecutable(program)) {
+        holder = Threads.platform("code lock", this::hold);
+      }
     }
   }
 
-  private void lock() {
-    if (locker == null && isAvailable) {
+  private void hold() {
+    try {
       try {
-        List<String> command = List.of(program.toString(), "-ql", "-m", "1G");
-        locker = Program.of(Stream.concat(command.stream(), files()).toList()).start();
+        lock();
       } catch (IOException e) {
-        isAvailable = false;
         LOG.info(
-            "the node cannot lock its code, and may pause during bulk writes: give the container"
-                + " the capability IPC_LOCK ({})",
+            "the node cannot lock its code ({}), so it may pause during this bulk write: check"
+                + " that the container has the capability IPC_LOCK",
             Failures.describe(e));
+      }
+      Deadline.none().await(WINDOW, hold::hasPassed); // A failure is logged once per bulk write.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void lock() throws IOException, InterruptedException {
+    Stream<String> command = Stream.of(program.toString(), "-ql", "-m", "1G");
+    try (RunningProgram locker = Program.of(Stream.concat(command, files()).toList()).start()) {
+      while (!hold.hasPassed()) {
+        if (locker.exitsWithin(WINDOW)) {
+          throw new IOException("vmtouch has exited with status " + locker.status());
+        }
       }
     }
   }

@@ -12,7 +12,6 @@ import dev.regent.node.postgres.wal.WalSegment;
 import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -77,7 +76,7 @@ public final class RewoundWal {
    */
   private static void check(Path wal, List<TimelineSpan> needed) {
     for (WalSegment segment : needed.stream().flatMap(TimelineSpan::segments).toList()) {
-      if (!Files.exists(wal.resolve(segment.name()))) {
+      if (wal.resolve(segment.name()).toFile().length() != segment.size()) {
         throw new PostgresException(
             "the primary does not have WAL that the rewound copy needs: " + segment.name());
       }

@@ -41,6 +41,10 @@ public final class Tablespaces {
       "select oid, pg_tablespace_location(oid) from pg_tablespace"
           + " where pg_tablespace_location(oid) like '/%'";
 
+  /** The developer option {@code allow_in_place_tablespaces} creates folders instead of links. */
+  private static final String IN_PLACE =
+      "select oid from pg_tablespace where pg_tablespace_location(oid) like 'pg_tblspc/%'";
+
   /**
    * The file that lists the tablespace folders that a clone may have created. The list is needed to
    * find the folders of an interrupted clone, because the clone's {@code pg_tblspc} gets its links
@@ -66,7 +70,8 @@ public final class Tablespaces {
 
   /** Whether an interrupted clone has folders for exactly the tablespaces of this server. */
   public boolean match(Session source) throws SQLException, IOException {
-    return places(listed()).equals(places(sourceTablespaces(source).values()));
+    return listed().stream().allMatch(Files::isDirectory)
+        && places(listed()).equals(places(sourceTablespaces(source).values()));
   }
 
   private static Set<Path> places(Collection<Path> locations) {
@@ -136,9 +141,11 @@ public final class Tablespaces {
       throws SQLException, IOException {
     String catalog = source.text("select catalog_version_no from pg_control_system()");
     Path links = clone.resolve(FOLDER);
-    Durable.deleteTree(links);
     OwnerOnly.makeFolder(links);
-    List<String> contents = new ArrayList<>();
+    for (String space : linkedTablespaces(clone).keySet()) {
+      Files.delete(links.resolve(space));
+    }
+    List<String> spaces = new ArrayList<>(source.column(IN_PLACE));
     for (Map.Entry<String, Path> each : sourceTablespaces(source).entrySet()) {
       Path folder = folders.get(each.getValue());
       if (folder == null) {
@@ -147,11 +154,10 @@ public final class Tablespaces {
                 .formatted(each.getValue()));
       }
       Files.createSymbolicLink(links.resolve(each.getKey()), folder);
-      contents.add(
-          "%s/%s/%s%d_%s"
-              .formatted(FOLDER, each.getKey(), CONTENTS, source.majorVersion(), catalog));
+      spaces.add(each.getKey());
     }
-    return contents;
+    String version = "%s%d_%s".formatted(CONTENTS, source.majorVersion(), catalog);
+    return spaces.stream().map(space -> String.join("/", FOLDER, space, version)).toList();
   }
 
   /** Deletes the list of tablespace folders, but not the folders themselves. */

@@ -90,7 +90,7 @@ class ContinuedCloneIT {
       try (RandomAccessFile large = new RandomAccessFile(clone.resolve(table).toFile(), "rw")) {
         long length = large.length();
         large.setLength(length / 2);
-        new FlushedFiles(side).flush();
+        new FlushedFiles(side).flush(false);
         large.setLength(length);
       }
       Path source = one.settings.dataDirectory();

@@ -373,19 +373,47 @@ class RewindIT {
     }
   }
 
+  /** The first clone of a member is requested from a standby, if one is in sync. */
   @Test
-  void aRewindDoesNotContinueAfterAReboot() throws Exception {
+  void aRewindContinuesWithItsPrimaryIfACloneOfAStandbyIsRequested() throws Exception {
+    try (TestMember one = rewindable("one");
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one);
+        TestMember three = TestMember.member("three", folder)) {
+      diverge(one, two);
+      three.asStandbyOf(two);
+      Object directory = Files.getAttribute(one.settings.dataDirectory(), "unix:ino");
+      interruptRewind(one, two, true);
+
+      one.cloneFrom(three);
+
+      assertThat(Files.getAttribute(one.settings.dataDirectory(), "unix:ino")).isEqualTo(directory);
+      assertSame(one, two);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"reboot", "lost slot", "lost file"})
+  void anInterruptedRewindIsFollowedByACloneAfter(String event) throws Exception {
     try (TestMember one = rewindable("one");
         TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      one.app("create table small as select 1");
+      one.app("vacuum small"); // The free space map remains of a lost file.
+      String table = one.appText("select pg_relation_filepath('small')");
+      one.checkpoint();
       diverge(one, two);
-      interruptRewind(one, two, true);
+      interruptRewind(one, two, !event.equals("lost file"));
       Mark state = new SideFolder(one.settings.dataDirectory()).rewindState;
-      state.set(state.text().orElseThrow().replace(CopyFile.boot(), "earlier"));
+      two.checkpoint();
+      switch (event) {
+        case "reboot" -> state.set(state.text().orElseThrow().replace(CopyFile.boot(), "earlier"));
+        case "lost slot" -> two.superuserText("select pg_drop_replication_slot('regent_one')");
+        default -> Files.delete(two.settings.dataDirectory().resolve(table));
+      }
 
       one.cloneFrom(two);
 
-      assertThat(one.settings.dataDirectory().resolveSibling("data.kept/replaced-1/README.rewind"))
-          .exists();
+      assertThat(one.settings.dataDirectory().resolveSibling("data.kept"))
+          .isDirectoryRecursivelyContaining("glob:**/README.rewind");
       assertSame(one, two);
     }
   }

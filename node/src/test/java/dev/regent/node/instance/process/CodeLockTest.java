@@ -30,10 +30,14 @@ final class CodeLockTest {
 
     write(lock, 10, 50);
     write(lock, 290, 0);
-    assertThat(lockers()).hasSize(1);
+    awaitLockers(1);
 
     write(lock, 20, 0);
-    new Await(Duration.ofMillis(10)).until(Duration.ofSeconds(30), () -> lockers().isEmpty());
+    awaitLockers(0);
+  }
+
+  private void awaitLockers(int count) throws Exception {
+    new Await(Duration.ofMillis(10)).until(Duration.ofSeconds(30), () -> lockers().size() == count);
   }
 
   private void write(CodeLock lock, int seconds, int megabytesPerSecond) {
