@@ -177,7 +177,7 @@ final class FlushedFiles {
     write(newest, flushed);
     Durable.delete(side.cloneNotes); // It may describe pages that are now copied again.
     if (!newest.equals(DURABLE)) {
-      truncateWal(source, WalSegment.named(newest, UnfinishedClone.segmentSize(source)));
+      truncateWal(source, newest);
     }
     return true;
   }
@@ -193,8 +193,13 @@ final class FlushedFiles {
     }
   }
 
-  private void truncateWal(Session source, WalSegment unflushed) throws SQLException, IOException {
-    int blockSize = Integer.parseInt(source.text("select wal_block_size from pg_control_init()"));
+  private void truncateWal(Session source, String firstName) throws SQLException, IOException {
+    List<String> sizes =
+        source
+            .rows("select wal_block_size, bytes_per_wal_segment from pg_control_init()")
+            .getFirst();
+    int blockSize = Integer.parseInt(sizes.get(0));
+    WalSegment unflushed = WalSegment.named(firstName, Integer.parseInt(sizes.get(1)));
     Position start = BackupLabel.of(side.clone).start();
     Lsn end =
         WalTail.ofBackup(wal, blockSize, unflushed.size(), start).end(unflushed.start()).lsn();
