@@ -36,12 +36,6 @@ final class PsqlChunks implements RemoteFiles.Chunks, AutoCloseable {
   /** For larger rows, both programs get new memory from the kernel, which halves their speed. */
   private static final int ROW = 64 << 10;
 
-  private static final String READ =
-      "copy (select coalesce(pg_read_binary_file(name, at, %1$d, true), '')"
-          + " from convert_from(decode('%2$s', 'hex'), 'UTF8') name, generate_series(%3$d::int8,"
-          + " least(%4$d, coalesce((pg_stat_file(name, true)).size, 0)) - 1, %1$d) at)"
-          + " to stdout (format binary);\n";
-
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
 
   private final BoundedText errors = new BoundedText();
@@ -80,7 +74,12 @@ final class PsqlChunks implements RemoteFiles.Chunks, AutoCloseable {
     String name = HexFormat.of().formatHex(path.getBytes(StandardCharsets.UTF_8));
     requested.add(request);
     try {
-      psql.send(READ.formatted(ROW, name, position, position + RemoteFiles.CHUNK));
+      psql.send(
+          ("copy (select coalesce(pg_read_binary_file(name, at, %1$d, true), '')"
+                  + " from convert_from(decode('%2$s', 'hex'), 'UTF8') name, generate_series(%3$d::int8,"
+                  + " least(%4$d, coalesce((pg_stat_file(name, true)).size, 0)) - 1, %1$d) at)"
+                  + " to stdout (format binary);\n")
+              .formatted(ROW, name, position, position + RemoteFiles.CHUNK));
     } catch (IOException e) {
       // The program has exited, and its error message says why.
     }

@@ -24,6 +24,7 @@ import dev.regent.protocol.values.Lsn;
 import dev.regent.protocol.values.Position;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -125,6 +126,9 @@ public record SqlBaseBackup(
     PageChecksums pages =
         new PageChecksums(session.isTrue(hasChecksums + PageChecksums.HAS_USUAL_SIZES), start);
     AtomicLong reused = new AtomicLong();
+    // If these bytes were counted during the copy, the estimate of its end would be far too early.
+    long existing = state.next().isPresent() ? sizeOfTables(to) : 0;
+    request.done().accept(existing);
     long begin = System.nanoTime();
     try (PsqlChunks psql = psql(session, request)) {
       RemoteFiles remote = psql == null ? new RemoteFiles(session) : new RemoteFiles(session, psql);
@@ -135,7 +139,7 @@ public record SqlBaseBackup(
             if (!pages.damaged().isEmpty()) {
               state.distrust(); // An attempt that continues would not know of this damage.
             }
-            request.done().accept(reused.get() + remote.sent());
+            request.done().accept(Math.max(existing, reused.get()) + remote.sent());
             slowDown(remote.sent(), begin);
           };
       request.copying().run();
@@ -157,6 +161,15 @@ public record SqlBaseBackup(
       LOG.warn(DAMAGED, request.source().member(), pages.damaged());
       new DamagedFiles(to.side()).note(pages.damaged(), request.source().member());
     }
+  }
+
+  private static long sizeOfTables(Place clone) throws IOException {
+    Path base = clone.side().resolve("base");
+    long bytes = Files.isDirectory(base) ? Durable.sizeOf(base) : 0;
+    for (Path tablespace : clone.tablespaces().values()) {
+      bytes += Durable.sizeOf(tablespace);
+    }
+    return bytes;
   }
 
   private @Nullable PsqlChunks psql(Session session, Request request)
