@@ -49,12 +49,13 @@ x-commands:
     - |
       pg_autoctl create monitor --hostname 172.28.77.23 --auth trust --no-ssl
       printf 'pgautofailover.%s\n' health_check_period=200 health_check_timeout=500 health_check_max_retries=1 \
-        health_check_retry_delay=100 node_considered_unhealthy_timeout=1000 primary_demote_timeout=1000 >>data/postgresql.conf
+        health_check_retry_delay=100 node_considered_unhealthy_timeout=1000 primary_demote_timeout=1000 \
+        startup_grace_period=1000 >>data/postgresql.conf
       exec pg_autoctl run
   autoctl: &autoctl
     - |
       if ! [ -d data ]; then
-        pg_autoctl create postgres --name $$(hostname) --hostname $$(hostname -i) --auth trust --no-ssl \
+        pg_autoctl create postgres --name $$(hostname) --hostname $$(hostname -i) --auth trust --no-ssl --maximum-backup-rate 1024M \
           --monitor postgres://autoctl_node@172.28.77.23/pg_auto_failover
         echo 'host app app all scram-sha-256' >>data/pg_hba.conf
         echo "synchronous_commit = remote_apply" >>data/postgresql.auto.conf

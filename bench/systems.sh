@@ -3,7 +3,8 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 peers=(--file bench/peers.yml --project-name regent-peers)
-declare -A directories=([regent]=/var/lib/regent/data [patroni]=/var/lib/postgresql/data)
+declare -A directories=([regent]=/var/lib/regent/data [patroni]=/var/lib/postgresql/data [pg_auto_failover]=/var/lib/postgresql/data)
+declare -A third=([regent]=arbiter [patroni]=etcd-3 [pg_auto_failover]=monitor)
 export COMPOSE_FILE=${COMPOSE_FILE:-docker-compose.yml}:bench/plain.yml
 
 patroni() { # patroni SERVICE PAGE: prints a response of Patroni's REST API
@@ -47,6 +48,7 @@ patroni_roles() {
   patroni patroni-1 primary >/dev/null || primary=patroni-2 standby=patroni-1
 }
 
+pg_auto_failover_redundant() { autoctl_node secondary >/dev/null; }
 pg_auto_failover_roles() { primary=$(autoctl_node primary) && standby=$(autoctl_node secondary); }
 
 find_roles() { # find_roles SYSTEM [SECONDS]: waits until the cluster is redundant, and sets $primary and $standby
@@ -58,7 +60,7 @@ compose() { # compose SYSTEM ARGUMENT…
 }
 
 client() { # client SYSTEM SERVICE SCRIPT: runs a script on a third machine, with libpq's variables set for that service
-  local machine=etcd-3 login='PGUSER=app PGPASSWORD=peers'
+  local machine=${third[$1]} login='PGUSER=app PGPASSWORD=peers'
   # shellcheck disable=SC2016
   [ "$1" != regent ] || machine=client login='PGUSER=app PGPASSWORD=$(cat /run/regent/secrets/app)'
   compose "$1" exec -T "$machine" bash -euc "export PGHOST=$2 PGSSLMODE=disable PGTARGETSESSIONATTRS=read-write $login; $3"
