@@ -182,6 +182,7 @@ public record Cloning(CopyPreparation preparation, Replay replay, CloneTools too
     try {
       flushed.requireNoFailure();
       CloneChecks.end(source, side.clone);
+      DatabaseCopies.check(side.clone, attempt);
       CopiedPages.noteBackup(side, source.member(), BackupLabel.of(side.clone).start().lsn());
       attempt.begin(Attempt.Step.local("flushing the clone to disk"));
       flush(plan.commands(), plan.place());

@@ -227,7 +227,7 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
     tools.operatorFiles().save();
     Path side = preparation.folder().side.moveAsideForRewind();
     new CopyFile(preparation.me(), side).forget();
-    for (String file : List.of("standby.signal", "recovery.signal", "postmaster.pid")) {
+    for (String file : List.of("standby.signal", "recovery.signal")) {
       Durable.delete(side.resolve(file));
     }
     tools.logs().moveAside(side);
@@ -237,6 +237,8 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
       Session session, Upstream primary, WalStream wal, String name, Attempt attempt)
       throws SQLException, IOException, InterruptedException {
     Path side = preparation.folder().side.rewind;
+    // Another process may have the id of a server or of a crash recovery that was killed.
+    Durable.delete(side.resolve("postmaster.pid"));
     Position before = tools.sessions().position(primary, TIMEOUT);
     String database = session.text("select current_database()");
     String server = "--source-server=" + tools.conninfo().ofRewind(primary, database, name);
@@ -265,6 +267,7 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
         () -> wal.position(size).map(it -> it.start().bytesAfter(before.lsn())).orElse(0L);
     attempt.begin(new Attempt.Step("receiving WAL", true, received, () -> 0));
     RewoundWal.complete(session, wal, side, before, own);
+    DatabaseCopies.check(side, attempt);
   }
 
   private Commands commands(Attempt attempt) {

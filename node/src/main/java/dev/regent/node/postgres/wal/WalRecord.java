@@ -67,6 +67,8 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
   private static final int END_OF_RECOVERY = 0x90;
   private static final int PREPARE = 0x10;
   private static final int ABORT_PREPARED = 0x40;
+  private static final int HINT_IMAGE = 0xA0;
+  private static final int COPY_DIRECTORY = 0x00;
   private static final int DROP_DIRECTORY = 0x20;
   private static final int TRUNCATE = 0x20;
   private static final int TRUNCATE_MULTIXACTS = 0x30;
@@ -161,6 +163,21 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
    */
   public boolean endsMoveOfDatabase() {
     return manager == DATABASE && operation == DROP_DIRECTORY && transaction == 0;
+  }
+
+  /** Returns the OID of the original if this record copies a database's folder. */
+  public Optional<Integer> copiedDatabase() {
+    return manager == DATABASE && operation == COPY_DIRECTORY
+        ? Optional.of(data.getInt(mainData() + 2 * Integer.BYTES))
+        : Optional.empty();
+  }
+
+  /** The OID of the database whose folder or page changes, except in hint bits; otherwise 0. */
+  public int changedDatabase() {
+    if (manager == DATABASE) {
+      return data.getInt(mainData());
+    }
+    return manager == XLOG && operation == HINT_IMAGE ? 0 : locator(4);
   }
 
   /** Returns the timestamp of a transaction's end, a restore point or a promotion. */

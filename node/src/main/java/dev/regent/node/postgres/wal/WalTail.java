@@ -145,6 +145,11 @@ public final class WalTail {
     return new Position(timelineOf(end), new Lsn(end));
   }
 
+  /** The end of the last record that was read. Another thread may get an older value. */
+  public Lsn lastEnd() {
+    return new Lsn(end);
+  }
+
   /**
    * Reads all records and returns the end of the WAL; empty as soon as a record fails the
    * predicate.

@@ -364,6 +364,9 @@ class RewindIT {
       Path data = one.settings.dataDirectory();
       Object directory = Files.getAttribute(data, "unix:ino");
       interruptRewind(one, two, isAfter);
+      if (!isAfter) { // The lock file of a killed crash recovery names another process.
+        Files.writeString(new SideFolder(data).rewind.resolve("postmaster.pid"), postmaster(two));
+      }
 
       one.cloneFrom(two);
 
@@ -371,6 +374,10 @@ class RewindIT {
       assertSame(one, two);
       assertThat(one.appText("select count(*) from t where n < 0")).isEqualTo("0");
     }
+  }
+
+  private static String postmaster(TestMember member) throws Exception {
+    return Files.readAllLines(member.settings.dataDirectory().resolve("postmaster.pid")).getFirst();
   }
 
   /** The first clone of a member is requested from a standby, if one is in sync. */
