@@ -2,6 +2,7 @@ package dev.regent.node.instance.copy;
 
 import dev.regent.node.disk.Folders;
 import dev.regent.node.disk.Mark;
+import dev.regent.node.instance.wal.IncomingWal;
 import dev.regent.node.postgres.directory.BackupLabel;
 import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.directory.SideFolder;
@@ -42,12 +43,14 @@ public final class UnfinishedClone {
   private final Path clone;
   private final Mark mark;
   private final FlushedFiles flushed;
+  private final IncomingWal incoming;
   private Optional<WalSegment> next = Optional.empty();
 
   UnfinishedClone(SideFolder side) {
     this.clone = side.clone;
     this.mark = side.cloneState;
     this.flushed = new FlushedFiles(side);
+    this.incoming = new IncomingWal(side.incomingWal);
   }
 
   /** Notes that all files come from one backup. A reboot may lose those that are not flushed. */
@@ -74,7 +77,10 @@ public final class UnfinishedClone {
     return next;
   }
 
-  /** Finds out whether the clone can continue from this source, and returns the answer. */
+  /**
+   * Finds out whether the clone can continue from this source, and returns the answer. Throws if
+   * only the primary could continue it, because the next attempt is made with the primary.
+   */
   boolean examine(Upstream source, Session session, int timeline) throws SQLException, IOException {
     List<String> state = List.of(mark.text().orElse("").split(" ", -1));
     boolean isIntact =
@@ -82,16 +88,22 @@ public final class UnfinishedClone {
             || (mark.isSet()
                 && beganOn(timeline)
                 && (state.getLast().equals(CopyFile.boot()) || flushed.discardUnflushed(session)));
-    // Another standby may be behind the pages that were copied, and would end the backup too early.
-    if (isIntact && (state.getFirst().equals(source.member().name()) || !session.inRecovery())) {
-      Optional<WalSegment> newest = newestSegment(segmentSize(session));
-      String history = Timelines.nameOf(timeline);
-      if (newest.isPresent()
-          && newest.get().timeline() == timeline
-          && Arrays.equals(remote(session, history, MAX_HISTORY), local(history, MAX_HISTORY))) {
-        next = continuation(session, newest.get());
-      }
+    int size = segmentSize(session);
+    Optional<WalSegment> newest = isIntact ? newestSegment(size) : Optional.empty();
+    String history = Timelines.nameOf(timeline);
+    if (newest.isEmpty()
+        || newest.get().timeline() != timeline
+        || !Arrays.equals(remote(session, history, MAX_HISTORY), local(history, MAX_HISTORY))) {
+      return false;
     }
+    // Another standby may be behind the pages that were copied, and would end the backup too early.
+    if (!state.getFirst().equals(source.member().name()) && session.inRecovery()) {
+      throw new PostgresException(
+          "the interrupted clone of %s cannot continue with %s, so it will continue with the primary"
+              .formatted(state.getFirst(), source.member()));
+    }
+    incoming.deliverBacklog(clone, newest.get());
+    next = continuation(session, newestSegment(size).orElseThrow());
     return next.isPresent();
   }
 

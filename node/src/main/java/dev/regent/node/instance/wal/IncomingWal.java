@@ -2,7 +2,9 @@ package dev.regent.node.instance.wal;
 
 import dev.regent.node.disk.Durable;
 import dev.regent.node.disk.Folders;
+import dev.regent.node.disk.Mark;
 import dev.regent.node.disk.OwnerOnly;
+import dev.regent.node.postgres.directory.CopyFile;
 import dev.regent.node.postgres.wal.ArchiveStatus;
 import dev.regent.node.postgres.wal.WalSegment;
 import java.io.IOException;
@@ -20,7 +22,7 @@ import java.util.stream.Stream;
  * in its folder, so it cannot write to {@code pg_wal}, which has recycled and incomplete segments.
  * The newest file always stays here, so the position survives a restart.
  */
-record IncomingWal(Path folder) {
+public record IncomingWal(Path folder) {
   private static final String PARTIAL = ".partial";
 
   /** Orders segments as {@code pg_receivewal} does: by their number, then by their timeline. */
@@ -34,6 +36,26 @@ record IncomingWal(Path folder) {
     OwnerOnly.makeFolder(folder.resolveSibling(""));
     OwnerOnly.makeFolder(folder);
     Durable.write(folder.resolve(first.name() + PARTIAL), "");
+    boot().set(CopyFile.boot());
+  }
+
+  private Mark boot() {
+    return new Mark(folder, "boot");
+  }
+
+  /**
+   * Delivers the segments that a killed node has left here, because the source may have removed
+   * them. They must follow the directory's newest segment, and a reboot may have damaged them.
+   */
+  public void deliverBacklog(Path directory, WalSegment newest) throws IOException {
+    String first = segments().min(ORDER).orElse("");
+    boolean follows =
+        first.equals(newest.name())
+            || (first.equals(newest.next().name())
+                && new ArchiveStatus(directory).isWhole(newest.name()));
+    if (follows && boot().text().equals(Optional.of(CopyFile.boot()))) {
+      deliverTo(directory);
+    }
   }
 
   /** Empties incomplete segments, because a receiver rejects one that it was killed in creating. */

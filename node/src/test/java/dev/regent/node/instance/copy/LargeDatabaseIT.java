@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.core.values.Retention;
+import dev.regent.node.disk.Folders;
 import dev.regent.node.instance.OddBinaries;
 import dev.regent.node.instance.TestMember;
 import dev.regent.node.postgres.directory.SideFolder;
@@ -196,8 +197,9 @@ class LargeDatabaseIT {
     }
   }
 
-  @Test
-  void aRestartKeepsACompleteClone() throws Exception {
+  @ParameterizedTest(name = "the node is killed before it has delivered {0} segments")
+  @ValueSource(ints = {0, 4})
+  void aRestartKeepsACompleteClone(int undelivered) throws Exception {
     try (TestMember one = primary(1);
         TestMember two = member("two").asStandbyOf(one)) {
       two.ask("stop", two.postgres.server().stop());
@@ -211,6 +213,7 @@ class LargeDatabaseIT {
       Path file = folder.resolve("two/data.regent/clone").resolve(table);
       Path link = Files.createLink(folder.resolve("link"), file);
       restart(two, clone);
+      undeliver(new SideFolder(two.settings.dataDirectory()), undelivered);
       two.ask("inspect", two.postgres.directory().inspect());
       assertThat(file).exists();
 
@@ -220,17 +223,49 @@ class LargeDatabaseIT {
     }
   }
 
+  private static void undeliver(SideFolder side, int count) throws Exception {
+    Path wal = side.clone.resolve("pg_wal");
+    List<Path> segments = Folders.list(wal, "[0-9A-F]".repeat(24)).stream().sorted().toList();
+    for (Path segment : segments.subList(segments.size() - count, segments.size())) {
+      Files.move(segment, side.incomingWal.resolve(segment.getFileName()));
+      Files.deleteIfExists(wal.resolve("archive_status/" + segment.getFileName() + ".done"));
+    }
+  }
+
+  /** After a restart, the first clone of a member is requested from a standby. */
+  @Test
+  void anInterruptedCloneOfThePrimaryIsKeptIfACloneOfAStandbyIsRequested() throws Exception {
+    try (TestMember one = primary(24);
+        TestMember three = member("three").asStandbyOf(one);
+        TestMember two = member("two")) {
+      String table = one.appText("select pg_relation_filepath('t')");
+      Path link = Files.createLink(folder.resolve("link"), interruptInTable(two, one));
+
+      assertThatThrownBy(() -> two.cloneFrom(three)).hasMessageContaining("with the primary");
+
+      two.cloneFrom(one);
+      assertThat(Files.isSameFile(link, two.settings.dataDirectory().resolve(table))).isTrue();
+    }
+  }
+
+  /** Interrupts a clone while it copies the table, and returns that file. */
+  private static Path interruptInTable(TestMember member, TestMember source) throws Exception {
+    String table = source.appText("select pg_relation_filepath('t')");
+    Path file = new SideFolder(member.settings.dataDirectory()).clone.resolve(table);
+    member.postgres = member.with(OddBinaries.copyingSlowly(member));
+    CompletableFuture<?> clone = beginClone(member, source);
+    AWAIT.until(TIMEOUT, () -> file.toFile().length() > 4 << 20);
+    restart(member, clone);
+    return file;
+  }
+
   /** The changes after the interruption reach the copied pages only through the WAL. */
   @Test
   void anInterruptedCloneContinuesWithTheMissingFiles() throws Exception {
     try (TestMember one = primary(24);
         TestMember two = member("two")) {
       String table = one.appText("select pg_relation_filepath('t')");
-      Path file = folder.resolve("two/data.regent/clone").resolve(table);
-      two.postgres = two.with(OddBinaries.copyingSlowly(two));
-      CompletableFuture<?> clone = beginClone(two, one);
-      AWAIT.until(TIMEOUT, () -> file.toFile().length() > 4 << 20);
-      restart(two, clone);
+      Path file = interruptInTable(two, one);
       Path link = Files.createLink(folder.resolve("link"), file);
       one.app("update t set x = 'changed' where n % 100 = 0");
       one.app("create table created as select * from t limit 100");
@@ -251,13 +286,7 @@ class LargeDatabaseIT {
   void anInterruptedCloneBeginsAgainIfItsWalHasAGap() throws Exception {
     try (TestMember one = primary(24);
         TestMember two = member("two")) {
-      Path file =
-          folder.resolve(
-              "two/data.regent/clone/" + one.appText("select pg_relation_filepath('t')"));
-      two.postgres = two.with(OddBinaries.copyingSlowly(two));
-      CompletableFuture<?> clone = beginClone(two, one);
-      AWAIT.until(TIMEOUT, () -> file.toFile().length() > 4 << 20);
-      restart(two, clone);
+      interruptInTable(two, one);
       one.app("update t set x = 'changed' where n % 100 = 0");
       loseTheSlot(one);
       two.cloneFrom(one);
