@@ -86,6 +86,12 @@ record SlotPositions(Session session) {
             .formatted(position, slot, IDLE, slot.equals(ARCHIVE) ? "<=" : "<"));
   }
 
+  boolean isActive(String slot) throws SQLException {
+    return session.isTrue(
+        "select exists(select from pg_replication_slots where slot_name = '%s' and active)"
+            .formatted(slot));
+  }
+
   Lsn redo() throws SQLException {
     return session.lsn("select redo_lsn from pg_control_checkpoint()");
   }

@@ -19,8 +19,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -95,6 +97,13 @@ public final class Slots {
 
   /** PostgreSQL rejects a change of a slot while another session changes it. */
   private final ReentrantLock changing = new ReentrantLock();
+
+  /**
+   * The members that have last received WAL from this standby, during a clone or as cascading
+   * standbys. Their slots on the primary do not show which WAL they have. Guarded by {@link
+   * #changing}.
+   */
+  private final Set<MemberId> downstream = new HashSet<>();
 
   private final Deadline nextAdvance = Deadline.expired(ADVANCE_INTERVAL);
   private volatile CompletableFuture<?> advancing = CompletableFuture.completedFuture(null);
@@ -271,10 +280,20 @@ public final class Slots {
     positions.advance(nameOf(primary.member()), replayed);
     positions.advanceRewindSlot();
     for (MemberId member : peers) {
-      if (!member.equals(primary.member())) {
-        String slot = nameOf(member);
+      String slot = nameOf(member);
+      if (positions.isActive(slot)) {
+        downstream.add(member);
+      } else if (!member.equals(primary.member())
+          && (!downstream.contains(member) || isActiveOn(primary, slot))) {
+        downstream.remove(member);
         positions.advance(slot, keptIn(slot, primary).orElse(positions.redo()));
       }
+    }
+  }
+
+  private boolean isActiveOn(Upstream primary, String slot) throws SQLException, IOException {
+    try (Session session = sessions.forCloneChecks(primary, Sessions.APPLICATION_NAME, TIMEOUT)) {
+      return new SlotPositions(session).isActive(slot);
     }
   }
 

@@ -61,6 +61,33 @@ class SlotsIT {
     }
   }
 
+  /** The primary creates an unused slot again whenever that slot has reached its limit. */
+  @Test
+  void aStandbyKeepsTheWalOfAMemberThatWasReceivingFromIt() throws Exception {
+    try (TestMember one = member("one").asFirstPrimary();
+        TestMember two = member("two").asStandbyOf(one);
+        TestMember three = member("three").asStandbyOf(two)) {
+      one.app("create table t (n int)");
+      runMaintenance(two);
+      three.ask("stop", three.postgres.server().stop());
+      String isIdle = "select not bool_or(active) from pg_replication_slots";
+      new Await(POLL_INTERVAL).until(TIMEOUT, () -> two.superuserText(isIdle).equals("t"));
+      Lsn needed = kept(two, "regent_three");
+      one.superuserText(
+          "select pg_drop_replication_slot(slot_name) from pg_replication_slots where not active");
+      writeSegments(one, 2);
+      runMaintenance(one);
+      awaitReplayed(one, two);
+
+      runMaintenance(two);
+      assertThat(kept(two, "regent_three")).isEqualTo(needed);
+
+      three.asStandbyOf(one);
+      runMaintenance(two);
+      assertThat(kept(two, "regent_three")).isGreaterThan(needed);
+    }
+  }
+
   @Test
   void aStandbyThatCouldNotCreateItsSlotUsesOneLater() throws Exception {
     String isUsed = "select active from pg_replication_slots where slot_name = 'regent_two'";
