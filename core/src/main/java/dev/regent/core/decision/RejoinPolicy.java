@@ -102,10 +102,17 @@ final class RejoinPolicy {
   }
 
   /**
-   * Cancels a clone at an operator's request. The phase ends only with the clone's own result,
-   * because the clone may be replacing the data directory just now.
+   * Cancels a clone or a rewind at an operator's request. The phase ends only with the work's own
+   * result, because that work may be replacing the data directory just now.
    */
   static Phase cancelClone(CommandReply reply, DecisionContext context) {
+    if (reply.phase() instanceof Rejoining phase && phase.step() == RejoinStep.REWINDING) {
+      context.log("cancelling the rewind, at an operator's request").emit(new Effect.Kill());
+      return reply.accept(
+          "the rewind of %s is cancelled. Unless the cluster is paused, Regent continues it, or"
+              + " clones that member if pg_rewind has changed only some files",
+          context.me());
+    }
     if (!(reply.phase() instanceof Rejoining phase) || phase.step() != RejoinStep.CLONING) {
       return reply.reject("%s is not being cloned", context.me());
     }
@@ -164,6 +171,10 @@ final class RejoinPolicy {
       case Event.Failed(Operation operation, String reason)
           when phase.step() == RejoinStep.REWINDING && operation == Operation.REWIND -> {
         Facts facts = context.facts();
+        if (facts.paused()) {
+          context.warn("the rewind has ended, and the cluster is paused: %s", reason);
+          yield retryLater(context);
+        }
         if (facts.copy().isPresent() && !facts.data().rejoinAttempts().areRewindsUsedUp()) {
           context.warn("pg_rewind failed, trying again: %s", reason);
           yield retryLater(context);

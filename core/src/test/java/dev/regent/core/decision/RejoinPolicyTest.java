@@ -26,6 +26,7 @@ import dev.regent.core.decision.state.Phase.Standby;
 import dev.regent.core.report.StatusBuilder;
 import dev.regent.core.values.BegunPromotion;
 import dev.regent.core.values.Retention;
+import dev.regent.protocol.messages.OperatorCommand;
 import dev.regent.protocol.values.ClusterState;
 import dev.regent.protocol.values.PromotionRecord;
 import java.time.Duration;
@@ -239,6 +240,21 @@ class RejoinPolicyTest {
         .containsExactly(SLAVE);
     node.on(new Event.DirectoryMade(directory(Fixtures.MASTERS)));
     assertThat(node.effects()).containsExactly(new Effect.Start());
+  }
+
+  @Test
+  void aCancelledRewindIsNotContinuedUntilTheClusterIsResumed() {
+    TestNode node = oldMaster(AHEAD, "1:2").on(SLAVE_HEARTBEATS).on(STOPPED);
+    node.knows(TestNode.witnessed(OF_SLAVE.withPaused(true)));
+    node.on(new Event.CommandReceived(new OperatorCommand.CancelClone(MASTER), 7));
+    assertThat(node.effects(Effect.Kill.class)).hasSize(1);
+    assertThat(node.on(STOPPED).phase(Rejoining.class).step()).isEqualTo(RejoinStep.REWINDING);
+
+    node.on(failed(Operation.REWIND)).passes(Duration.ofSeconds(5), SLAVE_HEARTBEATS);
+    assertThat(node.phase(Standby.class).server()).isEqualTo(ServerState.ABSENT);
+
+    node.on(TestNode.witnessed(OF_SLAVE.withPaused(true).withPaused(false)), SLAVE_HEARTBEATS);
+    assertThat(node.phase(Rejoining.class).step()).isEqualTo(RejoinStep.CLONING);
   }
 
   /** For example, the primary has just died. The copy is still intact. */

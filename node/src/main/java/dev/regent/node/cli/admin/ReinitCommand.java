@@ -55,7 +55,7 @@ public final class ReinitCommand extends ResultCommand {
 
   @Option(
       names = "--cancel",
-      description = "Cancel the member's running clone. A later clone can continue it.")
+      description = "Cancel the member's running clone or rewind. A later clone can continue it.")
   private boolean cancel;
 
   @Option(
