@@ -27,6 +27,12 @@ public record GeneratedFile(Path path) {
 
   /** Replaces the file. If it was edited, keeps it beside the new one, and returns that path. */
   public Optional<Path> replace(String text) throws IOException {
+    synchronized (GeneratedFile.class) { // All threads that write a file use one temporary file.
+      return replaceAlone(text);
+    }
+  }
+
+  private Optional<Path> replaceAlone(String text) throws IOException {
     Optional<String> sum = Optional.of(Checksummed.line(text));
     if (read(path).equals(Optional.of(text)) && read(checksum()).equals(sum)) {
       return Optional.empty();

@@ -7,6 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +33,21 @@ class GeneratedFileTest {
 
     assertThat(file.isEdited()).isFalse();
     assertThat(file.copies()).map(Files::readAllBytes).containsExactlyElementsOf(edits);
+  }
+
+  @Test
+  void severalThreadsCanReplaceTheFileAtOnce() throws Exception {
+    GeneratedFile file = new GeneratedFile(folder.resolve("a.conf"));
+    List<Callable<Optional<Path>>> writers =
+        IntStream.range(0, 40)
+            .<Callable<Optional<Path>>>mapToObj(number -> () -> file.replace("a=" + number))
+            .toList();
+    try (ExecutorService threads = Executors.newFixedThreadPool(8)) {
+      for (Future<Optional<Path>> edited : threads.invokeAll(writers)) {
+        assertThat(edited.get()).isEmpty();
+      }
+    }
+    assertThat(file.isEdited()).isFalse();
   }
 
   @Test
