@@ -97,6 +97,11 @@ public record IncomingWal(Path folder) {
     String name = file.toFile().getName();
     Path target = directory.resolve("pg_wal").resolve(name);
     OwnerOnly.makeFolder(target.resolveSibling("archive_status"));
+    ArchiveStatus status = new ArchiveStatus(directory);
+    boolean isNew = Files.notExists(target);
+    if (isNew) {
+      status.done(name); // After a kill, the next segment must be known to follow a whole one.
+    }
     try {
       Durable.syncFile(file); // A server must not replay WAL that a power cut could remove.
       Durable.rename(file, target);
@@ -109,6 +114,8 @@ public record IncomingWal(Path folder) {
     }
     // The source is responsible for archiving the file. The marker also says that the file is
     // whole, so it must not be written while the target may be an earlier, incomplete copy.
-    new ArchiveStatus(directory).done(name);
+    if (!isNew) {
+      status.done(name);
+    }
   }
 }

@@ -85,6 +85,8 @@ public final class WalStreams {
                 new MemberId(named.group(1)), named.group(2), Integer.parseInt(named.group(3)));
         stream = Optional.of(open(source, true, wanted));
         stream.get().deliverTo(Optional.of(folder.data));
+      } else if (folder.side.cloneState.isSet()) {
+        unmark(); // The interrupted clone may still need the WAL that has arrived for it.
       } else {
         forget();
       }

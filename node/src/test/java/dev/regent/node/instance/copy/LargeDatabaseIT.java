@@ -215,6 +215,8 @@ class LargeDatabaseIT {
       restart(two, clone);
       undeliver(new SideFolder(two.settings.dataDirectory()), undelivered);
       two.ask("inspect", two.postgres.directory().inspect());
+      two.ask("start with the old data", two.postgres.server().start());
+      two.ask("stop", two.postgres.server().stop());
       assertThat(file).exists();
 
       two.cloneFrom(one);
