@@ -162,7 +162,12 @@ public record WalRecord(int manager, int operation, int transaction, ByteBuffer 
    * record of {@code DROP DATABASE}, that record has no transaction.
    */
   public boolean endsMoveOfDatabase() {
-    return manager == DATABASE && operation == DROP_DIRECTORY && transaction == 0;
+    return deletesDatabase() && transaction == 0;
+  }
+
+  /** Whether the record deletes a database's folder, after a drop or a move. */
+  public boolean deletesDatabase() {
+    return manager == DATABASE && operation == DROP_DIRECTORY;
   }
 
   /** Returns the OID of the original if this record copies a database's folder. */

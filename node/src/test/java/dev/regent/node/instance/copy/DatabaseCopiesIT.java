@@ -99,6 +99,29 @@ class DatabaseCopiesIT {
   }
 
   @Test
+  void aCloneContinuesIfTheCopyOfAChangedTemplateIsDroppedAgain() throws Exception {
+    try (TestMember one = primary();
+        TestMember two = interruptedCloneOf(one)) {
+      run(one, "postgres", COPY);
+      run(one, "a", "insert into public.t values (0)");
+      run(one, "postgres", "drop database b");
+
+      assertHasAllRows(two.asStandbyOf(one), "a");
+    }
+  }
+
+  @Test
+  void aCloneBeginsAgainIfOnlyACopyOfTheDamagedCopyRemains() throws Exception {
+    try (TestMember one = primary();
+        TestMember two = interruptedCloneOf(one)) {
+      run(one, "postgres", COPY, "drop database a");
+      run(one, "postgres", "create database c template b strategy file_copy", "drop database b");
+
+      assertThatThrownBy(() -> two.cloneFrom(one)).hasMessageContaining(REJECTED);
+    }
+  }
+
+  @Test
   void aCloneBeginsAgainIfADatabaseIsMoved() throws Exception {
     Path space = Files.createDirectory(folder.resolve("space"));
     try (TestMember one = primary()) {
