@@ -110,7 +110,7 @@ final class RejoinPolicy {
       context.log("cancelling the rewind, at an operator's request").emit(new Effect.Kill());
       return reply.accept(
           "the rewind of %s is cancelled. Unless the cluster is paused, Regent continues it, or"
-              + " clones that member if pg_rewind has changed only some files",
+              + " clones that member if pg_rewind was past its crash recovery and not finished",
           context.me());
     }
     if (!(reply.phase() instanceof Rejoining phase) || phase.step() != RejoinStep.CLONING) {
