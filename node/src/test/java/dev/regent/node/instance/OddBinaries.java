@@ -99,6 +99,15 @@ public final class OddBinaries {
         "%s/pg_rewind \"$@\" && touch %s && sleep 600".formatted(member.settings.binaries(), done));
   }
 
+  /** Returns binaries whose flushes stop the source, and then fail. */
+  public static Path failingToFlush(TestMember member, TestMember source) throws IOException {
+    return script(
+        copying(member, "exec %s/pg_basebackup \"$@\""),
+        "initdb",
+        "%s/pg_ctl stop --mode=immediate -D %s; exit 1"
+            .formatted(member.settings.binaries(), source.settings.dataDirectory()));
+  }
+
   /**
    * Returns binaries of which one program does not start while a file exists, like a program that a
    * large database keeps busy. The program creates a file with the suffix {@code .reached} when it

@@ -100,6 +100,10 @@ public final class Attempt {
     guard = Optional::empty;
   }
 
+  boolean isAt(Step candidate) {
+    return step.equals(candidate);
+  }
+
   /** Cancels the attempt if this check returns a reason during the current step. */
   void guard(Supplier<Optional<String>> check) {
     guard = check;

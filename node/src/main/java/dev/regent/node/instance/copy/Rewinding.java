@@ -82,7 +82,7 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
           rewind(session, primary, wal, name, attempt);
           adopt(primary, copy);
         } catch (RuntimeException | SQLException | IOException e) {
-          if (!isInterruption(primary, attempt)) {
+          if (!isInterruption(e, primary, attempt)) {
             new UnfinishedRewind(folder.side).abandon();
           }
           throw e;
@@ -117,7 +117,7 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
       }
       finish(start.get().primary(), start.get().position(), state.isRewound(), attempt);
     } catch (RuntimeException | SQLException | IOException e) {
-      if (isInterruption(source, attempt) || !folder.isAbsent()) {
+      if (isInterruption(e, source, attempt) || !folder.isAbsent()) {
         throw e;
       }
       LOG.warn("cannot continue the rewind, so this member is cloned: {}", Failures.describe(e));
@@ -129,8 +129,9 @@ public record Rewinding(CopyPreparation preparation, CloneTools tools) {
   }
 
   /** Any other failure is final, because a flush that has failed would succeed the second time. */
-  private boolean isInterruption(Upstream source, Attempt attempt) {
-    return !attempt.isWanted() || tools.isSilent(source);
+  private boolean isInterruption(Exception failure, Upstream source, Attempt attempt) {
+    boolean isOfFlush = attempt.isAt(FLUSHING) && !(failure instanceof SQLException);
+    return !attempt.isWanted() || (!isOfFlush && tools.isSilent(source));
   }
 
   private void finish(Upstream primary, Position before, boolean isRewound, Attempt attempt)

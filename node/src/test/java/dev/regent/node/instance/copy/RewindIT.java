@@ -425,6 +425,22 @@ class RewindIT {
     }
   }
 
+  @Test
+  void aRewindDoesNotContinueAfterAFailedFlushEvenIfTheSourceIsDown() throws Exception {
+    try (TestMember one = rewindable("one");
+        TestMember two = TestMember.member("two", folder).asStandbyOf(one)) {
+      diverge(one, two);
+      interruptRewind(one, two, true);
+      Mark state = new SideFolder(one.settings.dataDirectory()).rewindState;
+      assertThat(state.text()).isPresent();
+      one.postgres = one.with(OddBinaries.failingToFlush(one, two));
+
+      assertThatThrownBy(() -> one.cloneFrom(two)).hasMessageContaining("refused");
+
+      assertThat(state.text()).isEmpty();
+    }
+  }
+
   private void interruptRewind(TestMember one, TestMember two, boolean isAfter) throws Exception {
     Path reached = folder.resolve("hold.reached");
     one.postgres =
