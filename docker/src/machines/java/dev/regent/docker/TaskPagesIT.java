@@ -137,14 +137,20 @@ final class TaskPagesIT {
   @Test
   @Order(2)
   void theDiskSpaceForWalMatchesTheDefaultSettings() {
-    String gigabytes =
-        FIRST.sql(
-            "select (pg_size_bytes(current_setting('max_wal_size'))"
-                + " + pg_size_bytes(current_setting('max_slot_wal_keep_size')))"
-                + " / pg_size_bytes('1GB') + 1");
+    long defaultLimit = 2;
+    long disk =
+        Long.parseLong(FIRST.type("df -B 1G --output=size /var/lib/regent | tail -n 1").strip());
 
+    assertThat(gigabytes("max_slot_wal_keep_size"))
+        .isBetween(defaultLimit, Math.max(defaultLimit, disk / 10));
     assertThat(page("install/disk-space.md").text())
-        .containsPattern("\\s%s\\sGB\\sby\\sdefault".formatted(gigabytes));
+        .containsPattern(
+            "\\s%d\\sGB\\sby\\sdefault".formatted(gigabytes("max_wal_size") + defaultLimit + 1));
+  }
+
+  private static long gigabytes(String setting) {
+    return Long.parseLong(
+        FIRST.sql("select pg_size_bytes(current_setting('%s')) >> 30".formatted(setting)));
   }
 
   @Test
