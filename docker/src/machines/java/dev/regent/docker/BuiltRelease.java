@@ -13,8 +13,8 @@ import java.util.Map;
 
 /**
  * The release of this checkout, signed and published on the machines' network with the commands of
- * CONTRIBUTING.md. With {@code -Drelease.built=true}, the tests use the existing {@code
- * target/release} instead of building it.
+ * docs/development/releases.md. With {@code -Drelease.built=true}, the tests use the existing
+ * {@code target/release} instead of building it.
  */
 final class BuiltRelease {
   static final Path FOLDER = Path.of("../target/release").toAbsolutePath().normalize();
@@ -53,8 +53,7 @@ final class BuiltRelease {
     for (String signature : List.of("InRelease", "SHA256SUMS.asc")) {
       Files.deleteIfExists(FOLDER.resolve(signature));
     }
-    shell(KEY + TypedPage.read(Path.of("../CONTRIBUTING.md")).blocks("Releases").getLast())
-        .orFail();
+    shell(KEY + MachineCluster.page("development/releases.md").lines("Build a release")).orFail();
     HttpServer server =
         SimpleFileServer.createFileServer(
             new InetSocketAddress(Machine.GATEWAY, 0), FOLDER, SimpleFileServer.OutputLevel.NONE);

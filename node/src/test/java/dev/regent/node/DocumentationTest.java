@@ -30,6 +30,11 @@ class DocumentationTest {
 
   private static final Pattern GATE_AREA = Pattern.compile("(?m)^([\\w-]+) *\\| gate ");
 
+  /** Matches a page and a heading whose commands a test runs. */
+  private static final Pattern TYPED_SECTION =
+      Pattern.compile(
+          "\"([\\w./-]+\\.md)\"(?:\\)+\\s*\\.(?:blocks|lines)\\(|,\\s*)\"([A-Z][^\"]+)\"");
+
   /** Matches lines that cannot be wrapped: table rows, and single words such as links. */
   private static final Pattern UNBREAKABLE =
       Pattern.compile(" *\\|.*| *([-*] |\\d+\\. )?\\S+( \\\\)?");
@@ -57,6 +62,25 @@ class DocumentationTest {
       }
     }
     assertThat(broken).isEmpty();
+  }
+
+  /** A moved section would otherwise be noticed only in an area that takes twenty minutes. */
+  @Test
+  void theSectionsThatTheMachineTestsRunExist() throws IOException {
+    List<MatchResult> sections = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(ROOT.resolve("docker/src/machines/java"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        sections.addAll(rows(TYPED_SECTION, file).toList());
+      }
+    }
+
+    assertThat(sections)
+        .isNotEmpty()
+        .allSatisfy(
+            section ->
+                assertThat(ROOT.resolve("docs").resolve(section.group(1)))
+                    .content()
+                    .contains("\n## %s\n".formatted(section.group(2))));
   }
 
   @Test

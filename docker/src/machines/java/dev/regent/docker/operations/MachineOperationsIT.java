@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random operations on machines with the package. CONTRIBUTING.md describes the properties. */
+/** Random operations on machines with the package. See docs/development/searches.md. */
 @Area("random-machines")
 final class MachineOperationsIT {
   private static final Optional<Release> RELEASE =

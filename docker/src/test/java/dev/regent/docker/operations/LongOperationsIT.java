@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random sequences of all operations. CONTRIBUTING.md describes the properties. */
+/** Random sequences of all operations. See docs/development/searches.md. */
 @OnContainers
 @Order(Order.DEFAULT + 5) // It needs clusters of its own.
 @Area("random-operations")
