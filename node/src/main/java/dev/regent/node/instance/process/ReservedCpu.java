@@ -19,13 +19,20 @@ import java.util.stream.Stream;
 final class ReservedCpu implements AutoCloseable {
   private static final int MASK_BYTES = 1024;
   private static final int GUESTS = 16;
+
+  /** So many processes cannot starve a node with priority, even if they all share its CPU. */
+  private static final int HARMLESS = 100;
+
   private static final String THIS_THREAD = "0";
 
   private enum Place {
     /** The title is read in the next update, by which a member has logged in. */
     NEW,
+    /** Had not logged in by then, and stays off the node's CPU. */
+    LOGGING_IN,
     EXCLUDED,
     GUEST,
+    UNRESTRICTED,
     WITH_NODE
   }
 
@@ -106,18 +113,29 @@ final class ReservedCpu implements AutoCloseable {
     apply(others, children.stream().filter(pid -> places.putIfAbsent(pid, Place.NEW) == null));
     bindNode(bindsNode ? reserved : all);
     for (String pid : unread) {
-      boolean isWithNode =
-          Processes.title(pid).filter(ProcessTitles.ON_COMMIT_PATH.asMatchPredicate()).isPresent();
-      places.put(pid, isWithNode ? Place.WITH_NODE : Place.EXCLUDED);
-      apply(isWithNode ? ofNode : others, Stream.of(pid));
+      Place place = Processes.title(pid).map(ReservedCpu::placeOf).orElse(Place.EXCLUDED);
+      move(Stream.of(pid), place, place == Place.WITH_NODE ? ofNode : others);
     }
   }
 
-  /** Moves a few processes to the reserved CPU, so that a node with priority does not waste it. */
+  private static Place placeOf(String title) {
+    if (ProcessTitles.ON_COMMIT_PATH.matcher(title).matches()) {
+      return Place.WITH_NODE;
+    }
+    return ProcessTitles.isLoggingIn(title) ? Place.LOGGING_IN : Place.EXCLUDED;
+  }
+
+  /**
+   * Shares the reserved CPU of a node with priority. A small number of sessions may use every CPU,
+   * so that they do not wait behind a connection storm. Of a large number, a few keep it in use.
+   */
   void share() throws IOException {
-    List<String> invited = at(Place.EXCLUDED).limit(GUESTS - at(Place.GUEST).count()).toList();
-    invited.forEach(pid -> places.put(pid, Place.GUEST));
-    apply(reserved, invited.stream());
+    if (at(Place.EXCLUDED, Place.GUEST, Place.UNRESTRICTED).count() <= HARMLESS) {
+      move(at(Place.EXCLUDED, Place.GUEST), Place.UNRESTRICTED, all);
+    } else {
+      move(at(Place.UNRESTRICTED), Place.EXCLUDED, others);
+      move(at(Place.EXCLUDED).limit(GUESTS - at(Place.GUEST).count()), Place.GUEST, reserved);
+    }
   }
 
   /** Gives all CPUs back to the postmaster's children and to the node. */
@@ -133,8 +151,15 @@ final class ReservedCpu implements AutoCloseable {
     release(List.of());
   }
 
-  private Stream<String> at(Place place) {
-    return places.keySet().stream().filter(pid -> places.get(pid) == place);
+  private Stream<String> at(Place... wanted) {
+    Set<Place> any = Set.of(wanted);
+    return places.keySet().stream().filter(pid -> any.contains(places.get(pid)));
+  }
+
+  private void move(Stream<String> pids, Place place, BitSet cpus) throws IOException {
+    List<String> moved = pids.toList();
+    moved.forEach(pid -> places.put(pid, place));
+    apply(cpus, moved.stream());
   }
 
   /** Also binds the node's programs, such as {@code nft}. */

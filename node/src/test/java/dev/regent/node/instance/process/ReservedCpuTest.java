@@ -8,6 +8,8 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -31,15 +33,40 @@ class ReservedCpuTest {
       assertThat(mask(children.getFirst())).isEqualTo(all.andNot(ofNode));
       assertThat(mask(children.getLast())).isEqualTo(ofNode);
 
-      cpu.share();
-      cpu.reserve(children, true);
-      assertThat(mask(children.getFirst())).isEqualTo(ofNode);
-
       cpu.release(children);
       for (String pid : List.of("thread-self", children.getFirst(), children.getLast())) {
         assertThat(mask(pid)).isEqualTo(all);
       }
     }
+  }
+
+  @Test
+  void sessionsMayUseEveryCpuDuringAConnectionStormUnlessThereAreMany() throws Exception {
+    try (TitledProcess client = TitledProcess.start("postgres: app app 10.0.0.7(4011) SELECT");
+        TitledProcess silent = TitledProcess.start("postgres: app app 10.0.0.7(9) authentication");
+        ReservedCpu cpu = new ReservedCpu(0)) {
+      String session = "" + client.handle().pid();
+      String login = "" + silent.handle().pid();
+      BigInteger all = mask("thread-self");
+      assumeThat(all.bitCount()).isGreaterThan(1);
+
+      share(cpu, List.of(session, login));
+      BigInteger others = all.andNot(mask("thread-self"));
+      assertThat(mask(session)).isEqualTo(all);
+      assertThat(mask(login)).isEqualTo(others);
+
+      Stream<String> unused = IntStream.range(0, 100).mapToObj(n -> "" + (Integer.MAX_VALUE - n));
+      share(cpu, Stream.concat(Stream.of(session, login), unused).toList());
+      assertThat(mask(session)).isIn(others, all.andNot(others));
+      assertThat(mask(login)).isEqualTo(others);
+    }
+  }
+
+  /** The titles are read in the second update. */
+  private static void share(ReservedCpu cpu, List<String> children) throws IOException {
+    cpu.reserve(children, true);
+    cpu.reserve(children, true);
+    cpu.share();
   }
 
   @Test
