@@ -7,9 +7,10 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -42,24 +43,39 @@ class ReservedCpuTest {
 
   @Test
   void sessionsMayUseEveryCpuDuringAConnectionStormUnlessThereAreMany() throws Exception {
-    try (TitledProcess client = TitledProcess.start("postgres: app app 10.0.0.7(4011) SELECT");
-        TitledProcess silent = TitledProcess.start("postgres: app app 10.0.0.7(9) authentication");
+    List<TitledProcess> clients = new ArrayList<>();
+    try (TitledProcess silent =
+            TitledProcess.start("postgres: app app 10.0.0.7(9) authentication");
         ReservedCpu cpu = new ReservedCpu(0)) {
-      String session = "" + client.handle().pid();
-      String login = "" + silent.handle().pid();
       BigInteger all = mask("thread-self");
       assumeThat(all.bitCount()).isGreaterThan(1);
+      String login = "" + silent.handle().pid();
+      List<String> children = new ArrayList<>(List.of(login));
+      for (int i = 0; i < 101; i++) {
+        clients.add(TitledProcess.start("postgres: app app 10.0.0.7(4011) SELECT"));
+        children.add("" + clients.getLast().handle().pid());
+      }
 
-      share(cpu, List.of(session, login));
-      BigInteger others = all.andNot(mask("thread-self"));
-      assertThat(mask(session)).isEqualTo(all);
+      share(cpu, children.subList(0, 101));
+      BigInteger reserved = mask("thread-self");
+      BigInteger others = all.andNot(reserved);
+      assertThat(countByMask(children.subList(1, 101))).isEqualTo(Map.of(all, 100));
       assertThat(mask(login)).isEqualTo(others);
 
-      Stream<String> unused = IntStream.range(0, 100).mapToObj(n -> "" + (Integer.MAX_VALUE - n));
-      share(cpu, Stream.concat(Stream.of(session, login), unused).toList());
-      assertThat(mask(session)).isIn(others, all.andNot(others));
+      share(cpu, children);
+      assertThat(countByMask(children.subList(1, 102))).isEqualTo(Map.of(reserved, 16, others, 85));
       assertThat(mask(login)).isEqualTo(others);
+    } finally {
+      clients.forEach(TitledProcess::close);
     }
+  }
+
+  private static Map<BigInteger, Integer> countByMask(List<String> pids) throws IOException {
+    Map<BigInteger, Integer> counts = new HashMap<>();
+    for (String pid : pids) {
+      counts.merge(mask(pid), 1, Integer::sum);
+    }
+    return counts;
   }
 
   /** The titles are read in the second update. */

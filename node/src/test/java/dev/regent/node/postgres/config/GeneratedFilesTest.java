@@ -100,6 +100,14 @@ class GeneratedFilesTest {
     assertThat(SynchronousNames.of(InSyncSet.EMPTY)).isEmpty();
   }
 
+  /** The disk space formula in the manual depends on this value. */
+  @Test
+  void slotsRetainTwoGigabytesOfWalByDefault() {
+    assertThat(ServerSettings.render(ME, settings(Map.of()), 17, place(Map.of(), Map.of())))
+        .containsOnlyOnce("max_slot_wal_keep_size")
+        .contains("max_slot_wal_keep_size = '2GB'\n");
+  }
+
   @Test
   void slotsWithoutACapAreRefused() {
     ServerSettings.check(settings(Map.of("max_slot_wal_keep_size", "10GB")));
