@@ -39,7 +39,7 @@ final class DatabaseDrops {
               DumpLine.number(text, text.lastIndexOf('/') + 1, text.length()),
               beginning == null ? line.position() : beginning,
               beginning != null));
-    } else if (line.isOf("Heap ") && line.text().indexOf(" rel 1664/0/", line.description()) > 0) {
+    } else if (line.isOf("Heap ") && line.hasSharedBlock()) {
       Matcher row = ROW.matcher(line.text());
       String key = row.find() ? row.group(2) + " " + row.group(1) : "";
       if (line.does("INPLACE")) {

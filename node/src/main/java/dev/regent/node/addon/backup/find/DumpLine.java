@@ -2,16 +2,21 @@ package dev.regent.node.addon.backup.find;
 
 import dev.regent.protocol.values.Lsn;
 import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.HexFormat;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
  * One WAL record as {@code pg_waldump} 15 to 18 prints it. The fields are found without regular
- * expressions, because a search reads hundreds of millions of lines.
+ * expressions and in one pass, because a search reads hundreds of millions of lines.
  *
  * @param transaction the transaction ID in the record's header; 0 if it has none
  * @param description the offset of the description in the text
+ * @param block the offset of the first block reference in the text; -1 if it has none
  */
-record DumpLine(String text, int transaction, Lsn position, int description) {
+record DumpLine(String text, int transaction, Lsn position, int description, int block) {
   static final String PREFIX = "rmgr: ";
 
   private static final String BLOCK = "blkref #0: rel ";
@@ -32,13 +37,20 @@ record DumpLine(String text, int transaction, Lsn position, int description) {
     int slash = text.indexOf('/', high);
     int end = text.indexOf(',', slash);
     long position =
-        Long.parseLong(text, high, slash, 16) << 32 | Long.parseLong(text, slash + 1, end, 16);
+        HexFormat.fromHexDigitsToLong(text, high, slash) << 32
+            | HexFormat.fromHexDigitsToLong(text, slash + 1, end);
+    int description = text.indexOf(',', end + 1) + ", desc: ".length();
     return new DumpLine(
-        text, transaction, new Lsn(position), text.indexOf(',', end + 1) + ", desc: ".length());
+        text, transaction, new Lsn(position), description, text.indexOf(BLOCK, description));
   }
 
+  /** Parses an unsigned number. The JDK's parser is slow in a command, which has no C2 compiler. */
   static int number(String text, int from, int until) {
-    return Integer.parseUnsignedInt(text, from, until, 10);
+    int value = 0;
+    for (int at = Objects.checkIndex(from, until); at < until; at++) {
+      value = value * 10 + Objects.checkIndex(text.charAt(at) - '0', 10);
+    }
+    return value;
   }
 
   /** Returns the number that follows this beginning of the description. */
@@ -88,11 +100,18 @@ record DumpLine(String text, int transaction, Lsn position, int description) {
     return does("COMMIT_PREPARED ") || does("ABORT_PREPARED ");
   }
 
-  /** Returns the time of a commit or an abort, which must be printed in UTC. */
+  /** Returns the time of a commit or an abort, such as 2031-01-01 14:04:05.120031 UTC. */
   Instant time() {
-    int from = text.indexOf(' ', isEndOfPrepared() ? text.indexOf(':', description) : description);
-    int until = text.indexOf(' ', text.indexOf(' ', from + 1) + 1);
-    return Instant.parse(text.substring(from + 1, until).replace(' ', 'T') + "Z");
+    int at = text.indexOf(' ', isEndOfPrepared() ? text.indexOf(':', description) : description);
+    return LocalDateTime.of(
+            number(text, at + 1, at + 5),
+            number(text, at + 6, at + 8),
+            number(text, at + 9, at + 11),
+            number(text, at + 12, at + 14),
+            number(text, at + 15, at + 17),
+            number(text, at + 18, at + 20),
+            number(text, at + 21, at + 27) * 1000)
+        .toInstant(ZoneOffset.UTC);
   }
 
   /** Passes on the items of a list in a commit or an abort, such as {@code "; subxacts:"}. */
@@ -121,16 +140,21 @@ record DumpLine(String text, int transaction, Lsn position, int description) {
   }
 
   boolean hasBlock() {
-    return text.indexOf(BLOCK, description) >= 0;
+    return block >= 0;
+  }
+
+  /** Whether the first block is in the tablespace of the shared catalogs. */
+  boolean hasSharedBlock() {
+    return hasBlock() && text.startsWith("1664/0/", block + BLOCK.length());
   }
 
   boolean hasPageImage() {
-    return text.indexOf(" FPW", description) >= 0;
+    return text.indexOf(" FPW", block) >= 0;
   }
 
   /** Returns the file of the record's first block. */
   RelationFile file() {
-    int database = text.indexOf('/', text.indexOf(BLOCK, description)) + 1;
+    int database = text.indexOf('/', block + BLOCK.length()) + 1;
     int file = text.indexOf('/', database) + 1;
     return new RelationFile(
         number(text, database, file - 1), number(text, file, text.indexOf(' ', file)));

@@ -22,7 +22,7 @@ public final class Findings {
   private static final int MAX_WARNINGS = 20;
 
   private static final Comparator<Change> LEAST_IMPORTANT_FIRST =
-      Comparator.comparing(Change::rows).thenComparing(Change::position);
+      Comparator.comparingLong(Change::rows).thenComparing(Change::position);
 
   private final Names names;
   private final EventFilter filter;

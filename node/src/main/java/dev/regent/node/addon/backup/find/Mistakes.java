@@ -223,7 +223,8 @@ final class Mistakes implements WalDump.Visitor {
 
   private void add(
       DumpLine commit, Kind kind, int database, List<Integer> tables, long rows, Lsn position) {
-    List<Integer> first = tables.stream().limit(Findings.MAX_NAMES).toList();
+    List<Integer> first =
+        List.copyOf(tables.subList(0, Math.min(tables.size(), Findings.MAX_NAMES)));
     findings.add(
         new Change(
             kind,
