@@ -22,6 +22,7 @@ final class Names {
   private static final int MAX_NUMBERS = 60_000;
 
   private static final int MAX_PINNED = 10_000;
+  private static final int MAX_EARLY_PARENTS = 10_000;
   private static final int MAX_FORMER_NAMES = 8;
   private static final int MAX_DEPTH = 16;
   private static final char UNDECODED = '\uFFFD';
@@ -31,6 +32,9 @@ final class Names {
 
   /** The databases and the wanted tables, which a large catalog must not displace. */
   private final Map<Long, Entry> pinned = new HashMap<>();
+
+  /** The parents of unknown relations. Page images show the catalogs' rows in any order. */
+  private final BoundedMap<Long, Integer> earlyParents = new BoundedMap<>(MAX_EARLY_PARENTS);
 
   private final Optional<String> wantedTable;
   private final Set<Integer> loaded = new HashSet<>();
@@ -111,12 +115,18 @@ final class Names {
   private void add(int database, CatalogRow row, boolean isCurrent) {
     Entry known = find(key(database, row.oid()));
     if (row.catalog() == CatalogRow.PARENTS) {
-      if (known != null && (isCurrent || !known.isCurrent)) {
+      if (known == null) {
+        earlyParents.putLast(key(database, row.oid()), row.owner());
+      } else if (isCurrent || !known.isCurrent) {
+        boolean isWanted = pinned.containsKey(key(database, row.owner()));
+        hasLateName |= isWanted && known.wasRejected && known.parent != row.owner();
         known.parent = row.owner();
       }
       return;
     }
     Entry entry = known != null && known.oid == row.oid() ? known : new Entry(row.oid());
+    Integer parent = earlyParents.remove(key(database, row.oid()));
+    entry.parent = parent == null ? entry.parent : parent;
     boolean isPinned =
         row.catalog() == CatalogRow.DATABASES
             || wantedTable.filter(it -> mayEndWith(it, row.name())).isPresent();

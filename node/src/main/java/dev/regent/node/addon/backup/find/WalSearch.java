@@ -23,7 +23,7 @@ public record WalSearch(Repository repository, CurrentHistory history, Consumer<
     if (!names.hasLateName()) {
       return result;
     }
-    progress.accept("A table or database was renamed, so the WAL is searched again.");
+    progress.accept("Later WAL has revealed a name or a partition, so the WAL is searched again.");
     return search(ranges, filter, names);
   }
 

@@ -119,6 +119,40 @@ class MistakesTest {
   }
 
   @Test
+  void aPartitionBelongsToItsParentEvenIfItsOwnRowIsReadLast() throws Exception {
+    Search search =
+        new Search(
+            "all_sales",
+            rows -> {
+              rows.accept(new CatalogRow(CatalogRow.SCHEMAS, SCHEMA, 0, 0, '-', "shop"));
+              rows.accept(new CatalogRow(CatalogRow.PARENTS, SALE, SALE + 1, 0, '-', ""));
+              rows.accept(table(SALE + 1, "all_sales"));
+              rows.accept(table(SALE, "sale"));
+            });
+    search.delete(600);
+    search.read("Transaction", 600, COMMIT);
+
+    assertThat(search.findings.result().events())
+        .flatMap(Event::names)
+        .containsExactly("shop.sale (part of shop.all_sales)");
+  }
+
+  @Test
+  void theSearchIsRepeatedIfARejectedTableTurnsOutToBeAPartitionOfTheWantedOne() throws Exception {
+    Search search =
+        new Search(
+            "all_sales",
+            rows -> List.of(table(SALE, "sale"), table(SALE + 1, "all_sales")).forEach(rows));
+    search.delete(600);
+    search.read("Transaction", 600, COMMIT);
+
+    search.names.add(APP, new CatalogRow(CatalogRow.PARENTS, SALE, SALE + 2, 0, '-', ""));
+    assertThat(search.names.hasLateName()).as("a partition of another table").isFalse();
+    search.names.add(APP, new CatalogRow(CatalogRow.PARENTS, SALE, SALE + 1, 0, '-', ""));
+    assertThat(search.names.hasLateName()).isTrue();
+  }
+
+  @Test
   void aDropDatabaseThatBeganBeforeTheSearchedWalIsRestoredByItsTransaction() throws Exception {
     Search search = new Search("sale", rows -> {});
     search.read("Database", 600, "DROP dir 1663/16384");
@@ -136,11 +170,12 @@ class MistakesTest {
 
   private static final class Search {
     final Findings findings;
+    final Names names;
     private final Mistakes mistakes;
     private int position;
 
     Search(String table, Consumer<Consumer<CatalogRow>> catalog) {
-      Names names =
+      names =
           new Names(
               (database, known, past, current) -> {
                 if (database == APP) {
