@@ -90,6 +90,7 @@ final class MachineTasks {
       Servers.query(primary, "alter table ledger set tablespace pg_default; drop tablespace fast");
       return;
     }
+    List<String> backups = fullBackups();
     List<String> commands =
         MachineCluster.page("administration/tablespaces.md").blocks("Create a tablespace");
     // The manual asks for an empty directory, but clones and set-aside data leave folders there.
@@ -97,6 +98,21 @@ final class MachineTasks {
     operator.type(
         primary, commands.getLast().replace("sudo -u postgres", "runuser -u postgres --"));
     Servers.query(primary, "alter table ledger set tablespace fast");
+    // Regent warns until it has replaced the backup, and that warning belongs to this step.
+    if (!backups.isEmpty()) {
+      operator.within(
+          MachineOperator.PATIENCE,
+          () ->
+              assertThat(fullBackups())
+                  .as("a full backup that has the new tablespace")
+                  .anyMatch(it -> !backups.contains(it)));
+    }
+  }
+
+  /** Lists the complete full backups. A cluster that was migrated from Patroni has none. */
+  private static List<String> fullBackups() {
+    String manifests = Servers.REPOSITORY + "/backup/*/*F/backup.manifest";
+    return ARBITER.tryToType("ls " + manifests).output().lines().toList();
   }
 
   static boolean hasVirtualAddress() {
