@@ -56,6 +56,14 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
           .replace('\n', ' ');
 
   /**
+   * Skips the OIDs of system objects, which single-user mode would otherwise assign. {@code
+   * pg_upgrade} silently leaves out the rows of a table with such an OID.
+   */
+  private static final String SKIP_SYSTEM_OIDS =
+      "select count(pg_nextoid('pg_class', 'oid', 'pg_class_oid_index')) from"
+          + " generate_series(pg_nextoid('pg_class', 'oid', 'pg_class_oid_index')::bigint, 16383)";
+
+  /**
    * Creates Regent's roles and databases in a new database cluster. The superuser and its password
    * already exist, because initdb creates them.
    */
@@ -140,6 +148,7 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
   private void prepareMembersDatabase(Path directory, int majorVersion)
       throws IOException, InterruptedException {
     List<String> lines = new ArrayList<>(RewindRights.grants(majorVersion));
+    lines.add(SKIP_SYSTEM_OIDS);
     for (String name : AppliedPasswords.ROLES) {
       lines.addAll(AppliedPasswords.recording(name, secrets.password(Secrets.fileOf(name))));
     }

@@ -7,6 +7,8 @@ import dev.regent.node.addon.upgrade.after.AfterUpgrade;
 import dev.regent.node.addon.upgrade.after.RemainingWork;
 import dev.regent.node.instance.Binaries;
 import dev.regent.node.instance.TestMember;
+import dev.regent.node.postgres.config.Secrets;
+import dev.regent.node.postgres.roles.AppliedPasswords;
 import dev.regent.node.postgres.sql.Session;
 import dev.regent.protocol.values.Copy;
 import dev.regent.protocol.values.Epoch;
@@ -72,6 +74,10 @@ class MajorUpgradeIT {
         one.ask("upgrade", one.postgres.directory().upgrade(NEXT));
         one.ask("use", one.postgres.directory().useUpgraded());
         one.ask("start", one.postgres.server().start());
+        Secrets secrets = new Secrets(one.settings.secrets(), one.settings.dataDirectory());
+        assertThat(new AppliedPasswords(secrets, one.sessions()).isFileUnchanged("app"))
+            .as("the record of the applied passwords survives the upgrade")
+            .isTrue();
         one.ask("list", one.postgres.replication().setSyncStandbys(InSyncSet.EMPTY));
         assertThat(one.promote(new Epoch(2)).timeline()).isEqualTo(3);
 
