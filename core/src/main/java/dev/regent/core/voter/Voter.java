@@ -27,6 +27,7 @@ public final class Voter {
    * @param lease the leases of that primary, during which the witness votes for no other member
    *     (S10)
    * @param ring the number of the gossip ring that this member is in; 0 if it is in no ring
+   * @param isRecordConfirmed whether a heartbeat has shown that the record is up to date (S18)
    */
   @RecordBuilder
   public record Memory(
@@ -34,10 +35,11 @@ public final class Voter {
       Optional<MemberId> grantedTo,
       Epoch grantedEpoch,
       GrantedLease lease,
-      long ring)
+      long ring,
+      boolean isRecordConfirmed)
       implements MemoryBuilder.With {
     public static Memory begin(long now) {
-      return new Memory(now, Optional.empty(), Epoch.NONE, GrantedLease.none(now), 0);
+      return new Memory(now, Optional.empty(), Epoch.NONE, GrantedLease.none(now), 0, false);
     }
 
     Memory withLease(MemberId primary, Epoch epoch, GrantedLease granted) {
@@ -113,9 +115,10 @@ public final class Voter {
             .map(ClusterState::revision)
             .orElse(0L);
     GrantedLease lease = granted(record, memory, from, now).renewed(heartbeat.leaseNanos(), now);
+    boolean isConfirmed = memory.isRecordConfirmed() || revision >= heartbeat.revision();
     return new Result(
         record.acknowledging(epoch, from, lease.toRecord(record.leaseNanos(), now)),
-        memory.withLease(from, epoch, lease),
+        memory.withLease(from, epoch, lease).withIsRecordConfirmed(isConfirmed),
         new Answer.HeartbeatAcked(epoch, heartbeat.sequence(), revision));
   }
 
@@ -238,7 +241,7 @@ public final class Voter {
         record,
         memory,
         new Answer.VoteGranted(
-            epoch, record.clusterState(), record.resignation(), memory.grantedTo().isEmpty()));
+            epoch, record.clusterState(), record.resignation(), !memory.isRecordConfirmed()));
   }
 
   private static Result refuse(WitnessRecord record, Memory memory, Refusal reason) {

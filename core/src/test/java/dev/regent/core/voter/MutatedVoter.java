@@ -77,7 +77,8 @@ public final class MutatedVoter {
               Optional.empty(),
               Epoch.NONE,
               GrantedLease.none(now),
-              memory.ring());
+              memory.ring(),
+              memory.isRecordConfirmed());
       Voter.Result result =
           Voter.answer(record, vote ? forgetful : memory, from, request, now, lease, holdsData);
       return new Voter.Result(result.record(), vote ? memory : result.memory(), result.answer());
@@ -94,7 +95,8 @@ public final class MutatedVoter {
                 memory.grantedTo(),
                 memory.grantedEpoch(),
                 memory.lease(),
-                memory.ring()),
+                memory.ring(),
+                memory.isRecordConfirmed()),
             from,
             request,
             now,
@@ -126,7 +128,7 @@ public final class MutatedVoter {
       GrantedLease last = GrantedLease.none(now).renewed(heartbeat.leaseNanos(), now);
       return new Voter.Result(
           leasing(result.record(), heartbeat.leaseNanos()),
-          memory.withLease(from, heartbeat.epoch(), last),
+          result.memory().withLease(from, heartbeat.epoch(), last),
           result.answer());
     };
   }

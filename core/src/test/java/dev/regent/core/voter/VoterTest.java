@@ -125,6 +125,19 @@ class VoterTest {
 
   // Votes
 
+  @ParameterizedTest(
+      name = "a record of revision {0} and a heartbeat of revision 5 => restarted: {1}")
+  @CsvSource({"4, true", "5, false", "6, false"})
+  void aHeartbeatConfirmsARestartedWitnessOnlyIfItsRecordIsUpToDate(
+      long revision, boolean restarted) {
+    WitnessFixture witness = witness().hasRecorded(clusterState(1, revision, MASTER)).restarts();
+    witness.asks(MASTER, new Request.Heartbeat(new Epoch(1), 5, 7, LEASE.toNanos()));
+
+    assertThat(witness.later(HOLD).asks(SLAVE, vote(2)))
+        .isInstanceOfSatisfying(
+            Answer.VoteGranted.class, vote -> assertThat(vote.restarted()).isEqualTo(restarted));
+  }
+
   @ParameterizedTest(name = "promised 3 to pg-slave; {0} asks for {1} => granted: {2}")
   @CsvSource({
     "pg-slave,  2, false",

@@ -67,9 +67,9 @@ public sealed interface Answer {
    * The witness granted its vote and recorded the promise. In reply to a pre-vote, it means that
    * the witness would grant its vote.
    *
-   * @param restarted true if the witness has not acknowledged a heartbeat since its node started.
-   *     Such a witness may have been restored from a snapshot, so its record may be outdated (S18).
-   *     Versions before 0.4.0 do not send this field
+   * @param restarted true if no heartbeat has confirmed the witness's record since its node
+   *     started. Such a witness may have been restored from a snapshot, so its record may be
+   *     outdated (S18). Versions before 0.4.0 do not send this field
    */
   record VoteGranted(
       Epoch epoch,
