@@ -125,15 +125,15 @@ class VoterTest {
 
   // Votes
 
-  @ParameterizedTest(
-      name = "a record of revision {0} and a heartbeat of revision 5 => restarted: {1}")
-  @CsvSource({"4, true", "5, false", "6, false"})
+  @ParameterizedTest(name = "a record of {0}.{1} and a heartbeat of 2.5 => restarted: {2}")
+  @CsvSource({"2, 4, true", "2, 5, false", "2, 6, false", "1, 9, true"})
   void aHeartbeatConfirmsARestartedWitnessOnlyIfItsRecordIsUpToDate(
-      long revision, boolean restarted) {
-    WitnessFixture witness = witness().hasRecorded(clusterState(1, revision, MASTER)).restarts();
-    witness.asks(MASTER, new Request.Heartbeat(new Epoch(1), 5, 7, LEASE.toNanos()));
+      long epoch, long revision, boolean restarted) {
+    WitnessFixture witness =
+        witness().hasRecorded(clusterState(epoch, revision, MASTER)).restarts();
+    witness.asks(MASTER, new Request.Heartbeat(new Epoch(2), 5, 7, LEASE.toNanos()));
 
-    assertThat(witness.later(HOLD).asks(SLAVE, vote(2)))
+    assertThat(witness.later(HOLD).asks(SLAVE, vote(3)))
         .isInstanceOfSatisfying(
             Answer.VoteGranted.class, vote -> assertThat(vote.restarted()).isEqualTo(restarted));
   }

@@ -8,8 +8,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
  *
  * @param unverified whether this promotion was a failover that may have lost acknowledged commits
  *     without any member noticing (S18). The flag is set if the elected member, or a member that
- *     voted for it, had restarted since its last contact with the old primary. A member that has
- *     restarted may have been restored from a snapshot
+ *     voted for it, had restarted, and the old primary had not confirmed its state since. A member
+ *     that has restarted may have been restored from a snapshot
  */
 @RecordBuilder
 public record PromotionRecord(
