@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
 public final class PeriodicJob {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicJob.class);
 
+  /** The shortest pause after a skipped run. More frequent checks would wake an idle node. */
+  private static final Duration PAUSE_AFTER_SKIP = Duration.ofSeconds(1);
+
   /**
    * When a job runs.
    *
@@ -68,16 +71,20 @@ public final class PeriodicJob {
   }
 
   private Behavior<Command> waiting() {
-    // Unlike a single timer, a repeated one shares its wakeups with the heartbeats.
-    timers.startTimerWithFixedDelay(Tick.class, Tick.DUE, plan.pause());
-    return Behaviors.receiveMessage(
-        command -> command == Tick.DUE ? startIfNeeded() : Behaviors.same());
+    return waiting(plan.pause());
   }
 
-  private Behavior<Command> startIfNeeded() {
+  private Behavior<Command> waiting(Duration pause) {
+    // Unlike a single timer, a repeated one shares its wakeups with the heartbeats.
+    timers.startTimerWithFixedDelay(Tick.class, Tick.DUE, pause);
+    return Behaviors.receiveMessage(
+        command -> command == Tick.DUE ? startIfNeeded(pause) : Behaviors.same());
+  }
+
+  private Behavior<Command> startIfNeeded(Duration pause) {
     if (!plan.isNeeded().getAsBoolean()) {
       health.skipped(plan.job().name());
-      return Behaviors.same();
+      return pause.compareTo(PAUSE_AFTER_SKIP) < 0 ? waiting(PAUSE_AFTER_SKIP) : Behaviors.same();
     }
     Run run = new Run();
     var unused = FrequentCalls.run(run);

@@ -2,6 +2,7 @@ package dev.regent.node.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.node.runtime.Deadline;
 import dev.regent.protocol.status.Finding;
 import dev.regent.protocol.status.ProblemCode;
 import java.io.IOException;
@@ -11,9 +12,12 @@ import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TransferQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.testkit.typed.Effect;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -106,6 +110,32 @@ class PeriodicJobTest {
 
     mount.release(Integer.MAX_VALUE);
     awaitNextRun();
+  }
+
+  @Test
+  void aJobThatIsNotNeededIsCheckedOnlyOnceASecondUntilItRunsAgain() throws Exception {
+    AtomicBoolean isNeeded = new AtomicBoolean();
+    Duration pause = Duration.ofMillis(200);
+    Job job = new Job("testing", () -> {});
+    var plan = new PeriodicJob.Plan("test", job, pause, Duration.ofHours(1), isNeeded::get);
+    var actor = BehaviorTestKit.create(PeriodicJob.create(plan, health));
+    assertThat(fireTimer(actor)).isEqualTo(pause);
+
+    isNeeded.set(true);
+    assertThat(fireTimer(actor)).isEqualTo(Duration.ofSeconds(1));
+
+    Deadline ended = Deadline.after(Duration.ofMinutes(1));
+    assertThat(ended.await(Duration.ofMillis(1), actor.selfInbox()::hasMessages)).isTrue();
+    actor.runOne();
+    assertThat(fireTimer(actor)).isEqualTo(pause);
+  }
+
+  /** Fires the timer that the actor has started last, and returns its delay. */
+  private static Duration fireTimer(BehaviorTestKit<PeriodicJob.Command> actor) {
+    var timer = (Effect.TimerScheduled<?>) actor.getAllEffects().getLast();
+    timer.send().apply();
+    actor.runOne();
+    return timer.duration();
   }
 
   @Test
