@@ -34,7 +34,11 @@ import java.util.regex.Pattern;
  * only delays the next one, so neither load nor a lock can be mistaken for damage.
  */
 public final class LoginProbe {
-  private static final Duration INTERVAL = Duration.ofSeconds(5);
+  /** Logins are expensive, and a client's failed login causes a check anyway. */
+  private static final Duration INTERVAL = Duration.ofSeconds(15);
+
+  /** How long the result of a login is trusted. */
+  private static final Duration VALIDITY = Duration.ofSeconds(5);
 
   /** The interval while there is a fault, and the pause between two searches. */
   private static final Duration SHORT_INTERVAL = Duration.ofSeconds(2);
@@ -69,6 +73,7 @@ public final class LoginProbe {
   private final DamagedRelations relations;
   private final DamageHints hints = new DamageHints();
   private final Deadline nextCheck = Deadline.expired(INTERVAL);
+  private final Deadline validity = Deadline.expired(VALIDITY);
   private final Deadline nextUrgentCheck = Deadline.expired(SHORT_INTERVAL);
   private final AtomicReference<State> state = new AtomicReference<>(new Watching(Logins.USUAL));
   private final AtomicBoolean isSearchWanted = new AtomicBoolean(true);
@@ -107,7 +112,7 @@ public final class LoginProbe {
     if (probed instanceof Health.Unresponsive || probed instanceof Health.Stopped) {
       return probed;
     }
-    boolean isRecent = !nextCheck.hasPassed();
+    boolean isRecent = !validity.hasPassed();
     if (running.isDone() && isDue(probed)) {
       running = Calls.repeat("logging in", Logins.TIMEOUT, this::check);
     }
@@ -202,6 +207,7 @@ public final class LoginProbe {
 
   private void postponeChecks() {
     nextCheck.renew();
+    validity.renew();
     nextUrgentCheck.renew();
   }
 
