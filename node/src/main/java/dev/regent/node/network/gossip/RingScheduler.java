@@ -13,7 +13,8 @@ import org.apache.pekko.event.LoggingAdapter;
 
 /**
  * Runs the gossip ring's timers. They run at their configured intervals while the ring is changing,
- * and at most every two seconds while it is stable, which saves CPU time.
+ * and at most every two seconds while it is stable, which saves CPU time. The exceptions are the
+ * ticks of Pekko's cluster extension, which repeats them with single timers.
  */
 public final class RingScheduler extends LoopScheduler {
   private static final long STABLE_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
@@ -41,7 +42,7 @@ public final class RingScheduler extends LoopScheduler {
     of(ring).ifPresent(scheduler -> scheduler.converged.renew());
   }
 
-  /** Runs the repeated tasks now, so that the ring notices a silent member immediately. */
+  /** Runs the repeated tasks now. The check of reachability is a tick, and is not among them. */
   static void checkNow(ActorSystem<?> ring) {
     of(ring).ifPresent(LoopScheduler::runRepeated);
   }
