@@ -158,6 +158,9 @@ final class RandomWorkload implements AutoCloseable {
           "app",
           "alter database %s set tablespace %s"
               .formatted(databases.getLast(), any(List.of("slow", "pg_default"))));
+      // PostgreSQL logs the removal of the old directory after the commit, and does not flush it.
+      // An immediate failover would leave that directory, and the database could not move back.
+      primary.commit("select pg_logical_emit_message(true, 'flush', '')");
     }
   }
 
