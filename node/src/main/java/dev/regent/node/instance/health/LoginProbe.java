@@ -73,7 +73,6 @@ public final class LoginProbe {
   private final DamagedRelations relations;
   private final DamageHints hints = new DamageHints();
   private final Deadline nextCheck = Deadline.expired(INTERVAL);
-  private final Deadline validity = Deadline.expired(VALIDITY);
   private final Deadline nextUrgentCheck = Deadline.expired(SHORT_INTERVAL);
   private final AtomicReference<State> state = new AtomicReference<>(new Watching(Logins.USUAL));
   private final AtomicBoolean isSearchWanted = new AtomicBoolean(true);
@@ -112,7 +111,7 @@ public final class LoginProbe {
     if (probed instanceof Health.Unresponsive || probed instanceof Health.Stopped) {
       return probed;
     }
-    boolean isRecent = !validity.hasPassed();
+    boolean isRecent = !nextCheck.hasPassedWithLimit(VALIDITY);
     if (running.isDone() && isDue(probed)) {
       running = Calls.repeat("logging in", Logins.TIMEOUT, this::check);
     }
@@ -207,7 +206,6 @@ public final class LoginProbe {
 
   private void postponeChecks() {
     nextCheck.renew();
-    validity.renew();
     nextUrgentCheck.renew();
   }
 
