@@ -34,7 +34,7 @@ final class DamageFinding {
             .collect(Collectors.joining("; "));
     String remedy =
         PostgresMessage.SHARED_MEMORY_DELETED.isIn(fault.reason())
-            ? "a program has deleted PostgreSQL's files in /dev/shm: set RemoveIPC=no in /etc/systemd/logind.conf, and exclude them from cleanup jobs"
+            ? "a program has deleted or changed PostgreSQL's files in /dev/shm: set RemoveIPC=no in /etc/systemd/logind.conf, and exclude them from cleanup jobs"
             : remedy(fault, others, phase, context);
     return Finding.of(
         ProblemCode.POSTGRES_DAMAGED,

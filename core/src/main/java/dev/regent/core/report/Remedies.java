@@ -80,7 +80,7 @@ public final class Remedies {
               "the primary is starting or stopping; this member connects when it is ready"),
           row(
               PostgresMessage.SHARED_MEMORY_DELETED.regex(),
-              "the primary's files in /dev/shm were deleted, so it rejects all logins until its PostgreSQL restarts"),
+              "the primary's files in /dev/shm were deleted or changed, so it rejects all logins until its PostgreSQL restarts"),
           row(
               "replication slot \\S+ (does not exist|is active)",
               "the primary has not prepared this member's slot yet; if this lasts for a minute, read the primary's log"));

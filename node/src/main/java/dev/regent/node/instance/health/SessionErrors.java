@@ -24,7 +24,7 @@ public final class SessionErrors {
    */
   private static final Pattern DAMAGED_FILE =
       Pattern.compile(
-          "could not (open (file|directory)|access directory)|\"[\\w/]+\" is not a valid data directory|database files are incompatible|The database subdirectory");
+          "could not (open (file|directory|shared memory segment)|access directory)|\"[\\w/]+\" is not a valid data directory|database files are incompatible|The database subdirectory");
 
   private SessionErrors() {}
 

@@ -18,6 +18,9 @@ class SessionErrorsTest {
     "55000, database \"x is not a valid data directory\" is not currently accepting connections, false",
     "22023, '\"base/5\" is not a valid data directory', true",
     "58P01, could not open shared memory segment, true",
+    "42501, could not open shared memory segment, true",
+    "42501, permission denied for database \"could not open shared memory segment\", false",
+    "53000, could not open shared memory segment, false",
     "XX001, invalid page in block 1, true",
     "42501, could not open file, true"
   })
