@@ -1,6 +1,7 @@
 package dev.regent.node.instance.health;
 
 import dev.regent.core.values.Health;
+import dev.regent.core.values.PostgresMessage;
 import dev.regent.node.postgres.sql.DatabaseDefinition;
 import dev.regent.node.postgres.sql.Session;
 import java.sql.SQLException;
@@ -24,7 +25,8 @@ public final class SessionErrors {
    */
   private static final Pattern DAMAGED_FILE =
       Pattern.compile(
-          "could not (open (file|directory|shared memory segment)|access directory)|\"[\\w/]+\" is not a valid data directory|database files are incompatible|The database subdirectory");
+          "could not (open (file|directory)|access directory)|\"[\\w/]+\" is not a valid data directory|database files are incompatible|The database subdirectory|"
+              + PostgresMessage.SHARED_MEMORY_DELETED.regex());
 
   private SessionErrors() {}
 
