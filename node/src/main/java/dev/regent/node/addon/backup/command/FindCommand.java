@@ -125,7 +125,7 @@ final class FindCommand extends RepositoryCommand {
     List<String> warnings = new ArrayList<>();
     if (start.isBefore(history.start())) {
       warnings.add(
-          "the search begins at %s, because the database has no older backup since its creation, upgrade or restore"
+          "the search begins at %s, because this repository has no older backup since the database's creation, upgrade or restore"
               .formatted(Formats.time(history.start())));
     }
     for (int i = 1; i < ranges.size(); i++) {

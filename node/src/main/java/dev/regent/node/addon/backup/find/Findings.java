@@ -1,5 +1,7 @@
 package dev.regent.node.addon.backup.find;
 
+import static dev.regent.node.postgres.config.HostAuthentication.MEMBERS_DATABASE;
+
 import dev.regent.node.addon.backup.find.Event.Kind;
 import dev.regent.node.addon.backup.find.Names.Entry;
 import java.util.ArrayList;
@@ -48,7 +50,14 @@ public final class Findings {
   /** Whether a relation belongs in the list. An unknown one does, because it may be the table. */
   boolean wants(int database, int number) {
     return wantsDatabase(database)
+        && !isBookkeeping(database)
         && names.get(database, number).map(it -> listedAs(database, it).isPresent()).orElse(true);
+  }
+
+  /** The node changes the tables of its own database, for example after each promotion. */
+  private boolean isBookkeeping(int database) {
+    return filter.database().isEmpty()
+        && names.database(database).filter(MEMBERS_DATABASE::equals).isPresent();
   }
 
   boolean wantsDatabase(int database) {

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Searches the output of pg_waldump for workloads that would take long to run. */
 class MistakesTest {
@@ -164,6 +167,18 @@ class MistakesTest {
         .contains("is too late", "--before-xid 600");
   }
 
+  @ParameterizedTest
+  @CsvSource({"app,,1", "regent_members,,0", "regent_members,regent_members,1"})
+  void theTablesOfRegentsOwnDatabaseAreListedOnlyIfItIsNamed(
+      String database, @Nullable String named, int events) throws Exception {
+    EventFilter filter = new EventFilter(Optional.ofNullable(named), Optional.empty(), 20);
+    Search search = new Search(database, filter, rows -> rows.accept(table(SALE, "sale")));
+    search.delete(600);
+    search.read("Transaction", 600, COMMIT);
+
+    assertThat(search.findings.result().events()).hasSize(events);
+  }
+
   private static CatalogRow table(int oid, String name) {
     return new CatalogRow(CatalogRow.RELATIONS, oid, SCHEMA, oid, 'r', name);
   }
@@ -175,17 +190,21 @@ class MistakesTest {
     private int position;
 
     Search(String table, Consumer<Consumer<CatalogRow>> catalog) {
+      this("app", new EventFilter(Optional.empty(), Optional.of(table), 20), catalog);
+    }
+
+    Search(String databaseName, EventFilter filter, Consumer<Consumer<CatalogRow>> catalog) {
       names =
           new Names(
               (database, known, past, current) -> {
                 if (database == APP) {
                   catalog.accept(past);
                 } else {
-                  past.accept(new CatalogRow(CatalogRow.DATABASES, APP, 0, 0, '-', "app"));
+                  past.accept(new CatalogRow(CatalogRow.DATABASES, APP, 0, 0, '-', databaseName));
                 }
               },
-              Optional.of(table));
-      findings = new Findings(names, new EventFilter(Optional.empty(), Optional.of(table), 20));
+              filter.table());
+      findings = new Findings(names, filter);
       WalRange all =
           new WalRange(
               new ArchivedSystem("1", 17),
