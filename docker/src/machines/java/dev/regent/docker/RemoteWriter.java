@@ -33,6 +33,7 @@ final class RemoteWriter {
     machine.type("echo '%s' >%s/password".formatted(password, folder));
     Path output = Output.file("writers", Path.of(folder).getFileName() + ".json");
     Path errors = Output.file("writers", Path.of(folder).getFileName() + ".log");
+    String rate = Stream.of(options).anyMatch("--rate"::equals) ? "" : "--rate 100";
     Process process =
         machine.start(
             output,
@@ -40,8 +41,8 @@ final class RemoteWriter {
             """
             cd %s
             echo $$ >writer.pid
-            exec regent writer --hosts %s --password-file password --rate 100 --seconds 3600 --ledger ledger --json %s"""
-                .formatted(folder, hosts, String.join(" ", options)));
+            exec regent writer --hosts %s --password-file password %s --seconds 3600 --ledger ledger --json %s"""
+                .formatted(folder, hosts, rate, String.join(" ", options)));
     return new RunningWriter(
             process,
             output,

@@ -24,9 +24,10 @@ record VirtualMachine(Machine hypervisor, Machine terminal) {
       for port in eth0 guest; do ip link set $port master bridge up; done
       ip link set bridge up""";
 
+  /** On a single emulated CPU, the node would starve PostgreSQL, which has a lower priority. */
   private static final String QEMU =
       """
-      qemu-system-x86_64 -accel tcg -smp 1 -m 2048 -nodefaults -display none -daemonize -pidfile /run/qemu.pid \\
+      qemu-system-x86_64 -accel tcg -smp 2 -m 2048 -nodefaults -display none -daemonize -pidfile /run/qemu.pid \\
         -chardev file,id=console,path=/disk/console.log,append=on -serial chardev:console \\
         -monitor unix:/run/monitor,server,nowait -kernel /vmlinuz -initrd /initrd.img \\
         -append 'root=/dev/vda rw console=ttyS0 net.ifnames=0 panic=5 mitigations=off systemd.journald.forward_to_console' \\
@@ -68,7 +69,7 @@ record VirtualMachine(Machine hypervisor, Machine terminal) {
     monitor("device_add virtio-blk-pci,drive=data");
   }
 
-  /** Stops the guest's processor and its clocks. */
+  /** Stops the guest's processors and its clocks. */
   void pause() {
     monitor("stop");
   }

@@ -37,6 +37,13 @@ import org.junit.jupiter.api.TestMethodOrder;
 final class VirtualMachineIT {
   private static final Duration LEASE = Duration.ofSeconds(5);
 
+  private static final String HOSTS = FIRST.address() + ":5432," + SECOND.address() + ":5432";
+
+  /** The usual rates of rows and of status requests would saturate the emulated machine. */
+  private static final String[] LIGHT_LOAD = {"--rate", "20", "--connections", "2"};
+
+  private static final Await RARELY = new Await(Duration.ofSeconds(5));
+
   private static final String ALLOW_FOR_EMULATION =
       """
       cat >>/etc/regent/application.conf <<END
@@ -218,7 +225,7 @@ final class VirtualMachineIT {
   /** Fails if a row is lost, or if the guest does not rejoin and answer reads after the fault. */
   private StaleReads observe(Machine primary, Consumer<StaleReads> fault) {
     makePrimary(primary);
-    try (RunningWriter writer = cluster.write();
+    try (RunningWriter writer = RemoteWriter.start(WEB, password, HOSTS, LIGHT_LOAD);
         StaleReads reads = new StaleReads(password, SECOND, FIRST)) {
       reads.awaitProgress();
       fault.accept(reads);
@@ -232,7 +239,7 @@ final class VirtualMachineIT {
   private void reloadFirewall() {
     String before = fenceHandle();
     guest.type("systemctl restart nftables");
-    cluster.await.until(
+    RARELY.until(
         "the node installs its table again",
         TIMEOUT,
         this::fenceHandle,
@@ -270,7 +277,7 @@ final class VirtualMachineIT {
   }
 
   private Status await(String what, Predicate<Status> condition) {
-    return cluster.await.until(what, TIMEOUT, cluster::status, condition);
+    return RARELY.until(what, TIMEOUT, cluster::status, condition);
   }
 
   private String health(String check) {
