@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -38,8 +37,8 @@ public record SingleUser(Commands commands) {
           "default_transaction_read_only=off",
           "statement_timeout=0");
 
-  /** Matches a value in the output. */
-  private static final Pattern VALUE = Pattern.compile("(?m)^\\s*\\d+: \\w+ = \"(.*)\"\t\\(typeid");
+  /** Matches a value in the output, given a pattern for the name of its column. */
+  private static final String VALUE = "(?m)^\\s*\\d+: %s = \"(.*)\"\t\\(typeid";
 
   /**
    * Runs the lines one after the other, each as one transaction, and stops at the first failure.
@@ -73,11 +72,12 @@ public record SingleUser(Commands commands) {
   /** Runs a query with one column, and returns its values. */
   public List<String> ask(Path directory, String database, String query)
       throws IOException, InterruptedException {
-    return VALUE
-        .matcher(run(directory, database, List.of(query)))
-        .results()
-        .map(MatchResult::group)
-        .map(line -> VALUE.matcher(line).replaceFirst("$1"))
-        .toList();
+    return values(run(directory, database, List.of(query)), "\\S+");
+  }
+
+  /** Returns the values in the output of {@link #run} whose column name matches this pattern. */
+  public static List<String> values(String output, String column) {
+    Pattern value = Pattern.compile(VALUE.formatted(column));
+    return value.matcher(output).results().map(each -> each.group(1)).toList();
   }
 }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +35,7 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
    * from such a template.
    */
   private static final String OUTDATED_COLLATION =
-      "select datname from pg_catalog.pg_database where datname = 'template1' and datcollversion"
+      "select 1 as outdated from pg_database where datname = 'template1' and datcollversion"
           + " is distinct from pg_catalog.pg_database_collation_actual_version(oid)";
 
   /**
@@ -50,7 +49,7 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
           || case when rolreplication then '' else 'no' end || 'replication '
           || case when rolcanlogin then '' else 'no' end || 'login '
           || format('connection limit %s valid until %L password %L', rolconnlimit,
-            coalesce(rolvaliduntil, 'infinity'), rolpassword)
+            coalesce(rolvaliduntil, 'infinity'), rolpassword) as statement
       from pg_catalog.pg_authid where rolname in ('postgres', 'replicator', 'rewind', 'app')\
       """
           .replace('\n', ' ');
@@ -83,8 +82,9 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
    * the adoption.
    */
   public List<String> undoing(Path directory) throws IOException, InterruptedException {
-    List<String> roles = server.ask(directory, TEMPLATE, ROLES);
-    List<String> databases = server.ask(directory, TEMPLATE, DATABASES);
+    String output = server.run(directory, TEMPLATE, List.of(ROLES, DATABASES, FORMER_ROLES));
+    List<String> roles = SingleUser.values(output, "rolname");
+    List<String> databases = SingleUser.values(output, "datname");
     List<String> statements = new ArrayList<>();
     for (String name : List.of(APP, MEMBERS_DATABASE, POSTGRES)) {
       if (!databases.contains(name)) {
@@ -102,7 +102,7 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
         statements.add("drop role if exists " + name);
       }
     }
-    statements.addAll(server.ask(directory, TEMPLATE, FORMER_ROLES));
+    statements.addAll(SingleUser.values(output, "statement"));
     return statements;
   }
 
@@ -119,10 +119,10 @@ public record RolesAndDatabases(Secrets secrets, SingleUser server) {
    * postgres} becomes a superuser as well.
    */
   public void adopted(Path directory, int majorVersion) throws IOException, InterruptedException {
-    Set<String> roles = Set.copyOf(server.ask(directory, TEMPLATE, ROLES));
-    Set<String> databases = Set.copyOf(server.ask(directory, TEMPLATE, DATABASES));
-    String template =
-        server.ask(directory, TEMPLATE, OUTDATED_COLLATION).isEmpty() ? "" : " template template0";
+    String output = server.run(directory, TEMPLATE, List.of(ROLES, DATABASES, OUTDATED_COLLATION));
+    List<String> roles = SingleUser.values(output, "rolname");
+    List<String> databases = SingleUser.values(output, "datname");
+    String template = SingleUser.values(output, "outdated").isEmpty() ? "" : " template template0";
     if (!databases.contains(POSTGRES)) {
       server.run(directory, TEMPLATE, List.of("create database " + POSTGRES + template));
     }

@@ -45,6 +45,11 @@ class AdoptionIT {
     "default_transaction_read_only = on",
   };
 
+  private static final String ROLES =
+      """
+      select string_agg((rolname, rolsuper, rolreplication, rolcanlogin, rolconnlimit,
+        nullif(rolvaliduntil, 'infinity'), rolpassword)::text, ' ' order by oid) from pg_authid""";
+
   @TempDir Path folder;
 
   /** Neither its superuser nor its databases have the names that Regent would give them. */
@@ -195,7 +200,14 @@ class AdoptionIT {
   @Test
   void anAdoptionCanBeUndoneUntilAClientCouldHaveWritten() throws Exception {
     try (TestMember one = TestMember.member("one", folder)) {
-      FormerServer former = shop(one);
+      FormerServer former = shop(one).start();
+      former.run(
+          "template1",
+          "set default_transaction_read_only = off",
+          "create role postgres nologin connection limit 2 valid until '2001-02-03'",
+          "create role replicator superuser password 'md5" + "a".repeat(32) + "'");
+      String roles = former.text("template1", ROLES);
+      former.stop();
       Map<String, String> before = files(one);
       for (int lines = 0; !adopted(one, lines); lines = lines * 2 + 1) {
         assertThat(lines).isLessThan(100);
@@ -212,16 +224,11 @@ class AdoptionIT {
       assertThat(files(one)).containsExactlyInAnyOrderEntriesOf(before);
 
       former.start();
-      assertThat(
-              former.text(
-                  "template1",
-                  "select string_agg(rolname, ' ' order by oid) from pg_roles where oid = 10 or oid > 16000"))
-          .isEqualTo("owner app shopper");
+      assertThat(former.text("template1", ROLES)).isEqualTo(roles);
       assertThat(
               former.text(
                   "template1", "select string_agg(datname, ' ' order by oid) from pg_database"))
           .isEqualTo("template1 template0 shop");
-      assertThat(FormerServer.text(one.session("shop", "app", "old"), "select 1")).isEqualTo("1");
       former.stop();
 
       marking(one, true).mark();
