@@ -39,9 +39,10 @@ final class VirtualMachineIT {
 
   private static final String HOSTS = FIRST.address() + ":5432," + SECOND.address() + ":5432";
 
-  /** The usual rates of rows and of status requests would saturate the emulated machine. */
+  /** The usual rate of rows would saturate the emulated machine. */
   private static final String[] LIGHT_LOAD = {"--rate", "20", "--connections", "2"};
 
+  /** The usual rate of status requests would saturate it too. */
   private static final Await RARELY = new Await(Duration.ofSeconds(5));
 
   private static final String ALLOW_FOR_EMULATION =
