@@ -54,6 +54,8 @@ x-commands:
       exec pg_autoctl run
   autoctl: &autoctl
     - |
+      # After a kill, the PID files may name another process of the restarted container.
+      rm -rf /tmp/pg_autoctl data/postmaster.pid
       if ! [ -d data ]; then
         pg_autoctl create postgres --name $$(hostname) --hostname $$(hostname -i) --auth trust --no-ssl --maximum-backup-rate 1024M \
           --monitor postgres://autoctl_node@172.28.77.23/pg_auto_failover
@@ -62,8 +64,6 @@ x-commands:
         pg_autoctl config set timeout.network_partition_timeout 1
         pg_autoctl config set timeout.postgresql_restart_failure_timeout 1
       fi
-      # After a kill, the PID files may name another process of the restarted container.
-      rm -rf /tmp/pg_autoctl data/postmaster.pid
       exec pg_autoctl run
 
 services:
