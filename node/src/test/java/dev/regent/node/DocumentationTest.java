@@ -43,12 +43,10 @@ class DocumentationTest {
   private static final Pattern HEADLINE =
       Pattern.compile("(?m)^\\| ([^|]+) \\| ([\\d.]+) \\| ([\\d.]+ \\| [\\d.]+) \\|$");
 
-  /**
-   * Matches a row of the evidence page, which also has the command, the image and the worst run.
-   */
+  /** Matches a row of the evidence page, which also has the command, and may have the worst run. */
   private static final Pattern MEASURED =
       Pattern.compile(
-          "(?m)^\\| ([^|]+) \\| `\\w+` \\| ([\\d.]+) \\|(?: [\\d.]+ \\|){2} ([\\d.]+ \\| [\\d.]+) \\|$");
+          "(?m)^\\| ([^|]+) \\| `\\w+` \\| ([\\d.]+) \\|(?: [\\d.]+ \\|)? ([\\d.]+ \\| [\\d.]+) \\|$");
 
   @Test
   void everyLinkHasATarget() throws IOException {
