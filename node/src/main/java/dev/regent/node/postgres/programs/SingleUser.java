@@ -37,9 +37,6 @@ public record SingleUser(Commands commands) {
           "default_transaction_read_only=off",
           "statement_timeout=0");
 
-  /** Matches a value in the output, given a pattern for the name of its column. */
-  private static final String VALUE = "(?m)^\\s*\\d+: %s = \"(.*)\"\t\\(typeid";
-
   /**
    * Runs the lines one after the other, each as one transaction, and stops at the first failure.
    * Semicolons separate the statements of a line.
@@ -77,7 +74,7 @@ public record SingleUser(Commands commands) {
 
   /** Returns the values in the output of {@link #run} whose column name matches this pattern. */
   public static List<String> values(String output, String column) {
-    Pattern value = Pattern.compile(VALUE.formatted(column));
+    Pattern value = Pattern.compile("(?m)^\\s*\\d+: %s = \"(.*)\"\t\\(typeid".formatted(column));
     return value.matcher(output).results().map(each -> each.group(1)).toList();
   }
 }
